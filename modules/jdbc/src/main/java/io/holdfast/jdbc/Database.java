@@ -33,7 +33,11 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>A failure is that of the events if it comes from the application's part of a transaction in
  * which Holdfast's own statements have worked, unless the connection is lost or the database names
- * another cause. Every other failure is an {@link OutageException}. Thread-safe.
+ * another cause. Every other failure is an {@link OutageException}, which parks no event. Methods
+ * named {@code attempt…} return a raw {@link Failure}, and {@link #classify} makes that decision.
+ *
+ * <p>Batches of several instances run side by side, and in turns after a conflict; see {@link
+ * ConflictQueue}. Replays and handovers lock all offsets. Thread-safe.
  */
 final class Database {
   private interface Runner {
@@ -89,19 +93,17 @@ final class Database {
           transaction.ledger().contents();
           new RestoreEvidence(transaction.ledger()).storeStamp();
         };
-    if (isInDoubt() && attempt(PlainTransactions::run, bookkeeping(), stamp).isEmpty()) {
+    if (isInDoubt() && attemptPlain(stamp).isEmpty()) {
       facts.restores.stampStored();
     }
   }
 
   /** Whether the tables can be read. This needs no right to create tables. */
   private boolean hasTables() throws Exception {
-    Optional<Failure> failure =
-        attempt(
-            PlainTransactions::run, bookkeeping(), t -> LedgerSchema.requireReadable(t.ledger()));
+    Optional<Failure> failure = attemptPlain(t -> LedgerSchema.requireReadable(t.ledger()));
     if (failure.isPresent()
         && (!failure.get().hasConnection() || SqlFailures.isConflict(failure.get().cause()))) {
-      throw verdict(failure.get(), bookkeeping());
+      throw classify(failure.get(), bookkeeping());
     }
     return failure.isEmpty();
   }
@@ -119,8 +121,7 @@ final class Database {
               throw LedgerSchema.restoring();
             }
           });
-      Optional<Failure> refusal =
-          attempt(PlainTransactions::run, bookkeeping(), t -> LedgerSchema.create(t.ledger()));
+      Optional<Failure> refusal = attemptPlain(t -> LedgerSchema.create(t.ledger()));
       // Another instance may have created them at the same time.
       if (refusal.isPresent() && !hasTables()) {
         throw LedgerSchema.unreadable(refusal.get().cause());
@@ -133,17 +134,17 @@ final class Database {
             LedgerSchema.addFirstTable(transaction.ledger());
           }
         };
-    Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), check);
+    Optional<Failure> failure = attemptPlain(check);
     if (failure.isPresent()
         && failure.get().cause() instanceof OutageException
         && definition.createsTables()) {
       upgrade().get();
-      failure = attempt(PlainTransactions::run, bookkeeping(), check);
+      failure = attemptPlain(check);
     }
     if (failure.isPresent()) {
       throw mayBegin && lacksTable(failure.get())
           ? LedgerSchema.unreadable(failure.get().cause())
-          : verdict(failure.get(), bookkeeping());
+          : classify(failure.get(), bookkeeping());
     }
   }
 
@@ -162,23 +163,23 @@ final class Database {
     return upgrade;
   }
 
-  /** Answers a question. Before the first start has created the tables, they count as empty. */
+  /** Takes no lock. Before the first start has created the tables, they count as empty. */
   Contents read() throws Exception {
     AtomicReference<Contents> found = new AtomicReference<>(new Contents(Map.of(), Map.of()));
     Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
     boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
-    Failure failure = attempt(PlainTransactions::run, bookkeeping(), query).orElse(null);
+    Failure failure = attemptPlain(query).orElse(null);
     if (failure != null && !(willCreateTables && lacksTable(failure))) {
-      throw verdict(failure, bookkeeping());
+      throw classify(failure, bookkeeping());
     }
     return requireNonNull(found.get());
   }
 
   /** Runs a transaction without the application's code. */
   void write(Work work) throws Exception {
-    Optional<Failure> failure = attempt(PlainTransactions::run, bookkeeping(), work);
+    Optional<Failure> failure = attemptPlain(work);
     if (failure.isPresent()) {
-      throw verdict(failure.get(), bookkeeping());
+      throw classify(failure.get(), bookkeeping());
     }
   }
 
@@ -194,7 +195,7 @@ final class Database {
    * @throws LostRaceException if the caller should try again at once
    */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
-    judgingTimeouts(change.instance(), work, tried -> besideOthers(change, instances, tried));
+    judgingTimeouts(change.instance(), work, tried -> runBesideOthers(change, instances, tried));
   }
 
   /**
@@ -202,12 +203,12 @@ final class Database {
    * next attempt waits for no lock, and only a timeout in such an attempt counts.
    */
   private void judgingTimeouts(int instance, Work work, Runner through) throws Exception {
-    boolean isTrial = cancelled.remove(instance);
-    long lockWaits = isTrial ? unpreventedLockWaits() : 0;
+    boolean avoidsLocks = cancelled.remove(instance);
+    long lockWaits = avoidsLocks ? unpreventedLockWaits() : 0;
     try {
       through.run(
           transaction -> {
-            if (isTrial) {
+            if (avoidsLocks) {
               transaction.ledger().dialect().waitForNoLock();
             }
             work.run(transaction);
@@ -217,7 +218,7 @@ final class Database {
         throw e;
       }
       cancelled.add(instance);
-      throw isTrial && unpreventedLockWaits() == lockWaits
+      throw avoidsLocks && unpreventedLockWaits() == lockWaits
           ? e
           : new OutageException(e.toString(), e);
     }
@@ -229,14 +230,14 @@ final class Database {
     return count.get();
   }
 
-  private void besideOthers(OffsetChange change, int instances, Work work) throws Exception {
+  private void runBesideOthers(OffsetChange change, int instances, Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
       run(change.instance(), limits, advancing(change, work));
-    } else if (turns.areTaken() || conflicts(limits, change, work)) {
+    } else if (turns.areTaken() || runMeetsConflict(limits, change, work)) {
       Work inTurn =
           transaction -> {
-            transaction.ledger().lockOffset(0); // This row is the turn among the nodes.
+            transaction.ledger().lockOffset(0); // Nodes take turns at the row of instance 0.
             advancing(change, work).run(transaction);
           };
       turns.take(exclusive().lock(), () -> run(change.instance(), limits, inTurn));
@@ -245,7 +246,8 @@ final class Database {
   }
 
   /** Runs a batch beside those of other instances, and tells whether they were in its way. */
-  private boolean conflicts(WaitLimits limits, OffsetChange change, Work work) throws Exception {
+  private boolean runMeetsConflict(WaitLimits limits, OffsetChange change, Work work)
+      throws Exception {
     Work impatient =
         transaction -> {
           transaction.ledger().dialect().noticeDeadlocksEarly();
@@ -258,7 +260,7 @@ final class Database {
     Exception cause = failure.get().cause();
     if (!failure.get().hasOffset()
         || !(SqlFailures.isConflict(cause) || SqlFailures.isLostRace(cause))) {
-      throw verdictOrRace(failure.get(), limits);
+      throw classifyOrRace(failure.get(), limits);
     }
     turns.conflicted();
     return true;
@@ -277,21 +279,17 @@ final class Database {
   /** Runs a transaction while no instance has one. */
   void exclusively(Work work) throws Exception {
     LostRaceException.retrying(
-        () -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, this::alone));
+        () -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, this::runAlone));
   }
 
   /** Runs a transaction for an event that is set aside. The work must lock an offset. */
   void retry(Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofRetry(definition.handlerTimeout());
-    LostRaceException.retrying(
-        () ->
-            judgingTimeouts(
-                AnswerLimits.ALL_INSTANCES,
-                work,
-                tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried)));
+    Runner limited = tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried);
+    LostRaceException.retrying(() -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, limited));
   }
 
-  private void alone(Work work) throws Exception {
+  private void runAlone(Work work) throws Exception {
     run(
         AnswerLimits.ALL_INSTANCES,
         exclusive(),
@@ -329,7 +327,7 @@ final class Database {
     } else if (cause instanceof RejectedException rejected) {
       throw rejected;
     }
-    throw new UnavailableException(ALL_STREAMS, unchanged(verdict(failure, limits)), cause);
+    throw new UnavailableException(ALL_STREAMS, unchanged(classify(failure, limits)), cause);
   }
 
   private String unchanged(Exception failure) {
@@ -340,7 +338,7 @@ final class Database {
   private void run(int instance, WaitLimits limits, Work work) throws Exception {
     Optional<Failure> failure = attemptFor(instance, limits, work);
     if (failure.isPresent()) {
-      throw verdictOrRace(failure.get(), limits);
+      throw classifyOrRace(failure.get(), limits);
     }
   }
 
@@ -349,27 +347,30 @@ final class Database {
     return answers.attempt(instance, usual, limits -> attempt(runner, limits, work));
   }
 
+  /** A transaction with only Holdfast's own statements. */
+  private Optional<Failure> attemptPlain(Work work) {
+    return attempt(PlainTransactions::run, bookkeeping(), work);
+  }
+
   private Optional<Failure> attempt(TransactionRunner through, WaitLimits limits, Work work) {
     Transaction transaction = new Transaction(definition, binding, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
-      // A mark that stays would look like a restore, and the failure would never count.
+      // The handler may have committed the Transaction's mark, as with CREATE TABLE. The instance
+      // would take that changed offset for a restore, and never count the failure.
       transaction
           .removalOfMark()
-          .ifPresent(
-              removal ->
-                  attempt(
-                      PlainTransactions::run, bookkeeping(), t -> t.ledger().storeOffset(removal)));
+          .ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
     }
     return failure;
   }
 
-  private Exception verdictOrRace(Failure failure, WaitLimits limits) {
-    Exception verdict = verdict(failure, limits);
-    return SqlFailures.isLostRace(failure.cause()) ? new LostRaceException(verdict) : verdict;
+  private Exception classifyOrRace(Failure failure, WaitLimits limits) {
+    Exception classified = classify(failure, limits);
+    return SqlFailures.isLostRace(failure.cause()) ? new LostRaceException(classified) : classified;
   }
 
-  private Exception verdict(Failure failure, WaitLimits limits) {
+  private Exception classify(Failure failure, WaitLimits limits) {
     Exception cause = failure.cause();
     if (cause instanceof OutageException
         || cause instanceof EarlierEventParkedException
@@ -382,7 +383,7 @@ final class Database {
         && !SqlFailures.isLostRace(cause)) {
       return new OutageException(
           "waits for a lock on holdfast_offsets, held by %s: %s"
-              .formatted(holders(limits), cause.getMessage()),
+              .formatted(confrontHolders(limits), cause.getMessage()),
           null);
     } else if (!failure.hasOffset() && lacksTable(failure)) {
       return missingTable(cause);
@@ -415,9 +416,8 @@ final class Database {
     facts.restores.doubt();
     RestoreRule.Trust before = facts.restores.trust();
     Work probe = t -> t.ledger().dialect().column("SELECT 1 FROM holdfast_offsets WHERE 1 = 0");
-    if (attempt(PlainTransactions::run, bookkeeping(), probe)
-        .filter(Database::lacksTable)
-        .isEmpty()) {
+    boolean lacksOffsets = attemptPlain(probe).map(Database::lacksTable).orElse(false);
+    if (!lacksOffsets) {
       return new OutageException(
           "one of Holdfast's tables is missing. The read model waits until it is back: "
               + cause.getMessage(),
@@ -427,13 +427,10 @@ final class Database {
     return OffsetMemory.missing();
   }
 
-  private String holders(WaitLimits limits) {
+  private String confrontHolders(WaitLimits limits) {
     List<String> found = new ArrayList<>();
     Optional<Failure> unknown =
-        attempt(
-            PlainTransactions::run,
-            bookkeeping(),
-            transaction -> found.addAll(transaction.ledger().confrontHolders(limits)));
+        attemptPlain(transaction -> found.addAll(transaction.ledger().confrontHolders(limits)));
     return unknown.isPresent() || found.isEmpty()
         ? "another transaction"
         : String.join(" and ", found);

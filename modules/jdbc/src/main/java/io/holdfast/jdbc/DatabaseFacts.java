@@ -20,7 +20,7 @@ final class DatabaseFacts {
 
   final RestoreRule restores = new RestoreRule();
 
-  /** Whether the last session had that level by default. It affects speed only. */
+  /** Whether the last session was "serializable" by default. It affects speed only. */
   volatile boolean isSerializable;
 
   private volatile @Nullable Schema schema;
@@ -53,9 +53,7 @@ final class DatabaseFacts {
     schema = new Schema(name, quote + name.replace(quote, quote + quote) + quote + ".");
   }
 
-  /**
-   * Adds that schema to Holdfast's tables in a statement, and to lookups in PostgreSQL's catalog.
-   */
+  /** Adds the {@link #schema} to Holdfast's tables in a statement, and to catalog lookups. */
   String qualify(String sql) {
     Schema found = schema;
     return found == null

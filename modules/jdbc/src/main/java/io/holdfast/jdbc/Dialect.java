@@ -41,7 +41,7 @@ class Dialect {
     }
     return product.equals("MySQL") && !version.contains("TiDB") && !version.contains("Vitess")
         ? new MySqlDialect(connection, facts)
-        : new Dialect(connection, facts, false);
+        : new Dialect(connection, facts, /* joinsStatements= */ false);
   }
 
   final Connection connection() throws SQLException {
@@ -109,10 +109,10 @@ class Dialect {
     return false;
   }
 
-  /** Keeps a restore from dropping that table until the transaction has ended. */
+  /** Keeps a restore from dropping the first table until the transaction has ended. */
   void holdFirstTable() throws SQLException {}
 
-  /** The part of the stamp that is stored in that table; empty if there is none. */
+  /** The part of the {@link RestoreRule}'s stamp that the first table stores; may be empty. */
   Map<String, Long> stampInFirstTable() throws SQLException {
     return Map.of();
   }

@@ -58,7 +58,7 @@ record Effects(
     }
   }
 
-  /** Only stores a row for the transaction. */
+  /** Stores an empty row of versions, which {@link Versions#areCurrent} can look for. */
   void applyNothing() throws SQLException {
     versions.store(ledger(), Map.of());
   }

@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** H2. */
+/** H2. Its lock timeout belongs to the session, so each transaction sets it and puts it back. */
 final class H2Dialect extends Dialect {
   private static final String UNFIT_COLUMNS =
       """
@@ -33,7 +33,7 @@ final class H2Dialect extends Dialect {
   private boolean isAborted;
 
   H2Dialect(Connection connection, DatabaseFacts facts) {
-    super(connection, facts, false);
+    super(connection, facts, /* joinsStatements= */ false);
   }
 
   @Override

@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
  * The part that MariaDB and MySQL share. The server itself ends the transaction of a silent node.
  * They have no settings for one transaction, so those of the session are changed and put back.
  *
- * <p>The stamp of a table is the time of its creation. A dump replaces one table after the other,
- * in the order of their names, so it may reach the application's tables before those of the ledger.
- * A table with the first name shows its beginning. That table also stores its own stamp, because
- * {@code holdfast_streams} is empty for a moment when the dump reaches it.
+ * <p>For the {@link RestoreRule}, the stamp of a table is the time of its creation. A dump replaces
+ * one table after the other, in the order of their names, so it may reach the application's tables
+ * before those of the ledger. {@code 0_holdfast} sorts first, and so shows that a restore has
+ * begun. That table also stores its own stamp, because {@code holdfast_streams} is empty for a
+ * moment when the dump reaches it.
  */
 abstract class InnoDbDialect extends Dialect {
-  /** The nodes of a Galera cluster may share their id. */
+  /** Identifies a server. The id alone would not: the nodes of a Galera cluster may share it. */
   static final String SERVER = "CRC32(CONCAT(@@global.server_id, '/', @@hostname))";
 
   private static final String FIRST_TABLE = "#" + LedgerSchema.FIRST_TABLE;
@@ -60,7 +61,7 @@ abstract class InnoDbDialect extends Dialect {
         WHERE table_schema = ? AND non_unique = 0)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
-  /** Earlier releases gave the tables their keys and InnoDB, but no collation and no long types. */
+  /** Tables that no release has created, and no upgrade alters: they lack InnoDB or a key. */
   private static final String FOREIGN_TABLES =
       """
       SELECT name FROM (%s) ledger
@@ -81,7 +82,7 @@ abstract class InnoDbDialect extends Dialect {
   private volatile @Nullable Session session;
 
   InnoDbDialect(Connection connection, DatabaseFacts facts, String silenceVariable) {
-    super(connection, facts, false);
+    super(connection, facts, /* joinsStatements= */ false);
     this.silenceVariable = silenceVariable;
   }
 
@@ -94,8 +95,9 @@ abstract class InnoDbDialect extends Dialect {
   }
 
   /**
-   * At the default level, a query misses rows that were committed after the transaction's first
-   * query, and no error shows that. Gap locks would also make instances wait for each other.
+   * At the default level, "repeatable read", a query misses rows that were committed after the
+   * transaction's first query, and no error shows that. Gap locks would also make instances wait
+   * for each other.
    */
   @Override
   final Optional<Integer> levelToReplace(WaitLimits limits) throws SQLException {
@@ -118,13 +120,13 @@ abstract class InnoDbDialect extends Dialect {
                     row.getLong(1),
                     row.getString(2),
                     String.valueOf(row.getString(3)),
-                    setting(row.getLong(4), row.getLong(5), row.getLong(6))));
+                    setTimeoutsSql(row.getLong(4), row.getLong(5), row.getLong(6))));
     int lock = WaitLimits.seconds(limits.lock());
-    execute(setting(lock, lock, WaitLimits.seconds(limits.silence())));
+    execute(setTimeoutsSql(lock, lock, WaitLimits.seconds(limits.silence())));
     findSchema(SCHEMA, "`");
   }
 
-  private String setting(long rowLock, long tableLock, long silence) {
+  private String setTimeoutsSql(long rowLock, long tableLock, long silence) {
     return "SET innodb_lock_wait_timeout = %s, lock_wait_timeout = %s, %s = %s"
         .formatted(rowLock, tableLock, silenceVariable, silence);
   }

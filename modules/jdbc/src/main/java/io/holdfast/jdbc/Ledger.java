@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /**
  * The bookkeeping of one read model, within one transaction: the offset of each instance, the last
  * handled version of each stream, and the events that are parked. Every transaction that writes
- * locks offsets first.
+ * locks offsets first. {@link LedgerSchema} has the tables, and {@link Versions} explains batches.
  *
  * @param name the {@linkplain LedgerSchema#key key} of the read model
  */
@@ -69,7 +69,7 @@ record Ledger(Dialect dialect, String name) {
     return dialect.connection();
   }
 
-  /** One statement reads both, so they belong together. */
+  /** Reads offsets (0) and parked events (1) in one statement, so both show the same moment. */
   Contents contents() throws SQLException {
     Map<Integer, String> offsets = new HashMap<>();
     Map<String, Set<Long>> parked = new HashMap<>();
@@ -122,7 +122,7 @@ record Ledger(Dialect dialect, String name) {
     }
     if (dialect instanceof PostgresDialect postgres) {
       List<Boolean> outcome = new ArrayList<>();
-      postgres.replaceOffset(name, change, false, outcome::add);
+      postgres.replaceOffset(name, change, /* checksTables= */ false, outcome::add);
       dialect.pipeline.flush();
       return outcome.get(0);
     }
@@ -140,7 +140,7 @@ record Ledger(Dialect dialect, String name) {
    */
   void storeOffsetUnlessRestoring(OffsetChange change, Outcome outcome) throws SQLException {
     if (dialect instanceof PostgresDialect postgres && change.before().isPresent()) {
-      postgres.replaceOffset(name, change, true, outcome);
+      postgres.replaceOffset(name, change, /* checksTables= */ true, outcome);
       return;
     }
     dialect.holdFirstTable();
@@ -181,7 +181,7 @@ record Ledger(Dialect dialect, String name) {
     return found.get(0);
   }
 
-  /** May wait for the next statement. */
+  /** The {@link Pipeline} may send this insert only with the next statement. */
   void addBatch(Share share, long id, String versions) throws SQLException {
     dialect.pipeline.updateLater(
         INSERT_BATCH, List.of(name, id, share.instance(), share.instances(), versions), rows -> {});
@@ -293,7 +293,7 @@ record Ledger(Dialect dialect, String name) {
     }
   }
 
-  /** There, one statement can replace several. */
+  /** PostgreSQL has arrays and upserts, so one statement can replace several. */
   private boolean isPostgres() {
     return dialect instanceof PostgresDialect;
   }

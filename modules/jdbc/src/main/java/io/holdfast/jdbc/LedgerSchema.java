@@ -13,11 +13,11 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>{@code holdfast_offsets}: where each instance continues in the feed.
- *   <li>{@code holdfast_streams}: the last applied version of each stream. The feed may repeat an
- *       event, so an offset alone would not do.
+ *   <li>{@code holdfast_streams}: the last applied version of each stream, because the feed may
+ *       repeat an event. Also the stamp of the {@link RestoreRule}.
  *   <li>{@code holdfast_batches}: the same for recent transactions, packed into one row each, which
  *       is cheaper to write.
- *   <li>{@code holdfast_parked}: the events that were set aside.
+ *   <li>{@code holdfast_parked}: the events that are parked.
  *   <li>{@code 0_holdfast}, in MariaDB and MySQL only: a dump restores tables in the order of their
  *       names, so this one is the first to show that a restore has begun.
  * </ul>
@@ -150,8 +150,8 @@ final class LedgerSchema {
   }
 
   /**
-   * A restore may bring the offsets back before the application's rows. Call this after a statement
-   * on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
+   * Fails during a restore, which may bring the offsets back before the application's rows. Call
+   * this after a statement on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
    */
   static void requireRestored(Ledger ledger) throws SQLException {
     ledger.dialect().facts.restores.require(new RestoreEvidence(ledger));

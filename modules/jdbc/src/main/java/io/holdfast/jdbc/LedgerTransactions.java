@@ -40,12 +40,10 @@ final class LedgerTransactions implements LedgerStore {
   private final Database database;
   private final OffsetMemory memory;
 
-  /**
-   * By instance. A transaction takes its entry out, because one that was given up may still run.
-   */
+  /** By instance. A transaction takes its entry out, because it may run on after a timeout. */
   private final Map<Integer, Versions> remembered = new ConcurrentHashMap<>();
 
-  /** By instance. Its next batch waits for the retry, which would otherwise lose each race. */
+  /** The retry in flight of each instance. Batches wait for it, or it would lose each race. */
   private final Map<Integer, CountDownLatch> retries = new ConcurrentHashMap<>();
 
   private volatile @Nullable Host attached;
@@ -141,9 +139,13 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   /**
-   * At the level "serializable", the summary would conflict with the batches of other read models.
-   * So a transaction at a lower level reads it, moves versions, and leaves a row to look for. It
-   * also rewrites the offset, so that no transaction with an older snapshot misses that row.
+   * Runs a batch, after a check that the {@link Versions} in memory are current. Usually the batch
+   * reads the ledger's summary for that.
+   *
+   * <p>At the level "serializable", that read would conflict with the batches of other read models.
+   * So the batch only looks for the last row of versions that it knows. If it knows none, or too
+   * many, a transaction at a lower level goes first: it reads the summary, and leaves such a row.
+   * It also rewrites the offset, so that no transaction with an older snapshot misses that row.
    */
   private void apply(OffsetChange change, Step step) throws Exception {
     Ledger.Share share = shareOf(change);
@@ -165,10 +167,9 @@ final class LedgerTransactions implements LedgerStore {
       Ledger ledger = transaction.ledger();
       Ledger.Summary stored = ledger.summary(share);
       Versions versions = Versions.of(ledger, share, stored, remembered.remove(share.instance()));
-      run(
-          step,
-          share,
-          new Effects(transaction, versions, stored.hasParked(), definition.handler()));
+      Effects effects =
+          new Effects(transaction, versions, stored.hasParked(), definition.handler());
+      run(step, share, effects);
     };
   }
 
@@ -181,7 +182,10 @@ final class LedgerTransactions implements LedgerStore {
         throw new LostRaceException(
             new OutageException("another transaction has moved the versions of its streams", null));
       }
-      run(step, share, new Effects(transaction, versions, true, definition.handler()));
+      run(
+          step,
+          share,
+          new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler()));
     };
   }
 
@@ -201,15 +205,16 @@ final class LedgerTransactions implements LedgerStore {
           Ledger ledger = transaction.ledger();
           requireUnerased(parts);
           Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
-          new Effects(transaction, versions, true, definition.handler())
+          new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler())
               .replay(stream, version, parts);
         });
     return DONE;
   }
 
   /**
-   * It is a batch that leaves the offset as it is, so the handler has its usual isolation level.
-   * After a restore or in a handover, the instance may have no offset that guards its streams.
+   * Runs as a batch that leaves the offset as it is, so the handler has its usual isolation level.
+   * After a restore or in a handover, the instance may have no offset that guards its streams. The
+   * retry then falls back to {@link #replay}, which locks all offsets.
    */
   @Override
   public CompletionStage<?> retry(int instances, String stream, long version, List<FeedEvent> parts)

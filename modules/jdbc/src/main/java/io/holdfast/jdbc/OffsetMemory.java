@@ -15,7 +15,7 @@ import scala.concurrent.ExecutionContext;
 
 /**
  * Whether a running node has seen an offset of the read model. From then on, a database without one
- * is damaged or being restored. Its other tables may still have the effects, so it is no beginning.
+ * is damaged or being restored. To begin again there could apply events to its other tables twice.
  *
  * <p>Single instances may lack an offset, because a backup may be from a time with fewer of them.
  * The versions of the streams then keep events from being applied twice. Thread-safe.
@@ -38,12 +38,12 @@ final class OffsetMemory {
 
   /** Whether the database is a new one. Blocks while it reads that, and asks the other nodes. */
   boolean mayBegin(Database database) {
-    look(database);
-    ask();
+    readUnlessSeen(database);
+    askOtherNodes();
     return !hasHadOffset() && !database.isInDoubt();
   }
 
-  private void look(Database database) {
+  private void readUnlessSeen(Database database) {
     try {
       if (!hasHadOffset()) {
         database.read();
@@ -53,7 +53,7 @@ final class OffsetMemory {
     }
   }
 
-  private void ask() {
+  private void askOtherNodes() {
     OffsetWitnesses others = witnesses;
     if (others == null || hasHadOffset()) {
       return;
@@ -80,30 +80,30 @@ final class OffsetMemory {
   }
 
   /**
-   * Looks for the first offset, because a node that runs no instance may take one over later. By
-   * then, the witnesses of today may have stopped. It also follows a restore, which instances in
-   * their backoff would see too late. It ends with the subscription on this node.
+   * Polls until the subscription ends on this node. A node without instances must learn of offsets,
+   * too: it may take an instance over after all nodes that saw one have stopped. The poll also
+   * follows a restore, which instances in their backoff would see too late.
    */
   void watch(Database database, Scheduler scheduler, ExecutionContext blocking) {
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    Runnable look =
+    Runnable poll =
         () -> {
           if (database.isClosed()) {
             closed.complete(true);
             return;
           }
-          look(database);
+          readUnlessSeen(database);
           database.followRestore();
           try {
             if (!hasAsked) {
-              ask();
+              askOtherNodes();
             }
           } catch (OutageException ignored) {
-            // The next look asks again.
+            // The next poll asks again.
           }
         };
     Cancellable watch =
-        scheduler.scheduleWithFixedDelay(Duration.ZERO, WATCH_INTERVAL, look, blocking);
+        scheduler.scheduleWithFixedDelay(Duration.ZERO, WATCH_INTERVAL, poll, blocking);
     closed.minimalCompletionStage().thenRun(watch::cancel);
   }
 

@@ -17,25 +17,26 @@ import javax.sql.DataSource;
  * <p>Its own timeout for idle transactions misses a node that freezes in the middle of a batch of
  * statements. So the node that waits for an offset ends a silent holder.
  *
- * <p>The stamp is the number of {@code holdfast_offsets}, which is the same on a standby.
+ * <p>The {@link RestoreRule}'s stamp is the OID of {@code holdfast_offsets}, which is the same on a
+ * standby.
  *
  * <p>At the level "serializable", each read locks a page or a table, and conflicts with the writes
  * of other read models there. The check of {@code ON CONFLICT} takes no such lock. So at that level
  * it replaces the reads of the tables that each batch writes.
  */
 final class PostgresDialect extends Dialect {
-  private static final String IDENTITY = "%s || '/' || extract(epoch FROM %s)";
+  private static final String PID_AND_START = "%s || '/' || extract(epoch FROM %s)";
 
   /**
-   * A shared advisory lock marks the transactions of a read model, and no other one is ended. It
-   * also shows a first transaction, whose offset nobody else can see yet.
+   * Takes a shared advisory lock, by which {@link #HOLDERS} knows the transactions of this read
+   * model. The lock also shows a first transaction, whose offset nobody else can see yet.
    */
   private static final String BEGIN =
       """
       SELECT %s, set_config('lock_timeout', ?, true),
         pg_try_advisory_xact_lock_shared(to_regclass('holdfast_offsets')::oid::int, ?),
         current_setting('default_transaction_isolation') = 'serializable'"""
-          .formatted(IDENTITY.formatted("pg_backend_pid()", "now()"));
+          .formatted(PID_AND_START.formatted("pg_backend_pid()", "now()"));
 
   /** {@code pg_restore} drops all keys first, and adds them when it has filled all tables. */
   private static final String MISSING_KEYS =
@@ -44,7 +45,7 @@ final class PostgresDialect extends Dialect {
       WHERE NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass(name) AND indisunique)"""
           .formatted(LedgerSchema.TABLES_AS_ROWS);
 
-  /** Another server may have given its tables the same number. */
+  /** The OID with the server's start time, because another server may have used the same OID. */
   private static final String TOKEN =
       "concat(to_regclass('holdfast_offsets')::oid, '/', extract(epoch FROM pg_postmaster_start_time()))";
 
@@ -79,6 +80,7 @@ final class PostgresDialect extends Dialect {
       WHERE atttypmod BETWEEN 0 AND %s"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
+  /** Describes the sessions that have long held offsets, and ends this read model's silent ones. */
   private static final String HOLDERS =
       """
       WITH marked AS (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2
@@ -99,7 +101,7 @@ final class PostgresDialect extends Dialect {
   private boolean avoidsReads;
 
   PostgresDialect(Connection connection, DatabaseFacts facts) {
-    super(connection, facts, true);
+    super(connection, facts, /* joinsStatements= */ true);
   }
 
   /** The driver would change the session, which PgBouncer gives to others. */
@@ -209,7 +211,7 @@ final class PostgresDialect extends Dialect {
       run(
           other,
           "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE %s = ?"
-              .formatted(IDENTITY.formatted("pid", "xact_start")),
+              .formatted(PID_AND_START.formatted("pid", "xact_start")),
           identity);
     }
   }

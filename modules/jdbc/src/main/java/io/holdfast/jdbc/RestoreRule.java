@@ -32,9 +32,7 @@ final class RestoreRule {
   record Tables(String token, Map<String, Long> stamp) {
     static final Tables UNSTAMPED = new Tables("", Map.of());
 
-    /**
-     * Whether these are the tables of an earlier stamp, perhaps with one more, or their replica.
-     */
+    /** Whether these are the tables of an earlier stamp, perhaps with one more, or a replica. */
     boolean follow(Map<String, Long> earlier) {
       Long server = earlier.get(SERVER);
       return stamp.entrySet().containsAll(earlier.entrySet())
@@ -83,7 +81,7 @@ final class RestoreRule {
   }
 
   /** The first look at tables that somebody else has created. */
-  private record Sighting(Map<String, Long> stamp, OptionalLong lastResume, boolean isOfTool) {}
+  private record Sighting(Map<String, Long> stamp, OptionalLong lastResume, boolean sawPgRestore) {}
 
   private final Trust initial = new Trust(new Tables("none", Map.of()));
   private volatile Trust trust = initial;
@@ -101,7 +99,6 @@ final class RestoreRule {
     return isInDoubt;
   }
 
-  /** The stamp of the trusted tables is stored. */
   void stampStored() {
     isInDoubt = false;
   }
@@ -128,6 +125,7 @@ final class RestoreRule {
       return;
     }
     Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
+    // No restore is suspected if a node has stamped these very tables, or no stamp contradicts.
     boolean isFamiliar =
         (!stored.isEmpty() && stored.equals(found.stamp))
             || (found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored)
@@ -136,12 +134,15 @@ final class RestoreRule {
     if (!isFamiliar || known != initial) {
       doubt();
     }
-    // pg_restore --jobs disconnects for a moment before it adds the keys, so this order matters.
+    // pg_restore --jobs disconnects for a moment before it adds the keys. In the other order, a
+    // node could look for the session in that gap, then find the keys, and miss the restore.
     Optional<OutageException> fault = evidence.fault();
-    boolean hasTool = evidence.hasRestoreSession();
+    boolean hasPgRestore = evidence.hasRestoreSession();
     boolean hasEnded =
-        isFamiliar || hasEnded(found, hasTool, evidence) || evidence.areOlderThanServer(found);
-    requireWhole(fault, hasTool);
+        isFamiliar
+            || hasSeenEnd(found, hasPgRestore, evidence)
+            || evidence.areOlderThanServer(found);
+    requireWhole(fault, hasPgRestore);
     if (!hasEnded) {
       throw new OutageException(
           "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
@@ -160,24 +161,23 @@ final class RestoreRule {
     trust = new Trust(found);
   }
 
-  private static void requireWhole(Optional<OutageException> fault, boolean hasTool) {
-    if (fault.isPresent() || hasTool) {
+  private static void requireWhole(Optional<OutageException> fault, boolean hasPgRestore) {
+    if (fault.isPresent() || hasPgRestore) {
       throw fault.orElseGet(LedgerSchema::restoring);
     }
   }
 
-  private boolean hasEnded(Tables found, boolean hasTool, Evidence evidence) {
+  /** Records a sighting. True if an earlier one saw pg_restore, or came before a resume. */
+  private boolean hasSeenEnd(Tables found, boolean hasPgRestore, Evidence evidence) {
     Optional<Sighting> first = sightingOf(found);
     OptionalLong lastResume = evidence.lastResume();
     synchronized (this) {
       Sighting kept = sightingOf(found).orElse(new Sighting(found.stamp, lastResume, false));
-      sighting = new Sighting(kept.stamp, kept.lastResume, kept.isOfTool || hasTool);
+      sighting = new Sighting(kept.stamp, kept.lastResume, kept.sawPgRestore || hasPgRestore);
     }
-    return first
-        .filter(
-            seen ->
-                seen.isOfTool || (lastResume.isPresent() && !lastResume.equals(seen.lastResume)))
-        .isPresent();
+    return first.isPresent()
+        && (first.get().sawPgRestore
+            || (lastResume.isPresent() && !lastResume.equals(first.get().lastResume)));
   }
 
   private synchronized Optional<Sighting> sightingOf(Tables found) {

@@ -50,17 +50,30 @@ final class SqlFailures {
   private static final Set<Integer> ENVIRONMENT_CODES =
       Set.of(1021, 1030, 1037, 1041, 1114, 1290, 1836, 1044, 1142, 1143, 1370, 1305, 1049, 1412);
 
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
+  private static final int LOCK_NOWAIT = 3572;
+  private static final int QUERY_TIMEOUT = 3024;
+  private static final int DUPLICATE_ENTRY = 1062;
+  private static final Set<Integer> INTERRUPTED_OR_TIMED_OUT = Set.of(1317, 1969);
+  private static final Set<Integer> FOREIGN_KEY_CODES = Set.of(1451, 1452);
+  private static final Pattern FOREIGN_KEY = Pattern.compile("23503|23506");
+  private static final Pattern UNIQUE_KEY = Pattern.compile("23505|23P01");
+
   private SqlFailures() {}
 
   /** Whether another transaction was in the way. */
   static boolean isConflict(Throwable failure) {
     return any(
-        failure, sql -> has(sql, CONFLICT) || mariaDbCode(sql) == 1205 || mariaDbCode(sql) == 3572);
+        failure,
+        sql ->
+            has(sql, CONFLICT)
+                || mariaDbCode(sql) == LOCK_WAIT_TIMEOUT
+                || mariaDbCode(sql) == LOCK_NOWAIT);
   }
 
   /** Whether another transaction was first. MySQL's driver gives a lock timeout the same state. */
   static boolean isLostRace(Throwable failure) {
-    return any(failure, sql -> has(sql, RACE) && sql.getErrorCode() != 1205)
+    return any(failure, sql -> has(sql, RACE) && sql.getErrorCode() != LOCK_WAIT_TIMEOUT)
         && causes(failure).stream().noneMatch(ParkEventException.class::isInstance);
   }
 
@@ -86,8 +99,8 @@ final class SqlFailures {
   private static boolean isCancellation(SQLException failure) {
     return "57014".equals(failure.getSQLState())
         || ("70100".equals(failure.getSQLState())
-            && (failure.getErrorCode() == 1317 || failure.getErrorCode() == 1969))
-        || mariaDbCode(failure) == 3024
+            && INTERRUPTED_OR_TIMED_OUT.contains(failure.getErrorCode()))
+        || mariaDbCode(failure) == QUERY_TIMEOUT
         // MySQL's driver gives these no state.
         || failure.getClass().getSimpleName().matches("MySQL(Timeout|StatementCancelled)Exception");
   }
@@ -117,22 +130,12 @@ final class SqlFailures {
 
   static boolean violatesForeignKey(Throwable failure) {
     return any(
-        failure,
-        sql ->
-            "23503".equals(sql.getSQLState())
-                || "23506".equals(sql.getSQLState())
-                || mariaDbCode(sql) == 1451
-                || mariaDbCode(sql) == 1452);
+        failure, sql -> has(sql, FOREIGN_KEY) || FOREIGN_KEY_CODES.contains(mariaDbCode(sql)));
   }
 
   /** Includes PostgreSQL's exclusion constraints. */
   static boolean violatesUniqueKey(Throwable failure) {
-    return any(
-        failure,
-        sql ->
-            "23505".equals(sql.getSQLState())
-                || "23P01".equals(sql.getSQLState())
-                || mariaDbCode(sql) == 1062);
+    return any(failure, sql -> has(sql, UNIQUE_KEY) || mariaDbCode(sql) == DUPLICATE_ENTRY);
   }
 
   private static boolean has(SQLException failure, Pattern states) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A database may roll a transaction back under the application's code, and silently begin
  * another one. So a unique mark is written into an offset before that code runs, and the last
- * statement replaces the mark with the real offset. If the mark is gone, nothing is committed.
+ * statement replaces the mark with the real offset. If the mark is gone, nothing is committed. For
+ * example, the offset goes from {@code 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
  */
 final class Transaction implements TransactionRunner.Participant {
   private static final int VALIDATION_SECONDS = 5;
@@ -67,10 +68,10 @@ final class Transaction implements TransactionRunner.Participant {
 
   private @Nullable Connection connection;
   private @Nullable Ledger ledger;
-  private @Nullable OffsetChange fromMark;
+  private @Nullable OffsetChange markToFinal;
   private String unmarked = "";
   private boolean hasOffset;
-  private boolean hasCalled;
+  private boolean hasCalledApplication;
   private boolean isCommitting;
   private Culprit culprit = Culprit.DATABASE;
   private @Nullable Exception firstFailure;
@@ -110,7 +111,7 @@ final class Transaction implements TransactionRunner.Participant {
   void advance(OffsetChange change) throws SQLException {
     // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
     String mark =
-        change.before().map(Transaction::marked).orElseGet(() -> beginningLike(change.after()));
+        change.before().map(Transaction::marked).orElseGet(() -> markedPrefix(change.after()));
     ledger()
         .storeOffsetUnlessRestoring(
             new OffsetChange(change.instance(), change.before(), mark),
@@ -123,33 +124,33 @@ final class Transaction implements TransactionRunner.Participant {
               }
               hasOffset = true;
             });
-    fromMark = new OffsetChange(change.instance(), Optional.of(mark), change.after());
+    markToFinal = new OffsetChange(change.instance(), Optional.of(mark), change.after());
     unmarked = change.before().orElse(mark);
   }
 
   /** The change that restores the offset, if the application's code has committed the mark. */
   Optional<OffsetChange> removalOfMark() {
-    return Optional.ofNullable(fromMark)
+    return Optional.ofNullable(markToFinal)
         .map(change -> new OffsetChange(change.instance(), change.before(), unmarked));
   }
 
   private static String marked(String offset) {
-    return beginningLike(offset) + offset.substring(offset.indexOf('/') + 1);
+    return markedPrefix(offset) + offset.substring(offset.indexOf('/') + 1);
   }
 
   /** Offsets have the form "instances/place". A comment after the number does not change them. */
-  private static String beginningLike(String offset) {
+  private static String markedPrefix(String offset) {
     return offset.split("[#/]", 2)[0] + "#" + UUID.randomUUID() + "/";
   }
 
   /** Runs the application's code. An offset must be locked. */
   void call(JdbcWork code) throws Exception {
-    if (fromMark == null) {
+    if (markToFinal == null) {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
     }
     Connection marked = ledger().connection();
-    hasCalled = true;
+    hasCalledApplication = true;
     culprit = Culprit.APPLICATION;
     Optional<KeepAlive> keepAlive =
         ledger()
@@ -208,7 +209,7 @@ final class Transaction implements TransactionRunner.Participant {
   public void beforeCommit() throws Exception {
     step(
         unused -> {
-          if (fromMark != null && !ledger().storeOffset(fromMark)) {
+          if (markToFinal != null && !ledger().storeOffset(markToFinal)) {
             throw new SQLTransactionRollbackException(
                 "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
                 "40001");
@@ -218,7 +219,7 @@ final class Transaction implements TransactionRunner.Participant {
     isCommitting = true;
   }
 
-  /** Runs Holdfast's part. A failure after it comes from callbacks or deferred constraints. */
+  /** Runs a step, and notes whom to blame. After it, only callbacks and the commit can fail. */
   private void step(JdbcWork step) throws Exception {
     Connection used = requireNonNull(connection);
     culprit = Culprit.DATABASE;
@@ -227,7 +228,7 @@ final class Transaction implements TransactionRunner.Participant {
     } catch (Exception e) {
       firstFailure = e;
       boolean mayBeOfApplication =
-          culprit == Culprit.APPLICATION || (hasCalled && SqlFailures.isAborted(e));
+          culprit == Culprit.APPLICATION || (hasCalledApplication && SqlFailures.isAborted(e));
       // A pool may close a connection after a timeout, although the server has just answered.
       culprit =
           mayBeOfApplication && (SqlFailures.isCancelled(e) || isAlive(used))
@@ -235,7 +236,7 @@ final class Transaction implements TransactionRunner.Participant {
               : Culprit.DATABASE;
       throw e;
     }
-    culprit = hasCalled ? Culprit.APPLICATION : Culprit.DATABASE;
+    culprit = hasCalledApplication ? Culprit.APPLICATION : Culprit.DATABASE;
   }
 
   private static boolean isAlive(Connection connection) {

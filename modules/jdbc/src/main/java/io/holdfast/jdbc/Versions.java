@@ -35,7 +35,9 @@ final class Versions {
   /** Those that are only in {@code holdfast_batches}, by the keys of streams. */
   private final Map<String, Long> packed = new HashMap<>();
 
+  /** Random, so that others' rows have other ids; 62 bits, so that counting up cannot overflow. */
   private long lastId = UUID.randomUUID().getLeastSignificantBits() >>> 2;
+
   private int rows;
 
   private Versions(Ledger.Share share) {
@@ -56,18 +58,14 @@ final class Versions {
     return unpacked(ledger, share);
   }
 
-  /** The same without memory. */
+  /** Moves the share's packed versions to {@code holdfast_streams}, and remembers nothing. */
   static Versions unpacked(Ledger ledger, Ledger.Share share) throws SQLException {
     Map<String, Long> moved = new HashMap<>();
     for (String batch : ledger.takeBatches(share)) {
-      batch
-          .lines()
-          .forEach(
-              line -> {
-                int gap = line.indexOf(' ');
-                moved.merge(
-                    line.substring(0, gap), Long.parseLong(line.substring(gap + 1)), Math::max);
-              });
+      for (String line : batch.lines().toList()) {
+        int gap = line.indexOf(' ');
+        moved.merge(line.substring(0, gap), Long.parseLong(line.substring(gap + 1)), Math::max);
+      }
     }
     ledger.storeVersions(moved);
     return new Versions(share);
@@ -78,17 +76,17 @@ final class Versions {
     return share.equals(wanted) && rows > 0 && !isFull();
   }
 
-  /** Any other writer of the share's versions first moves this instance's rows. */
+  /** Whether nobody else has written: any other writer first unpacks, and so deletes, our rows. */
   boolean areCurrent(Ledger ledger) throws SQLException {
     return ledger.hasBatch(share, lastId);
   }
 
-  private boolean isLarge() {
+  private boolean hasTooManyStreams() {
     return known.size() >= MAX_STREAMS / share.instances();
   }
 
   private boolean isFull() {
-    return isLarge() || rows >= MAX_ROWS;
+    return hasTooManyStreams() || rows >= MAX_ROWS;
   }
 
   private void unpackIfFull(Ledger ledger) throws SQLException {
@@ -97,7 +95,7 @@ final class Versions {
       ledger.storeVersions(packed);
       rows = 0;
       packed.clear();
-      if (isLarge()) {
+      if (hasTooManyStreams()) {
         known.clear();
       }
     }
@@ -106,22 +104,23 @@ final class Versions {
   /** The versions of those streams that have one. */
   Map<String, Long> read(Ledger ledger, Collection<String> streams) throws SQLException {
     Map<String, Long> found = new HashMap<>();
-    Map<String, String> others = new HashMap<>();
+    Map<String, String> unknownByKey = new HashMap<>();
     for (String stream : streams) {
       Long version = known.get(stream);
       if (version == null) {
-        others.put(LedgerSchema.key(stream), stream);
+        unknownByKey.put(LedgerSchema.key(stream), stream);
       } else {
         found.put(stream, version);
       }
     }
     ledger
-        .versions(others.keySet())
+        .versions(unknownByKey.keySet())
         .forEach(
             (key, version) ->
                 found.put(
                     requireNonNull(
-                        others.get(key), "the column stream_key needs a case-sensitive collation"),
+                        unknownByKey.get(key),
+                        "the column stream_key needs a case-sensitive collation"),
                     version));
     return found;
   }

@@ -35,22 +35,22 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
             .orElse(LOCK),
         longer(Duration.ofMinutes(5), handlerTimeout),
         longer(SILENCE, handlerTimeout),
-        false);
+        /* readsCommitted= */ false);
   }
 
-  /** It waits for the batches in flight. */
+  /** For a transaction that locks all offsets, and so waits for the batches in flight. */
   static WaitLimits ofExclusive(Optional<Duration> handlerTimeout) {
     WaitLimits batch = ofBatch(handlerTimeout);
     return new WaitLimits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
   }
 
-  /** It waits like an exclusive transaction, but at the isolation level of its session. */
+  /** A retry waits like an exclusive transaction, but at the isolation level of its session. */
   static WaitLimits ofRetry(Optional<Duration> handlerTimeout) {
     WaitLimits exclusive = ofExclusive(handlerTimeout);
     return new WaitLimits(exclusive.lock, exclusive.answer, exclusive.silence, false);
   }
 
-  /** Its statements delete whole tables. */
+  /** A rebuild's statements empty whole tables, so their answers may take long. */
   static WaitLimits ofRebuild(Optional<Duration> handlerTimeout) {
     WaitLimits exclusive = ofExclusive(handlerTimeout);
     return new WaitLimits(
@@ -62,9 +62,9 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
   }
 
   private static Duration longer(Duration usual, Optional<Duration> other) {
-    Duration most = Duration.ofDays(10); // Twice as much fits an int of milliseconds.
+    Duration ceiling = Duration.ofDays(10); // Twice as much fits an int of milliseconds.
     return Stream.concat(Stream.of(usual), other.stream())
-        .map(limit -> limit.compareTo(most) < 0 ? limit : most)
+        .map(limit -> limit.compareTo(ceiling) < 0 ? limit : ceiling)
         .max(Comparator.naturalOrder())
         .orElseThrow();
   }

@@ -63,13 +63,16 @@ public final class CassandraSubscriptions implements SubscriptionStore {
             found ->
                 found.isPresent()
                     ? completedFuture(found.get())
-                    : feed.find(from)
-                        .thenCompose(wayBack::allowBeginning)
-                        .thenCompose(
-                            begin ->
-                                definitions(
-                                    table -> table.register(name, instances, begin.toString()))))
+                    : registerNew(name, instances, from))
         .thenApply(row -> Retirement.requireInService(Optional.of(subscription(row))));
+  }
+
+  private CompletionStage<SubscriptionRow> registerNew(
+      String name, int instances, FeedOffset from) {
+    return feed.find(from)
+        .thenCompose(wayBack::allowBeginning)
+        .thenCompose(
+            begin -> definitions(table -> table.register(name, instances, begin.toString())));
   }
 
   @Override
@@ -94,8 +97,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
             definition.firstInstances(),
             definition.nextInstances(),
             definition.build(),
-            null,
-            0);
+            /* interruption= */ null,
+            /* pauseStamp= */ 0);
     return definitions(table -> table.insert(name, row));
   }
 

@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
  * subscriptions have passed. Every node does this, one request after the other. Rows that one node
  * has deleted are gone for the others. Thread-safe.
  *
- * <p>Each run moves the beginnings of logs on, and deletes the rows that the run before has given
- * up. In between, the offset of a subscription that had just begun with such a row is stored, so
- * that the row is kept for it.
+ * <p>A row goes in two runs. The first moves the log's beginning past it, so that no new reader
+ * starts there. The second deletes it. A subscription that began at the row just before the first
+ * run has stored its offset by the second, which then keeps the row.
  *
  * <p>The present time is the earliest one that a running node has reported. So a single clock that
  * is ahead deletes nothing too early.
@@ -89,11 +89,13 @@ public final class LogRetention {
 
   /** Must be called every few seconds. Deletes in the background what is due. */
   public void maintain() {
-    retention.filter(time -> begins()).ifPresent(this::run);
+    if (retention.isPresent() && tryBeginRun()) {
+      run(retention.get());
+    }
   }
 
-  /** The pause is measured by the clock that nobody can set: see {@link LogDeletion#delete}. */
-  private synchronized boolean begins() {
+  /** Uses the monotonic clock, because a jump must not shorten the pause between two runs. */
+  private synchronized boolean tryBeginRun() {
     if (running || !clocks.remaining(interval, lastRun).isZero()) {
       return false;
     }
@@ -134,20 +136,20 @@ public final class LogRetention {
               return now.isEmpty()
                   ? completedFuture(null)
                   : readPlaces()
-                      .thenCompose(places -> delete(writers, places, now.get().minus(time)));
+                      .thenCompose(places -> trimLogs(writers, places, now.get().minus(time)));
             });
   }
 
   private CompletionStage<List<RegisteredWriter>> readWriters(
-      long from, List<RegisteredWriter> before) {
+      long from, List<RegisteredWriter> found) {
     return storage
         .readWriters(from)
         .thenCompose(
             writers -> {
-              before.addAll(writers);
+              found.addAll(writers);
               return writers.isEmpty()
-                  ? completedFuture(before)
-                  : readWriters(from + writers.size(), before);
+                  ? completedFuture(found)
+                  : readWriters(from + writers.size(), found);
             });
   }
 
@@ -191,9 +193,9 @@ public final class LogRetention {
         .toList();
   }
 
-  private CompletionStage<Void> delete(
-      List<RegisteredWriter> writers, List<Place> places, Instant before) {
-    places.forEach(place -> warnIfAbandoned(place, before));
+  private CompletionStage<Void> trimLogs(
+      List<RegisteredWriter> writers, List<Place> places, Instant cutoff) {
+    places.forEach(place -> warnIfAbandoned(place, cutoff));
     // A writer whose entry was deleted is on the list again, with another number.
     Map<UUID, Long> needed = new TreeMap<>();
     for (RegisteredWriter writer : writers) {
@@ -208,14 +210,14 @@ public final class LogRetention {
     for (RegisteredWriter writer : writers) {
       Long first = needed.remove(writer.id());
       if (first != null && !writer.isTrimmed()) {
-        all = all.thenCompose(deleted -> delete(writer, first, before));
+        all = all.thenCompose(deleted -> trimLog(writer, first, cutoff));
       }
     }
     return all;
   }
 
-  private static void warnIfAbandoned(Place place, Instant before) {
-    if (place.reportedAt().filter(time -> time.isBefore(before)).isPresent()) {
+  private static void warnIfAbandoned(Place place, Instant cutoff) {
+    if (place.reportedAt().filter(time -> time.isBefore(cutoff)).isPresent()) {
       LOG.warn(
           "Instance {} of subscription '{}' has not run since {}. The writer logs are kept for it from there on,"
               + " however long. If nobody needs it any more, run `holdfast subscriptions delete`",
@@ -226,15 +228,16 @@ public final class LogRetention {
   }
 
   /** Deletes the rows before the place where the log began in the last run, and moves that on. */
-  private CompletionStage<Void> delete(RegisteredWriter writer, long needed, Instant before) {
+  private CompletionStage<Void> trimLog(RegisteredWriter writer, long needed, Instant cutoff) {
     UUID id = writer.id();
-    Long last = begins.get(id);
-    return (last == null ? completedFuture(null) : deletion.delete(id, last, needed))
-        .thenCompose(deleted -> deletion.moveBegin(id, needed, before))
+    Long formerBegin = begins.get(id);
+    return (formerBegin == null ? completedFuture(null) : deletion.delete(id, formerBegin, needed))
+        .thenCompose(deleted -> deletion.moveBegin(id, needed, cutoff))
         .thenCompose(
             begin -> {
               begins.put(id, begin.position());
-              boolean isDeleted = last != null && last == begin.position() && needed > last;
+              boolean isDeleted =
+                  formerBegin != null && formerBegin == begin.position() && needed > formerBegin;
               if (isDeleted && begin.isLast() && writer.end().isPresent()) {
                 begins.remove(id);
                 return storage

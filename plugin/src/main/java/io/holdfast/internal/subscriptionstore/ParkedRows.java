@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -30,13 +29,15 @@ import java.util.stream.IntStream;
  * <p>A row stays in the partition of the instance that had its stream at the first start. An event
  * may have several rows: it is listed once, and removed with all of them.
  *
- * <p>A row with negative attempts is only set aside: its event has failed that often, and is still
- * retried. Users see neither it nor the rows behind it as parked.
+ * <p>A row with positive attempts waits for an operator. With 0, its event has not failed, and
+ * waits for another event, a build or a replay. A row with negative attempts is only set aside: its
+ * event has failed that often, and is still retried. Users see neither it nor the rows behind it as
+ * parked.
  *
  * @param definition any definition that the subscription has had. Events are listed with its
  *     numbers of instances
- * @param confirmName follows each read and each new row, and fails after a {@link Retirement}. A
- *     renaming removes the rows that hold streams back, and misses rows that come late
+ * @param confirmName follows each read and each new row, and fails after a {@link Retirement}.
+ *     During a renaming, a read may miss removed rows, and a new row may come too late to be copied
  */
 public record ParkedRows(
     SubscriptionStore store,
@@ -84,8 +85,8 @@ public record ParkedRows(
    */
   public CompletionStage<Optional<List<ParkedEvent>>> ofInstance(int instance) {
     SliceRange slices = InstanceSlices.slicesOf(instance, definition.instances());
-    int size = FeedFilter.NUMBER_OF_SLICES / definition.partitions();
-    return read(slices.min() / size, slices.max() / size)
+    int slicesPerPartition = FeedFilter.NUMBER_OF_SLICES / definition.partitions();
+    return read(slices.min() / slicesPerPartition, slices.max() / slicesPerPartition)
         .thenApply(
             events ->
                 Optional.of(events.stream().filter(event -> event.instance() == instance).toList()))
@@ -107,19 +108,17 @@ public record ParkedRows(
   }
 
   private CompletionStage<List<ParkedEvent>> read(int firstPartition, int lastPartition) {
-    List<CompletableFuture<List<ParkedEvent>>> reads =
-        IntStream.rangeClosed(firstPartition, lastPartition)
-            .mapToObj(partition -> store.parked(name, partition).toCompletableFuture())
-            .toList();
-    return Stages.all(reads)
+    List<Integer> partitions =
+        IntStream.rangeClosed(firstPartition, lastPartition).boxed().toList();
+    return Stages.results(partitions, partition -> store.parked(name, partition))
         .thenCompose(this::confirmed)
-        .thenApply(done -> listed(reads.stream().flatMap(read -> read.join().stream()).toList()));
+        .thenApply(found -> latestOfEach(found.stream().flatMap(List::stream).toList()));
   }
 
   /** The parked events of one stream in a range of versions, both inclusive. */
   public CompletionStage<List<ParkedEvent>> ofStream(
       String streamId, long fromVersion, long toVersion) {
-    return rows(streamId, fromVersion, toVersion).thenApply(this::listed);
+    return rows(streamId, fromVersion, toVersion).thenApply(this::latestOfEach);
   }
 
   private CompletionStage<List<ParkedEvent>> rows(
@@ -134,14 +133,14 @@ public record ParkedRows(
     return confirmName.get().thenApply(inService -> result);
   }
 
-  private List<ParkedEvent> listed(List<ParkedEvent> rows) {
+  private List<ParkedEvent> latestOfEach(List<ParkedEvent> rows) {
     Map<Key, ParkedEvent> latest = new LinkedHashMap<>();
     for (ParkedEvent row : rows) {
       latest.merge(
           Key.of(row), row, (one, other) -> one.parkedAt().isAfter(other.parkedAt()) ? one : other);
     }
     return latest.values().stream()
-        .map(row -> among(definition.instances(), row))
+        .map(row -> withInstance(definition.instances(), row))
         .sorted(
             Comparator.comparing(ParkedEvent::instance)
                 .thenComparing(ParkedEvent::streamId)
@@ -150,7 +149,7 @@ public record ParkedRows(
         .toList();
   }
 
-  private static ParkedEvent among(int instances, ParkedEvent event) {
+  private static ParkedEvent withInstance(int instances, ParkedEvent event) {
     return new ParkedEvent(
         InstanceSlices.instanceOf(event.streamId(), instances),
         event.streamId(),
@@ -164,7 +163,9 @@ public record ParkedRows(
 
   /** Adds a row. May be retried. */
   public CompletionStage<Void> park(ParkedEvent event) {
-    return store.park(name, among(definition.partitions(), event)).thenCompose(this::confirmed);
+    return store
+        .park(name, withInstance(definition.partitions(), event))
+        .thenCompose(this::confirmed);
   }
 
   /** The rows that an event has now; none if it is not parked. */

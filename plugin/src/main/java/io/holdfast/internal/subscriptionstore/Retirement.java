@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A mark that takes a subscription's name out of service. It stands in place of the stored build,
- * so that no node counts any more. Nodes of earlier releases cannot parse it, and never replace it.
+ * so every node stops its instances. Nodes of earlier releases cannot parse it, and never replace
+ * it.
  *
  * @param token identifies the deletion or the renaming
- * @param copy identifies the row under the new name, of which a late caller may insert another
- * @param other the other name of a renaming
+ * @param copy tells the row under the new name from one that a late caller inserts again
+ * @param other the other name of a renaming; empty in a deletion
  * @param build the one that the mark has replaced
  */
 public record Retirement(Stage stage, UUID token, UUID copy, String other, @Nullable String build) {

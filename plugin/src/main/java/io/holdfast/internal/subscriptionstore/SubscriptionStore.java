@@ -77,9 +77,7 @@ public interface SubscriptionStore {
       return nextInstances != 0;
     }
 
-    /**
-     * Whether the change of the number of instances that another definition asks for is still on.
-     */
+    /** Whether the rescaling that an earlier definition asks for is still in progress. */
     public boolean isHandoverOf(Subscription old) {
       return generation.equals(old.generation) && isRescaling();
     }
@@ -198,9 +196,7 @@ public interface SubscriptionStore {
   /** Deletes the row, if it has this build. */
   CompletionStage<Void> remove(String name, String build);
 
-  /**
-   * The owners of all rows of instances, also from earlier numbers of instances, and of the lease.
-   */
+  /** The owners of all rows of instances, also of former instances, and of the lease. */
   CompletionStage<Map<Integer, UUID>> owners(String name);
 
   /** Deletes the row of an instance, if it has this owner. */
@@ -225,7 +221,6 @@ public interface SubscriptionStore {
    */
   CompletionStage<Void> reset(String name, FeedOffset to);
 
-  /** Pauses a subscription or resumes it. */
   CompletionStage<Void> setPaused(String name, boolean paused);
 
   /**
@@ -254,9 +249,7 @@ public interface SubscriptionStore {
    */
   CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next);
 
-  /**
-   * Begins a generation with the next number of instances, unless that of {@code before} has ended.
-   */
+  /** Begins a generation with the next number of instances, unless {@code before}'s has ended. */
   CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning);
 
   /**

@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps the rows of subscriptions usable for each build that the schema version lets start. An
- * operation that such a build could not follow fails with effect {@code NONE}. Thread-safe.
+ * Keeps a downgrade possible: each Holdfast release that the schema version allows must understand
+ * the rows of subscriptions. An operation that such a release could not follow fails with effect
+ * {@code NONE}. Thread-safe.
  */
 final class WayBack {
   private final CassandraStorage storage;
@@ -49,6 +50,7 @@ final class WayBack {
    */
   CompletionStage<FeedOffset> ofProgress(
       FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
+    // An offset "awaits" the log entries that its reader has passed while they were undecided.
     if (!isFinal && !FeedPosition.of(offset).withoutAwaited().equals(offset)) {
       return stored.get();
     }

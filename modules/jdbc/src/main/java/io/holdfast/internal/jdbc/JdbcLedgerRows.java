@@ -43,7 +43,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     return transaction(
         connection -> {
           try {
-            return !offsets(connection, name, "").isEmpty();
+            return !instancesOf(connection, name, "").isEmpty();
           } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
               throw SubscriptionNames.rejected(
@@ -60,10 +60,8 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   public CompletionStage<Void> delete(Held subscription) {
     return transaction(
             connection -> {
-              hold(
-                  connection,
-                  subscription,
-                  offsets(connection, subscription.name(), " FOR UPDATE"));
+              Set<Integer> locked = instancesOf(connection, subscription.name(), " FOR UPDATE");
+              lockAbsentAndConfirm(connection, subscription, locked);
               deleteRows(connection, subscription.name());
               return true;
             })
@@ -75,14 +73,14 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     String from = subscription.name();
     return transaction(
             connection -> {
-              Set<Integer> locked = offsets(connection, from, " FOR UPDATE");
-              if (!offsets(connection, to, "").isEmpty()) {
+              Set<Integer> locked = instancesOf(connection, from, " FOR UPDATE");
+              if (!instancesOf(connection, to, "").isEmpty()) {
                 return false; // An earlier call has moved them.
               } else if (locked.isEmpty()) {
                 throw SubscriptionNames.rejected(
                     from, "this database has none of its offsets. Name the right one");
               }
-              hold(connection, subscription, locked);
+              lockAbsentAndConfirm(connection, subscription, locked);
               deleteRows(connection, to); // A name without offsets may have left a stamp.
               for (String table : TABLES) {
                 update(
@@ -104,11 +102,11 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   }
 
   /**
-   * No lock shows the first transaction of an instance, but only one of two can insert its row. The
-   * offset that is inserted here means "where the subscription began".
+   * Keeps out the instances that have no row to lock yet: inserts their rows, so that their own
+   * first insert cannot succeed. The offset "n/" means "where the subscription began".
    */
-  private static void hold(Connection connection, Held subscription, Set<Integer> locked)
-      throws SQLException {
+  private static void lockAbsentAndConfirm(
+      Connection connection, Held subscription, Set<Integer> locked) throws SQLException {
     for (int instance = 0; instance < subscription.instances(); instance++) {
       if (!locked.contains(instance)) {
         update(
@@ -122,7 +120,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     Blocking.await(subscription.confirm().get());
   }
 
-  private static Set<Integer> offsets(Connection connection, String name, String lock)
+  private static Set<Integer> instancesOf(Connection connection, String name, String lock)
       throws SQLException {
     try (PreparedStatement query =
         connection.prepareStatement(

@@ -61,9 +61,7 @@ public record Build(
    */
   public record Stored(
       Build build, String node, Phase phase, UUID token, BuildHistory lineage, boolean hasLedger) {
-    /**
-     * Whether a start of the other build is a step back, so that it waits until this one is gone.
-     */
+    /** Whether the other build is a step back, and so must wait until this one has no nodes. */
     public boolean outranks(Build other) {
       return !other.covers(build) && (build.covers(other) || lineage.cameBefore(other, build));
     }
@@ -104,10 +102,10 @@ public record Build(
           }
         });
     SliceRange slices = filter.sliceRange();
-    List<Object> all =
+    List<Object> identity =
         List.of(service, filter.conditions(), slices.min(), slices.max(), types, keepsOrder);
     return new Build(
-        hash(JSON.valueToTree(all).toString()),
+        hash(JSON.valueToTree(identity).toString()),
         service,
         filter.conditions(),
         slices,
@@ -143,7 +141,7 @@ public record Build(
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().replace("-", "");
   }
 
-  /** Whether no other build is stored. */
+  /** Whether this build may run the subscription: the row names it, or names none. */
   public boolean countsIn(Subscription definition) {
     String stored = definition.build();
     return stored == null || stored.startsWith(id);

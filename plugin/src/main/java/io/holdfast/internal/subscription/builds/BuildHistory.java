@@ -18,10 +18,13 @@ import java.util.stream.Stream;
  * build or filter that comes back awaits the build that it replaces, and {@linkplain Selection
  * defers} events for it. A new one applies at once.
  *
- * <p>The types that accepted rollbacks have given up are one more entry of the order, because nodes
- * of earlier releases keep its entries, and drop fields that they do not know. The entry names the
- * build that may skip these types. So it does not count for another build that such a node stores,
- * which may have brought a type back.
+ * <p>For example, A is deployed, then B with a new event type, and then A again. A came before B,
+ * so B is <em>awaited</em>, and events of that type are parked. If an operator accepts the
+ * rollback, the type is <em>abandoned</em>: handlers of typed streams skip it.
+ *
+ * <p>Abandoned types are one more entry of the order, {@code build-type-type}, because earlier
+ * releases would drop a new field. The entry holds only for the build that it names: a node of such
+ * a release may store another build, which brings a type back.
  *
  * @param order hashes of builds and of filters, the latest last
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
@@ -41,36 +44,36 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     return List.of(build.filterId(), build.shortId());
   }
 
-  /** The lineage after a build has replaced the stored one. */
+  /** The history after a build has replaced the stored one. */
   public BuildHistory after(Build stored, Build next) {
-    boolean isBack =
+    boolean isRollback =
         !next.covers(stored)
             && (next.hasFilterOf(stored)
                 ? cameBefore(next, stored)
                 : cameBefore(next.filterId(), stored.filterId()));
-    Set<String> all = new LinkedHashSet<>(order);
-    List<Build> open = new ArrayList<>(awaited);
-    if (isBack) {
-      open.add(stored);
+    Set<String> nextOrder = new LinkedHashSet<>(order);
+    List<Build> stillAwaited = new ArrayList<>(awaited);
+    if (isRollback) {
+      stillAwaited.add(stored);
     }
-    open.removeIf(next::covers);
-    if (open.isEmpty()) {
-      hashes(next).forEach(all::remove);
+    stillAwaited.removeIf(next::covers);
+    if (stillAwaited.isEmpty()) {
+      hashes(next).forEach(nextOrder::remove);
     }
-    all.addAll(hashes(next));
-    return new BuildHistory(entries(all, next, abandonedBy(stored).stream()), open);
+    nextOrder.addAll(hashes(next));
+    return new BuildHistory(entries(nextOrder, next, abandonedBy(stored).stream()), stillAwaited);
   }
 
   /** The hashes in an order, and then the abandoned types that the build does not know. */
   private static List<String> entries(Set<String> order, Build build, Stream<String> abandoned) {
-    List<String> all = new ArrayList<>(order);
-    all.removeIf(entry -> entry.contains(WITHOUT));
+    List<String> nextOrder = new ArrayList<>(order);
+    nextOrder.removeIf(entry -> entry.contains(WITHOUT));
     List<String> types =
         abandoned.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
     if (!types.isEmpty()) {
-      all.add(build.shortId() + WITHOUT + String.join(WITHOUT, types));
+      nextOrder.add(build.shortId() + WITHOUT + String.join(WITHOUT, types));
     }
-    return all.stream().skip(Math.max(0, all.size() - MAX_ORDER)).toList();
+    return nextOrder.stream().skip(Math.max(0, nextOrder.size() - MAX_ORDER)).toList();
   }
 
   /** The hashes of the types that only the builds of accepted rollbacks knew. */
@@ -90,17 +93,15 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     return order.contains(one) && order.indexOf(one) < order.indexOf(other);
   }
 
-  /**
-   * The lineage in which the stored build is the latest, and the awaited ones were never started.
-   */
+  /** The history in which the stored build is the latest, and the awaited ones never ran. */
   BuildHistory accepting(Build stored) {
-    Set<String> all = new LinkedHashSet<>(order);
-    awaited.forEach(build -> hashes(build).forEach(all::remove));
-    hashes(stored).forEach(all::remove);
-    all.addAll(hashes(stored));
+    Set<String> nextOrder = new LinkedHashSet<>(order);
+    awaited.forEach(build -> hashes(build).forEach(nextOrder::remove));
+    hashes(stored).forEach(nextOrder::remove);
+    nextOrder.addAll(hashes(stored));
     Stream<String> types = awaited.stream().flatMap(build -> build.types().stream());
     return new BuildHistory(
-        entries(all, stored, Stream.concat(abandonedBy(stored).stream(), types)), List.of());
+        entries(nextOrder, stored, Stream.concat(abandonedBy(stored).stream(), types)), List.of());
   }
 
   /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */

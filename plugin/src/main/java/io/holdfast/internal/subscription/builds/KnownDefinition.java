@@ -51,7 +51,7 @@ public final class KnownDefinition {
     return parse(in).build();
   }
 
-  /** Each poll needs the result, and the text seldom changes. */
+  /** Caches its last result: each poll needs it, and the text seldom changes. */
   private Parsed parse(Subscription in) {
     String text = in.build();
     Parsed last = parsed;

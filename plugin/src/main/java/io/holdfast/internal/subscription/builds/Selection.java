@@ -57,7 +57,7 @@ public final class Selection {
   private final FeedFilter own;
   private final List<Build> awaited;
   private final Map<String, Integer> knownTypes;
-  private final List<FeedFilter> others;
+  private final List<FeedFilter> awaitedFilters;
   private final FeedFilter widest;
   private final String reason;
 
@@ -79,12 +79,12 @@ public final class Selection {
     this.store = consumer.store();
     this.own = consumer.filter();
     this.payloadType = consumer.handling().payloadType();
-    BuildHistory lineage =
+    BuildHistory history =
         stored.map(Build.Stored::lineage).orElseGet(() -> BuildHistory.beginningWith(build));
-    this.awaited = lineage.awaited();
-    this.abandoned = lineage.abandonedBy(running);
+    this.awaited = history.awaited();
+    this.abandoned = history.abandonedBy(running);
     this.knownTypes = store.knownTypes();
-    this.others = awaited.stream().map(other -> including(List.of(other), build)).toList();
+    this.awaitedFilters = awaited.stream().map(other -> including(List.of(other), build)).toList();
     this.widest =
         awaited.isEmpty()
             ? own
@@ -108,11 +108,11 @@ public final class Selection {
             .slices(
                 builds.stream().mapToInt(build -> build.slices().min()).min().orElseThrow(),
                 builds.stream().mapToInt(build -> build.slices().max()).max().orElseThrow());
-    String[] entities = anyOf(builds, build -> build.values("entityType"));
-    String[] categories = anyOf(builds, build -> build.values("category"));
-    String[] tags = anyOf(builds, build -> build.values("tag"));
+    String[] entities = union(builds, build -> build.values("entityType"));
+    String[] categories = union(builds, build -> build.values("category"));
+    String[] tags = union(builds, build -> build.values("tag"));
     String[] types =
-        anyOf(
+        union(
             builds,
             build -> {
               Set<String> named = new HashSet<>(build.sources());
@@ -131,7 +131,7 @@ public final class Selection {
   }
 
   /** The values of a condition in all builds; none if one of them lacks the condition. */
-  private static String[] anyOf(List<Build> builds, Function<Build, Set<String>> condition) {
+  private static String[] union(List<Build> builds, Function<Build, Set<String>> condition) {
     List<Set<String>> all = builds.stream().map(condition).toList();
     return all.contains(Set.<String>of())
         ? new String[0]
@@ -152,7 +152,7 @@ public final class Selection {
     return !awaited.isEmpty();
   }
 
-  /** The text in the rows of deferred events. Nodes of releases compare it, so it must stay. */
+  /** The text in the rows of deferred events. Earlier releases compare it, so it must stay. */
   public String reason() {
     return reason;
   }
@@ -190,9 +190,7 @@ public final class Selection {
       if (isForHandler(part.event())) {
         kept.add(part);
       } else if (part.last() && before != null && !before.last()) {
-        kept.set(
-            kept.size() - 1,
-            new FeedEvent(before.event(), part.offset(), true, before.storedBytes()));
+        kept.set(kept.size() - 1, asLastPart(before, part.offset()));
       }
     }
     return kept;
@@ -208,24 +206,25 @@ public final class Selection {
 
   public CompletionStage<Boolean> defers(String stream, long version) {
     return awaitsBuilds()
-        ? read(own, stream, version).thenCompose(found -> defers(stream, version, found))
+        ? read(own, stream, version).thenCompose(found -> needsAwaitedBuild(stream, version, found))
         : completedFuture(false);
   }
 
-  private CompletionStage<Boolean> defers(String stream, long version, Found found) {
-    CompletionStage<Boolean> any =
+  /** Whether an awaited build knows a newer type, or selects more than the own filter has found. */
+  private CompletionStage<Boolean> needsAwaitedBuild(String stream, long version, Found found) {
+    CompletionStage<Boolean> isDeferred =
         completedFuture(
             found.parts().stream().anyMatch(this::isUnknown)
                 || found.unreadableType().filter(this::hasNewerVersion).isPresent());
-    for (FeedFilter other : others) {
-      any =
-          any.thenCompose(
+    for (FeedFilter other : awaitedFilters) {
+      isDeferred =
+          isDeferred.thenCompose(
               known ->
                   known
                       ? completedFuture(true)
                       : read(other, stream, version).thenApply(wanted -> !found.includes(wanted)));
     }
-    return any;
+    return isDeferred;
   }
 
   private boolean isUnknown(StreamDomainEvent<?> event) {
@@ -249,8 +248,8 @@ public final class Selection {
   }
 
   /**
-   * The deliveries for the instance, given all those that the {@link #widest} filter has of one
-   * stored event.
+   * Narrows one stored event, as the {@link #widest} filter has read it, to the parts that the own
+   * filter selects, or replaces it with a {@link Delivery.Deferred}.
    */
   public CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
     if (!awaitsBuilds()
@@ -265,7 +264,7 @@ public final class Selection {
     return read(own, last.streamId(), last.version())
         .thenCompose(
             found ->
-                defers(last.streamId(), last.version(), found)
+                needsAwaitedBuild(last.streamId(), last.version(), found)
                     .thenApply(defers -> defers ? deferred : ownParts(whole, found)));
   }
 
@@ -282,16 +281,15 @@ public final class Selection {
                     ? !found.has(part.part())
                     : found.parts().isEmpty()));
     if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
-      kept.set(
-          kept.size() - 1,
-          new Delivery.Given(
-              new FeedEvent(
-                  last.event().event(),
-                  whole.get(whole.size() - 1).offset(),
-                  true,
-                  last.event().storedBytes())));
+      FeedOffset end = whole.get(whole.size() - 1).offset();
+      kept.set(kept.size() - 1, new Delivery.Given(asLastPart(last.event(), end)));
     }
     return kept;
+  }
+
+  /** If the last part of an event is left out, the one before must move the offset past it. */
+  private static FeedEvent asLastPart(FeedEvent part, FeedOffset end) {
+    return new FeedEvent(part.event(), end, /* last= */ true, part.storedBytes());
   }
 
   /** Reads the parts of an event that the own filter selects; none if the event is deleted. */

@@ -32,13 +32,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out what the {@link HostingRule} decides about the stored build. Thread-safe.
  *
- * <p>A node shows its build to the members, and then changes the stored token. A node that wants to
- * replace the build reads the token, asks all members, and writes if the token is unchanged. So it
- * overlooks no member whose start has completed. Nodes outside of the cluster cannot be asked: they
- * count as gone after an orderly stop, or after three heartbeat intervals without a write.
+ * <p>A build must not be replaced as gone just when one of its nodes starts. So a starting node
+ * first makes its build visible to the members, and then changes the stored token. A replacing node
+ * reads the token, asks all members, and writes only if the token is unchanged. So it overlooks no
+ * member whose start has completed. Nodes outside of the cluster cannot be asked: they count as
+ * gone after an orderly stop, or after three heartbeat intervals without a write.
  */
 public final class BuildElection {
-  private record Sign(UUID token, Optional<Progress> report, Moment since) {}
+  private record SignOfLife(UUID token, Optional<Progress> report, Moment since) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(BuildElection.class);
 
@@ -46,25 +47,27 @@ public final class BuildElection {
   private final Members members;
   private final Clocks clocks;
   private final Duration heartbeat;
+  private final Duration maxSilence;
 
   /** The stored build when the node had begun to show its own. */
-  private volatile @Nullable Subscription first;
+  private volatile @Nullable Subscription rowAtStart;
 
-  private volatile Moment stored;
+  private volatile Moment lastWriteAt;
 
   @GuardedBy("this")
-  private @Nullable Sign sign;
+  private @Nullable SignOfLife sign;
 
   /** When instance 0 of another build was last seen to report; null while this build counts. */
   @GuardedBy("this")
-  private @Nullable Moment reported;
+  private @Nullable Moment otherReportedAt;
 
   public BuildElection(LocalSubscription local, Members members) {
     this.local = local;
     this.members = members;
     this.clocks = local.clocks();
     this.heartbeat = local.settings().heartbeatInterval();
-    this.stored = clocks.now();
+    this.maxSilence = heartbeat.multipliedBy(3);
+    this.lastWriteAt = clocks.now();
   }
 
   HostingRule rule() {
@@ -80,8 +83,8 @@ public final class BuildElection {
         .read()
         .thenCompose(
             now -> {
-              Subscription before = Objects.requireNonNullElse(first, now);
-              first = before;
+              Subscription before = Objects.requireNonNullElse(rowAtStart, now);
+              rowAtStart = before;
               boolean isRenewed = !Objects.equals(now.build(), before.build());
               return decide(
                   now,
@@ -95,18 +98,17 @@ public final class BuildElection {
   CompletionStage<Boolean> follow(Subscription now) {
     if (local.build().countsIn(now)) {
       synchronized (this) {
-        reported = null;
+        otherReportedAt = null;
       }
     }
-    boolean isDue = clocks.remaining(heartbeat, stored).isZero();
-    return local
-        .storedBuild(now)
-        .filter(any -> !local.isNodeStopping())
-        .map(row -> decide(now, evidence -> rule().atPoll(row, isDue, evidence), Evidence.NONE))
-        .orElse(completedFuture(true));
+    boolean isDue = clocks.remaining(heartbeat, lastWriteAt).isZero();
+    Optional<Stored> row = local.storedBuild(now);
+    return row.isEmpty() || local.isNodeStopping()
+        ? completedFuture(true)
+        : decide(now, evidence -> rule().atPoll(row.get(), isDue, evidence), Evidence.NONE);
   }
 
-  /** The node must no longer show its build. */
+  /** Records the stop of a build's last node. Members must no longer find the build here. */
   public CompletionStage<Boolean> leave() {
     return local
         .read()
@@ -143,12 +145,8 @@ public final class BuildElection {
       case LIFE ->
           local
               .report(0)
-              .thenApply(
-                  report ->
-                      new Evidence(
-                          Optional.of(life(row, report)),
-                          known.hasBuild(),
-                          known.hasSubscription()));
+              .thenApply(report -> Optional.of(life(row, report)))
+              .thenApply(life -> new Evidence(life, known.hasBuild(), known.hasSubscription()));
       case BUILD_IN_CLUSTER ->
           members
               .anyHas(row.build())
@@ -161,21 +159,20 @@ public final class BuildElection {
     };
   }
 
+  /** Whether another build lives, judged by changes of its token and of instance 0's report. */
   private synchronized Life life(Stored other, Optional<Progress> report) {
     if (other.phase() == Build.Phase.STOPPED
         && report.stream().allMatch(last -> last.state().equals(State.STOPPED.name()))) {
       return Life.NONE;
     }
-    Sign last = sign;
-    if (reported == null || last == null || !last.report().equals(report)) {
-      reported = clocks.now();
+    SignOfLife last = sign;
+    if (otherReportedAt == null || last == null || !last.report().equals(report)) {
+      otherReportedAt = clocks.now();
     }
     if (last != null && last.token().equals(other.token()) && last.report().equals(report)) {
-      return clocks.remaining(heartbeat.multipliedBy(3), last.since()).isZero()
-          ? Life.NONE
-          : Life.UNCERTAIN;
+      return clocks.remaining(maxSilence, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
     }
-    sign = new Sign(other.token(), report, clocks.now());
+    sign = new SignOfLife(other.token(), report, clocks.now());
     return last == null || last.report().equals(report) ? Life.UNCERTAIN : Life.SEEN;
   }
 
@@ -187,9 +184,9 @@ public final class BuildElection {
   /** How long the instances of another build have been overdue with their reports. */
   synchronized Duration unattended() {
     return Duration.ofNanos(
-        reported == null
+        otherReportedAt == null
             ? 0
-            : Math.max(0, clocks.nanosSince(reported) - heartbeat.multipliedBy(3).toNanos()));
+            : Math.max(0, clocks.nanosSince(otherReportedAt) - maxSilence.toNanos()));
   }
 
   private RejectedException refusal(Stored other) {
@@ -202,7 +199,7 @@ public final class BuildElection {
 
   private CompletionStage<Boolean> store(Subscription before, Build.Phase phase) {
     Build own = local.build();
-    stored = clocks.now();
+    lastWriteAt = clocks.now();
     Stored next =
         new Stored(
             own,

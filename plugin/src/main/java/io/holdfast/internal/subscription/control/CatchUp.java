@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * One call of {@code awaitCaughtUp}. For each instance, it reads the events after the stored
  * offset, and waits for them like {@code awaitHandled}. Then it waits for the parked events that
  * the instance replays by itself, and for the callbacks of earlier erasures. If it cannot tell yet,
- * it looks again later. Thread-safe.
+ * it looks again later: each step returns the delay until then, or empty if the instance has caught
+ * up. Thread-safe.
  */
 public final class CatchUp {
   /** The most streams of an instance whose events are waited for at the same time. */
@@ -95,12 +96,12 @@ public final class CatchUp {
         .thenAccept(
             last -> {
               lastErasure = last;
-              look(local);
+              checkInstances(local);
             });
   }
 
   /** Each look is complete by itself, because the number of instances may have changed. */
-  private void look(LocalSubscription local) {
+  private void checkInstances(LocalSubscription local) {
     local
         .read()
         .thenCompose(
@@ -123,35 +124,19 @@ public final class CatchUp {
     if (left.isZero() || local.isClosed()) {
       giveUp();
     } else if (!result.isDone()) {
-      clocks.pause(pause.compareTo(left) < 0 ? pause : left).thenRun(() -> look(local));
+      clocks.pause(pause.compareTo(left) < 0 ? pause : left).thenRun(() -> checkInstances(local));
     }
   }
 
-  /** Returns the delay until the next look; empty if the instance has caught up. */
   private CompletionStage<Optional<Duration>> catchUp(
       LocalSubscription local, Subscription now, int instance) {
     return local
         .report(instance)
-        .thenCompose(
-            reported ->
-                withPosition(
-                    local,
-                    now,
-                    instance,
-                    reported,
-                    position ->
-                        EventsAhead.read(local.reads(now, instance), position.offset())
-                            .thenCompose(
-                                ahead ->
-                                    awaitEvents(local, now, instance, reported, position, ahead))));
+        .thenCompose(reported -> catchUpFromStore(local, now, instance, reported));
   }
 
-  private CompletionStage<Optional<Duration>> withPosition(
-      LocalSubscription local,
-      Subscription now,
-      int instance,
-      Optional<Progress> reported,
-      Function<Position, CompletionStage<Optional<Duration>>> next) {
+  private CompletionStage<Optional<Duration>> catchUpFromStore(
+      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported) {
     Duration pause = local.settings().pollInterval();
     CompletionStage<Optional<Position>> read = local.progress().read(now, instance, reported);
     // A read that waits for the handler must not keep the caller from learning the lag.
@@ -176,7 +161,10 @@ public final class CatchUp {
               }
               return position.isEmpty()
                   ? notYet(pause, State.STOPPED, null, "its number of instances is changing")
-                  : next.apply(position.get());
+                  : EventsAhead.read(local.reads(now, instance), position.get().offset())
+                      .thenCompose(
+                          ahead ->
+                              awaitEvents(local, now, instance, reported, position.get(), ahead));
             })
         .thenCompose(stage -> stage);
   }
@@ -194,14 +182,12 @@ public final class CatchUp {
     State state = state(local, reported);
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
     int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
-    return Stages.results(
-            Math.min(chains, events.size()),
-            chain ->
-                Stages.oneByOne(
-                    IntStream.iterate(chain, i -> i < events.size(), i -> i + chains)
-                        .mapToObj(events::get)
-                        .toList(),
-                    awaited -> handled(awaited.in(now.generation()))))
+    Function<Integer, CompletionStage<Void>> awaitChain =
+        chain ->
+            Stages.oneByOne(
+                IntStream.iterate(chain, i -> i < events.size(), i -> i + chains).boxed().toList(),
+                i -> awaitPassed(events.get(i).in(now.generation())));
+    return Stages.results(Math.min(chains, events.size()), awaitChain)
         .thenCompose(handled -> awaitReplays(local, now, instance, state, from))
         .thenCompose(
             pause ->
@@ -255,8 +241,8 @@ public final class CatchUp {
   }
 
   /**
-   * A restore may have undone a replay. Such an event is before the offset, and neither handled nor
-   * parked.
+   * Waits for parked events that need no operator. That includes those whose replay a restore has
+   * undone: the ledger lists them again, but they have no row yet.
    */
   private CompletionStage<Optional<Duration>> awaitReplays(
       LocalSubscription local, Subscription now, int instance, State state, Position position) {
@@ -284,7 +270,7 @@ public final class CatchUp {
                         "instance %s has parked events to replay".formatted(instance)));
   }
 
-  private CompletionStage<Void> handled(AwaitedEvents events) {
+  private CompletionStage<Void> awaitPassed(AwaitedEvents events) {
     return calls
         .await(events, clocks.remaining(timeout, began))
         .exceptionallyCompose(

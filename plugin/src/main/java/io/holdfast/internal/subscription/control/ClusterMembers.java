@@ -28,8 +28,9 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * The members of Pekko's cluster, which show what they have by the names of actors. With a store in
- * memory, or in an actor system without Pekko Cluster, the node is alone. Thread-safe.
+ * The members of Pekko's cluster. A node shows that it has a build or an instance by running an
+ * actor with an agreed name, and others ask by looking that name up. With a store in memory, or in
+ * an actor system without Pekko Cluster, the node is alone. Thread-safe.
  */
 final class ClusterMembers implements Members, OffsetWitnesses {
   private static final String SETTINGS = "pekko.cluster.sharded-daemon-process.";
@@ -142,18 +143,18 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   @Override
   public CompletionStage<Boolean> anyHas(Build build) {
-    return ask(others(), List.of(markerName(build)));
+    return anyHasActor(others(), List.of(markerName(build)));
   }
 
   @Override
   public CompletionStage<Boolean> anyHasSubscription() {
-    return ask(reachable(), List.of(callerName()));
+    return anyHasActor(reachable(), List.of(callerName()));
   }
 
   /** Nodes of earlier releases run instances as a Sharded Daemon Process. */
   @Override
   public CompletionStage<Boolean> anyRuns(int instance) {
-    return ask(
+    return anyHasActor(
         reachable(),
         List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
   }
@@ -161,7 +162,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   @Override
   public CompletionStage<Boolean> exist() {
     return view().isUp()
-        ? ask(others(), List.of(witnessName()))
+        ? anyHasActor(others(), List.of(witnessName()))
         : failedFuture(new IllegalStateException("this node is not up in its cluster"));
   }
 
@@ -179,13 +180,13 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return others().filter(member -> !unreachable.contains(member));
   }
 
-  private CompletionStage<Boolean> ask(Stream<Member> members, List<String> paths) {
+  private CompletionStage<Boolean> anyHasActor(Stream<Member> members, List<String> paths) {
     return members
-        .flatMap(member -> paths.stream().map(path -> has(member, path)))
+        .flatMap(member -> paths.stream().map(path -> hasActor(member, path)))
         .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
   }
 
-  private CompletionStage<Boolean> has(Member member, String path) {
+  private CompletionStage<Boolean> hasActor(Member member, String path) {
     return Patterns.ask(
             system.classicSystem().actorSelection(member.address() + "/system/" + path),
             new Identify(path),

@@ -86,7 +86,7 @@ final class HandledCalls {
 
   /** Waits for stored events. */
   CompletionStage<Void> await(AwaitedEvents events, Duration timeout) {
-    return await(events, timeout, true, () -> completedFuture(events.toVersion()));
+    return submit(events, timeout, /* isWanted= */ true, () -> completedFuture(events.toVersion()));
   }
 
   /** Waits for an event, after a check that it is stored. */
@@ -96,8 +96,8 @@ final class HandledCalls {
       throw new IllegalArgumentException(
           "version %s of stream '%s': must be at least 1".formatted(version, streamId));
     }
-    return await(
-        new AwaitedEvents(streamId, version, version, 0, generation),
+    return submit(
+        new AwaitedEvents(streamId, version, version, /* recordedAtMillis= */ 0, generation),
         timeout,
         consumer.filter().includesStream(streamId),
         () -> streamVersion(streamId, version));
@@ -125,7 +125,7 @@ final class HandledCalls {
   /**
    * @param isWanted false if the filter excludes the stream, so that the events need only be stored
    */
-  private CompletionStage<Void> await(
+  private CompletionStage<Void> submit(
       AwaitedEvents events,
       Duration timeout,
       boolean isWanted,

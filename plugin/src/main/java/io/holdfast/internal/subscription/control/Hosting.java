@@ -41,46 +41,41 @@ public final class Hosting {
   private final LocalSubscription local;
   private final EventLoop loop;
   private final Members members;
-  private final BuildElection succession;
+  private final BuildElection election;
   private final Instances instances;
 
   /** A token for each reservation, because an answer may come when the next one has begun. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
 
-  /**
-   * The instances that have begun lately. One that another cluster has taken is not taken back at
-   * once.
-   */
-  private final Set<Integer> begun = new HashSet<>();
+  /** These do not begin again yet, or two clusters would keep taking them from each other. */
+  private final Set<Integer> recentlyBegun = new HashSet<>();
 
   private Subscription definition;
   private Set<?> removed = Set.of();
 
-  /**
-   * When this node last learned of a removed member. It cannot tell how long ago that was removed.
-   */
+  /** When this node last learned of a removed member; the time of the removal is not known. */
   private @Nullable Moment lastRemoval;
 
   public Hosting(
       LocalSubscription local,
       EventLoop loop,
       Members members,
-      BuildElection succession,
+      BuildElection election,
       Instances instances) {
     this.local = local;
     this.loop = loop;
     this.members = members;
-    this.succession = succession;
+    this.election = election;
     this.instances = instances;
     this.definition = local.definition();
     instances.counted(definition.instances());
-    keepAlive();
+    forgetBegunPeriodically();
     pollLater();
   }
 
-  private void keepAlive() {
-    begun.clear();
-    loop.after(members.keepAlive(), this::keepAlive);
+  private void forgetBegunPeriodically() {
+    recentlyBegun.clear();
+    loop.after(members.keepAlive(), this::forgetBegunPeriodically);
   }
 
   private void pollLater() {
@@ -91,7 +86,7 @@ public final class Hosting {
             if (failure == null) {
               polled(local.definition());
             } else {
-              succession.missedPoll();
+              election.missedPoll();
               pollLater();
             }
           });
@@ -100,7 +95,7 @@ public final class Hosting {
 
   private void polled(Subscription read) {
     if (read.instances() != definition.instances()) {
-      begun.clear();
+      recentlyBegun.clear();
       instances.counted(read.instances());
     }
     if (!Objects.equals(read.interruption(), definition.interruption())) {
@@ -109,31 +104,31 @@ public final class Hosting {
           local.handling().calls().interruption("an operator has interrupted the handler"));
     }
     definition = read;
-    local.meters().unattended(succession.unattended());
+    local.meters().unattended(election.unattended());
     place();
     loop.whenComplete(
-        completedStage(read).thenCompose(succession::follow), (isStored, failure) -> pollLater());
+        completedStage(read).thenCompose(election::follow), (isStored, failure) -> pollLater());
   }
 
   /** Starts and stops instances. Should be called when the node's peers have changed. */
   public void place() {
-    boolean wasCalm = isCalm();
+    boolean couldAskAll = canAskAll();
     Set<Integer> share =
-        local.isClosed() ? Set.of() : succession.rule().share(local.name(), definition);
-    begun.retainAll(share);
+        local.isClosed() ? Set.of() : election.rule().share(local.name(), definition);
+    recentlyBegun.retainAll(share);
     for (int number : List.copyOf(reserved.keySet())) {
       if (!share.contains(number)) {
         instances.stop(number);
       }
     }
     for (int number : share) {
-      if (!begun.contains(number) && !reserved.containsKey(number)) {
-        reserve(number, wasCalm);
+      if (!recentlyBegun.contains(number) && !reserved.containsKey(number)) {
+        reserve(number, couldAskAll);
       }
     }
   }
 
-  private void reserve(int number, boolean wasCalm) {
+  private void reserve(int number, boolean couldAskAll) {
     Object token = new Object();
     reserved.put(number, token);
     instances.reserve(number);
@@ -141,7 +136,7 @@ public final class Hosting {
         members.anyRuns(number),
         (isTaken, failure) -> {
           boolean isUnclaimed = Boolean.FALSE.equals(isTaken);
-          if (isUnclaimed && !(wasCalm && isCalm())) {
+          if (isUnclaimed && !(couldAskAll && canAskAll())) {
             loop.whenComplete(
                 local.report(number),
                 (report, unread) ->
@@ -157,7 +152,7 @@ public final class Hosting {
       return;
     }
     if (mayBegin) {
-      begun.add(number);
+      recentlyBegun.add(number);
       instances.begin(number);
     } else {
       instances.stop(number);
@@ -165,7 +160,7 @@ public final class Hosting {
   }
 
   /** Whether each node that may run an instance can be asked. */
-  private boolean isCalm() {
+  private boolean canAskAll() {
     Members.View view = members.view();
     if (!removed.containsAll(view.removed())) {
       lastRemoval = local.clocks().now();

@@ -84,7 +84,11 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
         .orElseGet(() -> other.outranks(own) ? new GiveWay() : store(phase()));
   }
 
-  /** Services may share the name of their actor systems, and one service may change it. */
+  /**
+   * Keeps another service from taking the subscription; empty if the start may go on. A name proves
+   * little: services may share that of their actor systems, and one may change it. So in doubt, the
+   * stored build must be dead, or a member of this cluster must have the subscription.
+   */
   private Optional<Decision> objection(Stored other, Evidence evidence) {
     boolean hasSameName = own.service().equals(other.build().service());
     boolean hasSameFilter = own.hasFilterOf(other.build());

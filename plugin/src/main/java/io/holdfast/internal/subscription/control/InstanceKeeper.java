@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -41,14 +42,14 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       LocalSubscription local,
       SubscriptionRegistry registry,
       ClusterMembers members,
-      BuildElection succession,
+      BuildElection election,
       ActorRef<Message> caller) {
     super(context, timers);
     this.local = local;
     this.registry = registry;
     this.members = members;
     this.caller = caller;
-    this.hosting = new Hosting(local, this, members, succession, this);
+    this.hosting = new Hosting(local, this, members, election, this);
     context
         .getSystem()
         .receptionist()
@@ -69,7 +70,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       LocalSubscription local,
       SubscriptionRegistry registry,
       ClusterMembers members,
-      BuildElection succession) {
+      BuildElection election) {
     ActorRef<Message> caller =
         actors.start(CallerActor.create(local, registry), members.callerName());
     actors.start(
@@ -78,28 +79,22 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
                 Behaviors.setup(
                     context ->
                         new InstanceKeeper(
-                            context, timers, local, registry, members, succession, caller))),
+                            context, timers, local, registry, members, election, caller))),
         members.keeperName());
     return caller;
   }
 
   @Override
   public void reserve(int number) {
-    ActorRef<Message> child =
-        getContext()
-            .spawn(
-                Behaviors.receive(Message.class)
-                    .onMessageEquals(
-                        Begin.BEGIN,
-                        () ->
-                            InstanceActor.create(
-                                local,
-                                number,
-                                registry.instanceKey(local.name(), number),
-                                new ParkedEvents(local)::replayDue))
-                    .onMessageEquals(InstanceActor.Stop.STOP, Behaviors::stopped)
-                    .build(),
-                Integer.toString(number));
+    ServiceKey<Message> key = registry.instanceKey(local.name(), number);
+    Behavior<Message> reserved =
+        Behaviors.receive(Message.class)
+            .onMessageEquals(
+                Begin.BEGIN,
+                () -> InstanceActor.create(local, number, key, new ParkedEvents(local)::replayDue))
+            .onMessageEquals(InstanceActor.Stop.STOP, Behaviors::stopped)
+            .build();
+    ActorRef<Message> child = getContext().spawn(reserved, Integer.toString(number));
     children.put(number, child);
     getContext().watch(child);
   }

@@ -25,18 +25,18 @@ record ParkedEvents(LocalSubscription local) {
     return read().thenCompose(this::replay);
   }
 
-  /** Replays one event after the other. */
   CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events) {
-    return replay(events, false);
+    return replayWithLease(events, /* retries= */ false);
   }
 
   /** Replays for an instance. Under {@code parkStream}, each event gets all its attempts. */
   CompletionStage<ReplayedEvents> replayDue(List<ParkedEvent> events) {
     FailurePolicy policy = local.handling().policy();
-    return replay(events, policy.keepsOrder() && policy.maxParked() > 0);
+    return replayWithLease(events, policy.keepsOrder() && policy.maxParked() > 0);
   }
 
-  private CompletionStage<ReplayedEvents> replay(List<ParkedEvent> events, boolean retries) {
+  private CompletionStage<ReplayedEvents> replayWithLease(
+      List<ParkedEvent> events, boolean retries) {
     return events.isEmpty()
         ? completedFuture(Replay.NONE)
         : ReplayLease.during(

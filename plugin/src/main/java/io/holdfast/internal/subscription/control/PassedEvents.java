@@ -42,18 +42,18 @@ final class PassedEvents {
   private final Moment began;
 
   /** The time in which an instance stores its offset after it has parked an event. */
-  private final Duration storing;
+  private final Duration maxReportDelay;
 
   PassedEvents(LocalSubscription local) {
     this.local = local;
     this.clocks = local.clocks();
     this.began = clocks.now();
-    this.storing = local.settings().heartbeatInterval().multipliedBy(3);
+    this.maxReportDelay = local.settings().heartbeatInterval().multipliedBy(3);
   }
 
-  /** Those of some events that are passed, in the same order. */
+  /** The passed ones, in order. For a newly parked event, waits until the offset is stored. */
   CompletionStage<List<ParkedEvent>> among(List<ParkedEvent> events) {
-    Polling polling = new Polling(clocks, PAUSES, storing, Runnable::run);
+    Polling polling = new Polling(clocks, PAUSES, maxReportDelay, Runnable::run);
     Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> look =
         () -> local.read().thenCompose(definition -> ahead(definition, events));
     return polling
@@ -69,7 +69,7 @@ final class PassedEvents {
 
   /** Whether no instance is about to store an offset after one of these events. */
   private boolean isStable(Optional<Set<ParkedEvent>> ahead) {
-    Instant recently = clocks.wall().instant().minus(storing);
+    Instant recently = clocks.wall().instant().minus(maxReportDelay);
     return local.isClosed()
         || (ahead.isPresent()
             && (local.definition().paused()
@@ -105,12 +105,12 @@ final class PassedEvents {
             position ->
                 position.isEmpty()
                     ? completedFuture(false)
-                    : find(definition, position.get().offset(), events, ahead)
+                    : addAfterOffset(definition, position.get().offset(), events, ahead)
                         .thenApply(done -> true));
   }
 
   /** Adds the events that come after an offset. If the offsets do not tell, the feed does. */
-  private CompletionStage<Void> find(
+  private CompletionStage<Void> addAfterOffset(
       Subscription definition,
       FeedOffset offset,
       List<ParkedEvent> events,

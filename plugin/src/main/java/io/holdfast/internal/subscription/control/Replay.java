@@ -28,7 +28,11 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One replay of parked events, one after the other. */
+/**
+ * One replay of parked events, one after the other. An event goes to the handler if its instance
+ * has passed it, it still has rows, no event must precede it, and it awaits no newer build. After a
+ * success its rows are removed. {@link ParkedRows} explains the sign of a row's attempts.
+ */
 final class Replay {
   static final ReplayedEvents NONE = new ReplayedEvents(0, 0, 0);
 
@@ -50,7 +54,7 @@ final class Replay {
   private final boolean retries;
 
   /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
-  private final Map<String, Long> cleared = new HashMap<>();
+  private final Map<String, Long> emptyBelow = new HashMap<>();
 
   /** The streams whose further events must stay parked. */
   private final Set<String> held = new HashSet<>();
@@ -66,7 +70,7 @@ final class Replay {
   }
 
   CompletionStage<ReplayedEvents> of(List<ParkedEvent> events) {
-    check(definition);
+    requireMayGoOn(definition);
     return new PassedEvents(local)
         .among(
             keepsOrder
@@ -78,7 +82,9 @@ final class Replay {
             passed -> {
               CompletionStage<ReplayedEvents> all = completedFuture(NONE);
               for (ParkedEvent event : passed) {
-                all = all.thenCompose(before -> replay(event).thenApply(next -> sum(before, next)));
+                all =
+                    all.thenCompose(
+                        before -> replayIfParked(event).thenApply(next -> sum(before, next)));
               }
               return all;
             });
@@ -90,10 +96,10 @@ final class Replay {
   }
 
   /**
-   * A node with a narrower filter would take events for deleted. After a reset, earlier events come
-   * again.
+   * Stops if the builds or the generation have changed. A node with too narrow a filter would find
+   * no event, and remove its row. After a reset, a replay could overtake earlier events.
    */
-  private void check(Subscription now) {
+  private void requireMayGoOn(Subscription now) {
     lease.check();
     if (!local.build().countsIn(now)) {
       Build.Stored stored = local.storedBuild(now).orElseThrow();
@@ -111,19 +117,21 @@ final class Replay {
     }
   }
 
-  private CompletionStage<ReplayedEvents> replay(ParkedEvent listed) {
+  private CompletionStage<ReplayedEvents> replayIfParked(ParkedEvent listed) {
     lease.check();
     return rows.rowsOf(listed)
         .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(NONE)
-                    : isNext(listed)
-                        .thenCompose(
-                            isNext -> isNext ? replay(listed, found) : completedFuture(FAILED)));
+            found -> found.isEmpty() ? completedFuture(NONE) : replayIfNext(listed, found));
   }
 
-  private CompletionStage<ReplayedEvents> replay(ParkedEvent parked, List<ParkedEvent> found) {
+  private CompletionStage<ReplayedEvents> replayIfNext(
+      ParkedEvent parked, List<ParkedEvent> found) {
+    return isNext(parked)
+        .thenCompose(isNext -> isNext ? handleOrDefer(parked, found) : completedFuture(FAILED));
+  }
+
+  private CompletionStage<ReplayedEvents> handleOrDefer(
+      ParkedEvent parked, List<ParkedEvent> found) {
     return selection
         .defers(parked.streamId(), parked.version())
         .thenCompose(
@@ -131,7 +139,7 @@ final class Replay {
                 !defers
                     ? handle(parked, found)
                     : ParkedRows.isRetried(parked)
-                        ? replace(parked, found, 0, selection.reason())
+                        ? replaceRows(parked, found, /* attempts= */ 0, selection.reason())
                         : completedFuture(FAILED));
   }
 
@@ -142,7 +150,7 @@ final class Replay {
         : selection.stored(parked.streamId(), parked.version(), parked.offset());
   }
 
-  /** This node may run no instance, and still have the key. */
+  /** Reads again if the subject is erased: a node without instances may still cache the key. */
   private CompletionStage<List<FeedEvent>> readUnerased(ParkedEvent parked) {
     CompletionStage<List<FeedEvent>> first = read(parked);
     return local
@@ -161,27 +169,29 @@ final class Replay {
         .thenCombine(
             local.read(),
             (whole, now) -> {
-              check(now);
+              requireMayGoOn(now);
               return whole.stream()
                   .filter(event -> new Delivery.Given(event).isParkedAs(parked))
                   .toList();
             })
-        .thenCompose(
-            events ->
-                (retries
-                        ? local.progress().retry(parked, selection.forHandler(events))
-                        : local.progress().replay(parked, selection.forHandler(events)))
-                    .thenCompose(
-                        commit ->
-                            commit instanceof ProgressStore.Commit.Refused refused
-                                ? stays(parked, found, refused.blame(), refused.cause())
-                                : remove(found)
-                                    .thenApply(done -> events.isEmpty() ? GONE : HANDLED)))
+        .thenCompose(events -> callHandler(parked, found, events))
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
-                    ? stays(parked, found, Blame.EVENT, unreadable)
+                    ? keepParked(parked, found, Blame.EVENT, unreadable)
                     : failedFuture(failure));
+  }
+
+  private CompletionStage<ReplayedEvents> callHandler(
+      ParkedEvent parked, List<ParkedEvent> found, List<FeedEvent> parts) {
+    ProgressStore store = local.progress();
+    List<FeedEvent> wanted = selection.forHandler(parts);
+    return (retries ? store.retry(parked, wanted) : store.replay(parked, wanted))
+        .thenCompose(
+            commit ->
+                commit instanceof ProgressStore.Commit.Refused refused
+                    ? keepParked(parked, found, refused.blame(), refused.cause())
+                    : remove(found).thenApply(done -> parts.isEmpty() ? GONE : HANDLED));
   }
 
   private CompletionStage<Boolean> isNext(ParkedEvent event) {
@@ -189,34 +199,34 @@ final class Replay {
     if (!keepsOrder || held.contains(stream)) {
       return completedFuture(!keepsOrder);
     }
-    return rows.ofStream(stream, cleared.getOrDefault(stream, 1L), event.version())
+    return rows.ofStream(stream, emptyBelow.getOrDefault(stream, 1L), event.version())
         .thenApply(
             parked -> {
               if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
                 held.add(stream);
                 return false;
               }
-              cleared.put(stream, event.version());
+              emptyBelow.put(stream, event.version());
               return true;
             });
   }
 
-  /** An event that has only waited so far gets a row with its own failure. */
-  private CompletionStage<ReplayedEvents> stays(
+  /** Records a failure: in a new row if it is the first or last attempt, otherwise in memory. */
+  private CompletionStage<ReplayedEvents> keepParked(
       ParkedEvent parked, List<ParkedEvent> found, Blame blame, Throwable failure) {
     ParkedEvent retried = found.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
     boolean counts = blame != Blame.OUTAGE && !local.isNodeStopping();
     int attempts = (retried == null ? 0 : local.retries().attempts(retried)) + (counts ? 1 : 0);
-    boolean hasFailed = found.stream().allMatch(row -> row.attempts() > 0);
-    boolean goesOn =
-        !hasFailed
+    boolean wasGivenUp = found.stream().allMatch(row -> row.attempts() > 0);
+    boolean isRetriedAgain =
+        !wasGivenUp
             && (retries || retried != null)
             && (!counts || (blame == Blame.EVENT && attempts < local.settings().maxAttempts()));
     String error = FailureText.of(failure);
     if (retries) {
       local.meters().failed();
     }
-    if (goesOn && retried != null) {
+    if (isRetriedAgain && retried != null) {
       local.retries().failed(retried, attempts, error);
       return completedFuture(FAILED);
     }
@@ -225,14 +235,14 @@ final class Replay {
         local.name(),
         parked.version(),
         parked.streamId(),
-        goesOn ? "is retried" : "stays parked",
+        isRetriedAgain ? "is retried" : "stays parked",
         failure);
-    return hasFailed || !counts
+    return wasGivenUp || !counts
         ? completedFuture(FAILED)
-        : replace(parked, found, goesOn ? -attempts : attempts, error);
+        : replaceRows(parked, found, isRetriedAgain ? -attempts : attempts, error);
   }
 
-  private CompletionStage<ReplayedEvents> replace(
+  private CompletionStage<ReplayedEvents> replaceRows(
       ParkedEvent parked, List<ParkedEvent> found, int attempts, String error) {
     return rows.park(
             new ParkedEvent(

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * time. It is renewed while the call runs, and expires if its node dies. Thread-safe.
  */
 final class ReplayLease {
-  private static final Duration TIME = Duration.ofSeconds(30);
+  private static final Duration LIFETIME = Duration.ofSeconds(30);
   private static final Duration RENEWAL = Duration.ofSeconds(5);
-  private static final Duration MAX_WAIT = TIME.multipliedBy(2);
+  private static final Duration MAX_WAIT = LIFETIME.multipliedBy(2);
   private static final Backoff PAUSES = Backoff.ofMillis(100, 100);
 
   /** Conditional writes of several calls may fail because of each other. */
@@ -69,7 +69,7 @@ final class ReplayLease {
     Moment sent = clocks.now();
     return local
         .store()
-        .lease(local.name(), holder, id, TIME)
+        .lease(local.name(), holder, id, LIFETIME)
         .thenApply(
             isHeld -> {
               if (isHeld) {
@@ -86,7 +86,8 @@ final class ReplayLease {
             began,
             () ->
                 retrying.run(
-                    () -> take(null), (failures, failure) -> failures <= MAX_FAILURES && !isOver),
+                    () -> take(/* holder= */ null),
+                    (failures, failure) -> failures <= MAX_FAILURES && !isOver),
             isHeld -> isHeld || isOver)
         .exceptionally(
             failure -> {
@@ -111,8 +112,8 @@ final class ReplayLease {
     renewUntil(result);
     return result
         .handle((value, failure) -> Done.getInstance())
-        .thenCompose(ended -> local.store().lease(local.name(), id, null, TIME))
-        // The lease then expires.
+        .thenCompose(ended -> local.store().lease(local.name(), id, null, LIFETIME))
+        // If the release fails, the lease expires by itself.
         .exceptionally(failure -> false)
         .thenCompose(released -> result);
   }
@@ -134,7 +135,7 @@ final class ReplayLease {
   void check() {
     if (isOver) {
       throw ended();
-    } else if (clocks.remaining(TIME.minus(RENEWAL), confirmed).isZero()) {
+    } else if (clocks.remaining(LIFETIME.minus(RENEWAL), confirmed).isZero()) {
       throw unavailable("the replay could not renew its lease in Cassandra; try again");
     }
   }

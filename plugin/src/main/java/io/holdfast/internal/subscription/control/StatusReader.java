@@ -25,9 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Reads the status of a subscription's instances, and counts the events that they have not handled.
- */
+/** Reads the status of a subscription's instances, and counts their unhandled events. */
 public record StatusReader(LocalSubscription local) {
   /** A pool may wait much longer for a database that is down. */
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
@@ -40,7 +38,7 @@ public record StatusReader(LocalSubscription local) {
         .read()
         .thenCompose(
             now ->
-                Stages.results(now.instances(), instance -> read(instance, now))
+                Stages.results(now.instances(), instance -> readInstance(instance, now))
                     .thenCompose(all -> withBlindSpot(all, now))
                     .thenApply(all -> new SubscriptionStatus(local.name(), now.paused(), all)));
   }
@@ -63,7 +61,7 @@ public record StatusReader(LocalSubscription local) {
         of.instance(), of.slices(), of.state(), of.offset(), 0, error, of.parkedEvents(), of.lag());
   }
 
-  private CompletionStage<InstanceStatus> read(int instance, Subscription subscription) {
+  private CompletionStage<InstanceStatus> readInstance(int instance, Subscription subscription) {
     RangeReads reads = local.reads(subscription, instance);
     return local
         .report(instance)
@@ -88,8 +86,8 @@ public record StatusReader(LocalSubscription local) {
   }
 
   /**
-   * The offset of the store counts, not the copy that the instance has reported. But the status is
-   * needed most when a call of the handler hangs, and the read waits for its turn.
+   * Prefers the offset in the handler's store to the copy in the report. But that read may wait
+   * behind a call of the handler that hangs. Then the copy is used, so that there is a status.
    */
   private CompletionStage<Place> place(
       int instance, Subscription subscription, Optional<Progress> reported) {
@@ -132,12 +130,12 @@ public record StatusReader(LocalSubscription local) {
   }
 
   /**
-   * The status is needed most when the feed is held up. A running instance soon names the cause;
-   * any other does not read the feed.
+   * Reports "at least one event" if the feed cannot be read. For a running instance it fails
+   * instead, unless data is damaged: that instance will soon report the cause itself.
    */
   private static CompletionStage<Lag> uncounted(Place place, Throwable failure) {
     return place.state() != State.RUNNING || DamageException.in(failure).isPresent()
-        ? completedFuture(new Lag(1, true, Duration.ZERO))
+        ? completedFuture(new Lag(1, /* atLeast= */ true, Duration.ZERO))
         : failedFuture(failure);
   }
 

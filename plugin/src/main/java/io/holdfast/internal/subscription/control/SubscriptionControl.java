@@ -42,16 +42,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * operations are described in {@link io.holdfast.eventstore.subscription.DurableSubscription}.
  */
 public final class SubscriptionControl {
-  /**
-   * How long an operation waits for the start. This is longer than the timeout of a request to
-   * Cassandra.
-   */
+  /** How long an operation waits for the start: longer than a request to Cassandra may take. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long {@link #rescale} waits for the instances, and how often it looks. */
   private static final Duration RESCALE_TIMEOUT = Duration.ofMinutes(1);
 
   private static final Backoff RESCALE_PAUSES = Backoff.ofMillis(100, 100);
+
+  private static final boolean WRITES = true;
+  private static final boolean ONLY_READS = false;
 
   private final String name;
   private final Executor executor;
@@ -118,12 +118,12 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<SubscriptionStatus> status() {
-    return afterStart(local -> new StatusReader(local).read(), false);
+    return afterStart(local -> new StatusReader(local).read(), ONLY_READS);
   }
 
   public CompletionStage<Void> rescale(int instances) {
     return afterStart(
-        local -> local.read().thenCompose(now -> rescale(local, now, instances)), true);
+        local -> local.read().thenCompose(now -> rescale(local, now, instances)), WRITES);
   }
 
   private CompletionStage<Void> rescale(LocalSubscription local, Subscription now, int instances) {
@@ -169,22 +169,22 @@ public final class SubscriptionControl {
                 // A renaming that has begun meanwhile may have missed the change.
                 .thenCompose(done -> local.read())
                 .thenAccept(inService -> {}),
-        true);
+        WRITES);
   }
 
   public CompletionStage<Void> acceptRollback() {
-    return afterStart(local -> BuildHistory.acceptRollback(local.store(), name), true);
+    return afterStart(local -> BuildHistory.acceptRollback(local.store(), name), WRITES);
   }
 
   public CompletionStage<Void> interrupt() {
-    return afterStart(local -> local.store().interrupt(name), true);
+    return afterStart(local -> local.store().interrupt(name), WRITES);
   }
 
   public CompletionStage<Void> reset(FeedOffset to) {
     return afterStart(
         local ->
-            local.progress().storesOffsets() ? failedFuture(isNotOurs()) : reset(local.store(), to),
-        true);
+            local.progress().storesOffsets() ? failedFuture(noReset()) : reset(local.store(), to),
+        WRITES);
   }
 
   private CompletionStage<Void> reset(SubscriptionStore store, FeedOffset to) {
@@ -194,7 +194,7 @@ public final class SubscriptionControl {
         .thenAccept(now -> calls.reset(now.generation()));
   }
 
-  private RejectedException isNotOurs() {
+  private RejectedException noReset() {
     return new RejectedException(
         SubscriptionFailures.ALL_STREAMS,
         "subscription '%s': its handler stores the offset, so it cannot be reset here. Call rebuild if it is a JdbcReadModel. Otherwise pause it, change the offset together with the data of the handler, and resume it"
@@ -202,21 +202,21 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<List<ParkedEvent>> parked() {
-    return afterStart(local -> new ParkedEvents(local).read(), false);
+    return afterStart(local -> new ParkedEvents(local).read(), ONLY_READS);
   }
 
   public CompletionStage<ReplayedEvents> replayParked() {
-    return afterStart(local -> new ParkedEvents(local).replay(), true);
+    return afterStart(local -> new ParkedEvents(local).replay(), WRITES);
   }
 
   public CompletionStage<ReplayedEvents> replayParked(List<ParkedEvent> events) {
-    return afterStart(local -> new ParkedEvents(local).replay(events), true);
+    return afterStart(local -> new ParkedEvents(local).replay(events), WRITES);
   }
 
   public CompletionStage<Void> discardParked(ParkedEvent event) {
     return afterStart(
         local -> local.read().thenCompose(now -> new Discards(local.parked(now)).discard(event)),
-        true);
+        WRITES);
   }
 
   /** Carries out {@code awaitHandled}. Stages fail with exceptions for that call only. */

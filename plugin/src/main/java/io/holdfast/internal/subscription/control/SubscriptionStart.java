@@ -57,7 +57,7 @@ final class SubscriptionStart {
   /** The shutdown waits this long for {@link BuildElection#leave}, which only saves time. */
   private static final Duration LEAVING_TIME = Duration.ofSeconds(3);
 
-  /** A stop gives the handlers this time, like the shutdown, and the same after their interrupt. */
+  /** A stop waits this long for the handlers, interrupts them, and waits as long again. */
   private static final Duration STOPPING_TIME = Duration.ofSeconds(20);
 
   private final ActorSystem<?> system;
@@ -73,9 +73,7 @@ final class SubscriptionStart {
   private final FeedOffset from;
   private final CompletableFuture<Started> started = new CompletableFuture<>();
 
-  /**
-   * The kinds of failures that were logged. One attempt follows the other, so this needs no lock.
-   */
+  /** The kinds of failures that were logged. Attempts never overlap, so this needs no lock. */
   private final Set<List<Class<?>>> logged = new HashSet<>();
 
   private SubscriptionStart(
@@ -137,7 +135,7 @@ final class SubscriptionStart {
             });
   }
 
-  private CompletionStage<?> endWork(LocalSubscription local) {
+  private CompletionStage<?> closeThenInterrupt(LocalSubscription local) {
     return inTime(local.close())
         .thenCompose(
             hasEnded -> {
@@ -231,7 +229,7 @@ final class SubscriptionStart {
                 CoordinatedShutdown.PhaseServiceStop(),
                 registry.processName(consumer.name()),
                 local::close);
-    endWork = () -> endWork(local).thenRun(atShutdown::cancel);
+    endWork = () -> closeThenInterrupt(local).thenRun(atShutdown::cancel);
     local.retired().thenAccept(stopAsked::complete);
     ClusterMembers members =
         new ClusterMembers(
@@ -240,21 +238,21 @@ final class SubscriptionStart {
             registry.processName(consumer.name()),
             consumer.store().config().isEmpty(),
             registry.settings().pollInterval());
-    BuildElection succession = new BuildElection(local, members);
+    BuildElection election = new BuildElection(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
             ? Optional.of(
                 actors.start(
                     Behaviors.<LoopActor.Message>empty(), members.markerName(local.build())))
             : Optional.empty();
-    return retried(succession::start)
+    return retried(election::start)
         .thenApply(
             done -> {
               local.meters(); // They show zeros on a node without instances.
               local.progress().meet(members);
-              marker.ifPresent(actor -> offer(local, members, succession, actor));
+              marker.ifPresent(actor -> offer(local, members, election, actor));
               return new Started(
-                  local, InstanceKeeper.start(actors, local, registry, members, succession));
+                  local, InstanceKeeper.start(actors, local, registry, members, election));
             });
   }
 
@@ -262,20 +260,16 @@ final class SubscriptionStart {
   private void offer(
       LocalSubscription local,
       ClusterMembers members,
-      BuildElection succession,
+      BuildElection election,
       ActorRef<LoopActor.Message> marker) {
     Runnable leave =
         new Runnable() {
           @Override
           public void run() {
+            CompletableFuture<Boolean> leaving =
+                actors.stop(marker).thenCompose(gone -> election.leave()).toCompletableFuture();
             CompletionStage<Boolean> left =
-                Stages.limited(
-                    LEAVING_TIME,
-                    actors
-                        .stop(marker)
-                        .thenCompose(gone -> succession.leave())
-                        .toCompletableFuture(),
-                    SharedThreads.workers());
+                Stages.limited(LEAVING_TIME, leaving, SharedThreads.workers());
             left.whenComplete((done, failure) -> local.end(this));
           }
         };
@@ -300,7 +294,7 @@ final class SubscriptionStart {
             });
   }
 
-  /** After a change, the stored number counts: programs name the first one, or the latest. */
+  /** Checked only until the first rescale. After that, the stored number overrides the code's. */
   private void requireSameInstances(Subscription stored) {
     if (stored.firstInstances() == 0
         && !stored.isRescaling()

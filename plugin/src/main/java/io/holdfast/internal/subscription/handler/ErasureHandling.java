@@ -25,9 +25,9 @@ import java.util.function.Predicate;
  *
  * <p>The callback must follow the last effect of a subject's event in clear. But an event may have
  * been decrypted at any earlier time: it was read ahead, its key was cached, or its node was
- * frozen. So each instance follows the {@link ErasureLog} between its events, and keeps one
- * invariant: <em>an event takes effect in clear only while the instance's mark is before its
- * erasure.</em>
+ * frozen. So each instance follows the {@link ErasureLog} between its events; its <em>mark</em> is
+ * the last erasure that it has handled. It keeps one invariant: <em>an event takes effect in clear
+ * only while the instance's mark is before its erasure.</em>
  *
  * <ul>
  *   <li>An instance that moves its mark drops the key, and the events that it has decrypted with
@@ -73,9 +73,7 @@ public record ErasureHandling(
         && !(event.payload() instanceof ErasedPayload);
   }
 
-  /**
-   * Whether the parts of one event are in clear, and erased by now. The next read then shows it.
-   */
+  /** Whether an event is in clear, but erased by now. If so, drops the cached key. */
   public CompletionStage<Boolean> areStale(List<FeedEvent> parts) {
     if (parts.isEmpty() || !isInClear(parts.get(0).event())) {
       return completedFuture(false);

@@ -56,9 +56,7 @@ public final class HandlerCalls {
 
   private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
 
-  /**
-   * Reads of offsets are shared, so each must end. A handler's timeout may be far below a pool's.
-   */
+  /** Reads are shared, so each must end. The handler's timeout may be too short for a pool. */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
   private final Executor executor;
@@ -68,7 +66,7 @@ public final class HandlerCalls {
   @GuardedBy("this")
   private final Set<Call<?>> inProgress = new LinkedHashSet<>();
 
-  private final Set<Call<?>> lost = ConcurrentHashMap.newKeySet();
+  private final Set<Call<?>> givenUp = ConcurrentHashMap.newKeySet();
   private final InstanceQueues<Call<?>> turns = new InstanceQueues<>();
 
   public HandlerCalls(Executor executor, Clocks clocks, Optional<Duration> timeout) {
@@ -104,13 +102,13 @@ public final class HandlerCalls {
   /** Calls the application. Its failure comes in the stage, as a {@link HandlerException}. */
   public <T> CompletionStage<T> call(
       Turn turn, Callable<? extends CompletionStage<? extends T>> handler) {
-    return submit(new Call<T>(turn, false, handler));
+    return submit(new Call<T>(turn, /* isRead= */ false, handler));
   }
 
   /** Like {@link #call}, for a read of offsets. */
   public <T> CompletionStage<T> ask(
       Turn turn, Callable<? extends CompletionStage<? extends T>> read) {
-    return submit(new Call<T>(turn, true, read));
+    return submit(new Call<T>(turn, /* isRead= */ true, read));
   }
 
   /** Whether a read of the instance's offset has to wait for more than other reads. */
@@ -119,8 +117,8 @@ public final class HandlerCalls {
   }
 
   private <T> CompletionStage<T> submit(Call<T> call) {
-    lost.removeIf(earlier -> !earlier.hasThread);
-    if (lost.size() >= MAX_LOST_THREADS) {
+    givenUp.removeIf(earlier -> !earlier.hasThread);
+    if (givenUp.size() >= MAX_LOST_THREADS) {
       return failedFuture(
           HandlerException.of(
               new GivenUpException(
@@ -186,7 +184,7 @@ public final class HandlerCalls {
     final FutureTask<Boolean> task;
     volatile boolean hasThread;
 
-    /** Is set before the last look at the result, so a call that has lost its turn never begins. */
+    /** Set before {@link #enter} checks the result, so a call that lost its turn never begins. */
     private volatile boolean isInMethod;
 
     Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {
@@ -243,7 +241,7 @@ public final class HandlerCalls {
     void giveUp(String reason) {
       if (result.completeExceptionally(HandlerException.of(new GivenUpException(reason)))) {
         task.cancel(true);
-        lost.add(this);
+        givenUp.add(this);
       }
     }
   }

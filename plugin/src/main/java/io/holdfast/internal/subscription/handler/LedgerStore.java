@@ -133,9 +133,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
    */
   Class<?> payloadType();
 
-  /**
-   * Answers a question: takes no lock, creates nothing, and runs none of the application's code.
-   */
+  /** Takes no lock, creates nothing, and runs none of the application's code. */
   CompletionStage<Contents> read() throws Exception;
 
   /**

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * An offset as a handler stores it. Once the number of instances has changed, the string begins
  * with the number that it is meant for. So an instance never continues from the offset of other
- * slices.
+ * slices. The form is {@code offset}, or {@code instances[#erased:mark][#comment]/[offset]}.
  *
  * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
  * @param offset empty if the instance begins where the subscription began

@@ -16,9 +16,11 @@ import java.util.regex.Pattern;
  * @param part empty for all parts
  */
 public record Receipt(String stream, long version, OptionalInt part) {
-  /** The first letter says whether the offset had a number, had none, or was absent. */
+  /** The form says whether the original offset was numbered (n), unnumbered (u) or absent (a). */
   private static final Pattern NOTED =
-      Pattern.compile("(\\d+(?:#erased:\\d+:\\d+)?)#parked:([nua]):(\\d+):(\\d*):([^/]*)/(.*)");
+      Pattern.compile(
+          "(?<head>\\d+(?:#erased:\\d+:\\d+)?)#parked:(?<form>[nua])"
+              + ":(?<version>\\d+):(?<part>\\d*):(?<stream>[^/]*)/(?<offset>.*)");
 
   public static Optional<Receipt> in(Optional<String> stored) {
     return stored
@@ -27,11 +29,11 @@ public record Receipt(String stream, long version, OptionalInt part) {
         .map(
             noted ->
                 new Receipt(
-                    new String(Base64.getUrlDecoder().decode(noted.group(5)), UTF_8),
-                    Long.parseLong(noted.group(3)),
-                    noted.group(4).isEmpty()
+                    new String(Base64.getUrlDecoder().decode(noted.group("stream")), UTF_8),
+                    Long.parseLong(noted.group("version")),
+                    noted.group("part").isEmpty()
                         ? OptionalInt.empty()
-                        : OptionalInt.of(Integer.parseInt(noted.group(4)))));
+                        : OptionalInt.of(Integer.parseInt(noted.group("part")))));
   }
 
   /** The offset as it was before {@link #addTo}. */
@@ -39,24 +41,24 @@ public record Receipt(String stream, long version, OptionalInt part) {
     Matcher noted = NOTED.matcher(stored.orElse(""));
     return !noted.matches()
         ? stored
-        : switch (noted.group(2)) {
-          case "n" -> Optional.of(noted.group(1) + "/" + noted.group(6));
-          case "u" -> Optional.of(noted.group(6));
+        : switch (noted.group("form")) {
+          case "n" -> Optional.of(noted.group("head") + "/" + noted.group("offset"));
+          case "u" -> Optional.of(noted.group("offset"));
           default -> Optional.empty();
         };
   }
 
   public String addTo(Optional<String> offset, int instances) {
     OffsetText parsed = OffsetText.parse(offset);
-    int own = parsed.instances();
+    boolean isUnnumbered = parsed.instances() == OffsetText.ANY;
     String text = offset.orElse("");
     return "%s#parked:%s:%s:%s:%s/%s"
         .formatted(
-            own == OffsetText.ANY ? String.valueOf(instances) : parsed.head(),
-            offset.isEmpty() ? "a" : own == OffsetText.ANY ? "u" : "n",
+            isUnnumbered ? String.valueOf(instances) : parsed.head(),
+            offset.isEmpty() ? "a" : isUnnumbered ? "u" : "n",
             version,
             part.isPresent() ? String.valueOf(part.getAsInt()) : "",
             Base64.getUrlEncoder().encodeToString(stream.getBytes(UTF_8)),
-            own == OffsetText.ANY ? text : text.substring(text.indexOf('/') + 1));
+            isUnnumbered ? text : text.substring(text.indexOf('/') + 1));
   }
 }

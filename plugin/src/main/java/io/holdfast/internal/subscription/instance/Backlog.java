@@ -41,7 +41,7 @@ record Backlog(
     return new Backlog(read, from + passed.size(), singlesUntil, 0, Optional.empty());
   }
 
-  /** The backlog after the handler has failed at its first events. */
+  /** After a failure of the handler: counts it against a single event, or splits a batch up. */
   Backlog blaming(List<Delivery> events) {
     return isSingle(events)
         ? new Backlog(read, from, singlesUntil, attempts + 1, parking)

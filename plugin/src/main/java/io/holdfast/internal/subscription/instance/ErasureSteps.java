@@ -32,14 +32,15 @@ import org.slf4j.LoggerFactory;
  * Lets one instance follow the log of erasures; see {@link ErasureHandling}. Each method is a part
  * of one of its steps. A result of false means that the instance must open its store again.
  *
- * <p>If the callback fails for one subject, the mark stays before it. The callback still runs for
- * the later subjects, so that their data need not wait. It runs again when the mark reaches them.
+ * <p>The <em>mark</em> is the erasure up to which all callbacks have succeeded. If one fails, that
+ * erasure is the <em>obstacle</em>, and the mark stays before it. The callback still runs for the
+ * later subjects, so that their data need not wait. It runs again when the mark reaches them.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
   private static final int MAX_OF_STEP = 200;
 
-  private static final int MAX_DROPPED = 10_000;
+  private static final int MAX_ERASED_SUBJECTS = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasureSteps.class);
 
@@ -53,17 +54,15 @@ final class ErasureSteps {
   private final UUID owner;
 
   /** The subjects that were erased while the feed was open. */
-  private final Set<String> dropped = new HashSet<>();
+  private final Set<String> erasedSubjects = new HashSet<>();
 
-  /**
-   * The erasures behind the obstacle that have failed, too. Each of its retries takes one along.
-   */
+  /** Later erasures that have failed, too. Each retry of the obstacle also retries one of them. */
   private final Deque<Entry> failed = new ArrayDeque<>();
 
   private volatile @Nullable Obstacle obstacle;
 
   /** The number of the last erasure that was tried; that of the mark if there is no obstacle. */
-  private long tried;
+  private long lastTriedNr;
 
   private Mark mark = Mark.NONE;
   private Optional<Mark> reported = Optional.empty();
@@ -87,9 +86,9 @@ final class ErasureSteps {
         () -> findMark(generation).thenCompose(found -> asOwner(() -> report(generation))));
   }
 
-  /** A former owner must not take the report from its successor, or use it if it has done so. */
+  /** Runs a step only as the instance's owner, so that a former one leaves the report alone. */
   private CompletionStage<Boolean> asOwner(Supplier<CompletionStage<Boolean>> step) {
-    return then(local.store().isOwner(local.name(), report.instance(), owner), step);
+    return ifInPlace(local.store().isOwner(local.name(), report.instance(), owner), step);
   }
 
   private CompletionStage<Void> findMark(UUID generation) {
@@ -103,20 +102,20 @@ final class ErasureSteps {
         .thenAccept(
             verified -> {
               moveTo(verified);
-              dropped.clear();
+              erasedSubjects.clear();
               erasures.forgetKeys().accept(any -> true); // Another node may have moved the mark.
             });
   }
 
   /** Whether one of these events was decrypted before an erasure that the mark has passed. */
   boolean hasOvertaken(List<Delivery> events) {
-    return !dropped.isEmpty()
+    return !erasedSubjects.isEmpty()
         && events.stream()
             .anyMatch(
                 one ->
                     one instanceof Delivery.Given given
                         && ErasureHandling.isInClear(given.event().event())
-                        && dropped.contains(given.event().event().subject()));
+                        && erasedSubjects.contains(given.event().event().subject()));
   }
 
   /** Takes the report back while the handler's database is away, because it may be restored. */
@@ -140,35 +139,38 @@ final class ErasureSteps {
             .log()
             .last()
             .thenCompose(
-                last -> then(retry(offset), () -> follow(offset, last, MAX_OF_STEP, began)));
-    return then(followed, () -> report(generation))
-        .thenApply(isInPlace -> isInPlace && dropped.size() < MAX_DROPPED);
+                last ->
+                    ifInPlace(
+                        retryObstacle(offset), () -> followUpTo(offset, last, MAX_OF_STEP, began)));
+    return ifInPlace(followed, () -> report(generation))
+        .thenApply(isInPlace -> isInPlace && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
   }
 
-  private CompletionStage<Boolean> follow(FeedOffset offset, long last, int left, Moment began) {
+  private CompletionStage<Boolean> followUpTo(
+      FeedOffset offset, long last, int left, Moment began) {
     Supplier<CompletionStage<Boolean>> rest =
         () ->
             left == 1 || isOver(local.settings().pollInterval(), began)
                 ? completedFuture(true)
-                : follow(offset, last, left - 1, began);
+                : followUpTo(offset, last, left - 1, began);
     return erasures
         .log()
-        .next(tried, last)
+        .next(lastTriedNr, last)
         .thenCompose(
             next ->
                 next.isEmpty()
                     ? completedFuture(true)
-                    : then(pass(next.get(), obstacle == null, offset), rest));
+                    : ifInPlace(callBack(next.get(), obstacle == null, offset), rest));
   }
 
-  private CompletionStage<Boolean> retry(FeedOffset offset) {
+  private CompletionStage<Boolean> retryObstacle(FeedOffset offset) {
     Obstacle first = obstacle;
     if (first == null || !isOver(local.settings().backoff(first.attempts()), first.at())) {
       return completedFuture(true);
     }
-    return then(
-        pass(first.erasure(), true, offset),
-        () -> failed.isEmpty() ? completedFuture(true) : pass(failed.remove(), false, offset));
+    return ifInPlace(
+        callBack(first.erasure(), /* isNext= */ true, offset),
+        () -> failed.isEmpty() ? completedFuture(true) : callBack(failed.remove(), false, offset));
   }
 
   private boolean isOver(Duration time, Moment since) {
@@ -178,10 +180,10 @@ final class ErasureSteps {
   /**
    * @param isNext whether the erasure follows the mark, and may move it
    */
-  private CompletionStage<Boolean> pass(Entry erasure, boolean isNext, FeedOffset offset) {
+  private CompletionStage<Boolean> callBack(Entry erasure, boolean isNext, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
-    dropped.add(erasure.subject());
-    tried = Math.max(tried, erasure.mark().number());
+    erasedSubjects.add(erasure.subject());
+    lastTriedNr = Math.max(lastTriedNr, erasure.mark().number());
     return session
         .erase(isNext ? erasure : new Entry(mark, erasure.subject()), offset)
         .thenApply(
@@ -197,7 +199,7 @@ final class ErasureSteps {
 
   private void moveTo(Mark next) {
     mark = next;
-    tried = next.number();
+    lastTriedNr = next.number();
     obstacle = null;
     failed.clear();
   }
@@ -218,7 +220,7 @@ final class ErasureSteps {
         "Instance {} of subscription '{}' retries: {}", report.instance(), local.name(), error);
   }
 
-  private static CompletionStage<Boolean> then(
+  private static CompletionStage<Boolean> ifInPlace(
       CompletionStage<Boolean> first, Supplier<CompletionStage<Boolean>> next) {
     return first.thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(false));
   }
@@ -232,7 +234,7 @@ final class ErasureSteps {
         .write(generation, owner, mark, local.clocks().wall().instant())
         .thenApply(
             isOwner -> {
-              reported = Optional.of(mark).filter(any -> isOwner);
+              reported = isOwner ? Optional.of(mark) : Optional.empty();
               return isOwner;
             });
   }

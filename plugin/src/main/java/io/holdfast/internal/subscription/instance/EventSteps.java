@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static io.holdfast.internal.subscription.instance.InstanceInput.Signal.DISPLACED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -97,50 +98,47 @@ final class EventSteps {
                     .thenCompose(retracted -> failedFuture(failure)))
         .thenCompose(
             found ->
-                found.isEmpty()
-                    ? completedFuture(InstanceInput.Signal.DISPLACED)
-                    : after(
-                        erasures.map(steps -> steps.open(generation)),
-                        () ->
-                            queues
-                                .open()
-                                .thenApply(listed -> new InstanceInput.Opened(found.get()))));
+                found.isEmpty() ? completedFuture(DISPLACED) : openAt(found.get(), generation));
   }
 
-  private static CompletionStage<InstanceInput> after(
+  private CompletionStage<InstanceInput> openAt(FeedOffset offset, UUID generation) {
+    return afterErasures(
+        erasures.map(steps -> steps.open(generation)),
+        () -> queues.open().thenApply(listed -> new InstanceInput.Opened(offset)));
+  }
+
+  private static CompletionStage<InstanceInput> afterErasures(
       Optional<CompletionStage<Boolean>> erasureStep,
       Supplier<CompletionStage<InstanceInput>> next) {
     return erasureStep
         .orElse(completedFuture(true))
-        .thenCompose(
-            isInPlace -> isInPlace ? next.get() : completedFuture(InstanceInput.Signal.DISPLACED));
+        .thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(DISPLACED));
   }
 
-  /**
-   * Notices a restore or a rebuild even if no event comes, passes erasures, and has due events
-   * replayed.
-   */
+  /** Notices a restore or a rebuild even without events, passes erasures, and starts replays. */
   CompletionStage<InstanceInput> inspect(Effect.Inspect order) {
-    return queues
-        .look()
+    return queues.look().thenCompose(listed -> inspectStore(listed, order));
+  }
+
+  private CompletionStage<InstanceInput> inspectStore(
+      Optional<List<ParkedEvent>> listed, Effect.Inspect order) {
+    return session
+        .current(order.offset())
         .thenCompose(
-            listed ->
-                session
-                    .current(order.offset())
-                    .thenCompose(
-                        position ->
-                            position.isEmpty()
-                                    || !listed.map(position.get()::isCoveredBy).orElse(true)
-                                ? completedFuture(InstanceInput.Signal.DISPLACED)
-                                : after(
-                                    followErasures(order),
-                                    () -> replayDue(listed.orElse(List.of()), order))));
+            position -> {
+              boolean isInPlace =
+                  position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
+              return isInPlace
+                  ? afterErasures(
+                      followErasures(order), () -> replayDue(listed.orElse(List.of()), order))
+                  : completedFuture(DISPLACED);
+            });
   }
 
   private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect order) {
-    return erasures
-        .filter(any -> !order.orders().definition().paused())
-        .map(steps -> steps.follow(order.orders().generation(), order.offset()));
+    return order.orders().definition().paused()
+        ? Optional.empty()
+        : erasures.map(steps -> steps.follow(order.orders().generation(), order.offset()));
   }
 
   private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
@@ -185,44 +183,45 @@ final class EventSteps {
   CompletionStage<InstanceInput> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
-      return completedFuture(InstanceInput.Signal.DISPLACED);
+      return completedFuture(DISPLACED);
     }
-    int plain = 0;
-    while (plain < all.size()
-        && all.get(plain) instanceof Delivery.Given
-        && !queues.concern(all.get(plain))) {
-      plain++;
+    int unhindered = 0;
+    while (unhindered < all.size()
+        && all.get(unhindered) instanceof Delivery.Given
+        && !queues.concern(all.get(unhindered))) {
+      unhindered++;
     }
-    if (plain > 0) {
-      return handle(all.subList(0, plain), offer, Optional.empty());
+    if (unhindered > 0) {
+      return handle(all.subList(0, unhindered), offer, Optional.empty());
     }
     List<Delivery> event = Backlog.firstEvents(all, 1);
     return queues
         .rowsOf(event)
-        .thenCompose(own -> admit(event, own, offer))
+        .thenCompose(ownRows -> admit(event, ownRows, offer))
         .exceptionally(failure -> refused(event, FailureText.of(Stages.unwrap(failure))));
   }
 
   /**
-   * An instance and a replay never both get an event. If the instance has passed a parked event,
-   * the feed only repeats it, and it stays parked. Otherwise the instance comes to it again, after
-   * a reset, a rebuild or a crash. Its row is then removed first: a crash in between loses nothing,
-   * because the stored offset is still before the event. But if a late transaction may move that
-   * offset, the row stays until the instance's own transaction is committed.
+   * Decides about an event that may be parked already, so that the instance and a replay never both
+   * get it. If the instance has passed a parked event, the feed only repeats it, and it stays
+   * parked. Otherwise the instance comes to it again, after a reset, a rebuild or a crash. Its row
+   * is then removed first: a crash in between loses nothing, because the stored offset is still
+   * before the event. But if a late transaction may move that offset, the row stays until the
+   * instance's own transaction is committed.
    */
   private CompletionStage<InstanceInput> admit(
-      List<Delivery> event, List<ParkedEvent> own, Effect.Offer offer) {
-    for (ParkedEvent row : own) {
+      List<Delivery> event, List<ParkedEvent> ownRows, Effect.Offer offer) {
+    for (ParkedEvent row : ownRows) {
       if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
         return completedFuture(new InstanceInput.MustPark(event, Optional.empty()));
       }
     }
-    if (own.isEmpty() || !local.progress().mayPassParkedLate()) {
-      return Stages.oneByOne(own, this::remove)
+    if (ownRows.isEmpty() || !local.progress().mayPassParkedLate()) {
+      return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
           .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
-    ParkedEvent row = own.get(0);
-    OptionalInt part = own.size() == 1 ? row.part() : OptionalInt.empty();
+    ParkedEvent row = ownRows.get(0);
+    OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
   }
 
@@ -242,21 +241,17 @@ final class EventSteps {
   }
 
   /** An owner that was replaced must not remove a row of its successor. */
-  private CompletionStage<Void> remove(ParkedEvent row) {
-    return rows.rowsOf(row)
+  private CompletionStage<Void> removeAsOwner(List<ParkedEvent> found) {
+    return local
+        .store()
+        .isOwner(local.name(), instance, owner)
         .thenCompose(
-            found ->
-                local
-                    .store()
-                    .isOwner(local.name(), instance, owner)
-                    .thenCompose(
-                        isOwner -> {
-                          if (!isOwner) {
-                            throw new IllegalStateException(
-                                "the instance was started elsewhere too");
-                          }
-                          return rows.removeRows(found);
-                        }));
+            isOwner -> {
+              if (!isOwner) {
+                throw new IllegalStateException("the instance was started elsewhere too");
+              }
+              return rows.removeRows(found);
+            });
   }
 
   private WaitRule rule(List<Delivery> event) {
@@ -282,7 +277,7 @@ final class EventSteps {
   }
 
   private static InstanceInput refused(List<Delivery> events, String error) {
-    return new InstanceInput.Refused(events, false, error);
+    return new InstanceInput.Refused(events, /* isTheirFault= */ false, error);
   }
 
   private InstanceInput mustPark(List<Delivery> event, WaitReason reason) {
@@ -311,7 +306,7 @@ final class EventSteps {
         .thenCompose(commit -> commit)
         .handle(
             (commit, failure) ->
-                failure == null ? handled(commit, events, offer) : unknown(events, failure));
+                failure == null ? resultOf(commit, events, offer) : unknown(events, failure));
   }
 
   private static Commit unread(Throwable failure) {
@@ -324,9 +319,7 @@ final class EventSteps {
         Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
   }
 
-  /**
-   * An unreadable event is read again. So is one that keeps failing: it may be deleted or erased.
-   */
+  /** Reads an event again if it is unreadable, or keeps failing: it may be deleted or erased. */
   private CompletionStage<List<FeedEvent>> read(List<Delivery> events, Effect.Offer offer) {
     Delivery last = Backlog.last(events);
     Supplier<CompletionStage<List<FeedEvent>>> again =
@@ -339,15 +332,14 @@ final class EventSteps {
         ? completedFuture(known)
         : again
             .get()
-            .thenApply(
-                now ->
-                    now.stream()
-                            .map(FeedEvent::event)
-                            .allMatch(
-                                part -> part.subject() != null && !ErasureHandling.isInClear(part))
-                        ? partsLike(known, now)
-                        : known)
+            .thenApply(now -> isGoneOrErased(now) ? partsLike(known, now) : known)
             .exceptionally(failure -> known);
+  }
+
+  private static boolean isGoneOrErased(List<FeedEvent> parts) {
+    return parts.stream()
+        .map(FeedEvent::event)
+        .allMatch(part -> part.subject() != null && !ErasureHandling.isInClear(part));
   }
 
   /** A redacted event may still be split, and a handler of single events is offered one part. */
@@ -360,11 +352,11 @@ final class EventSteps {
             .toList();
   }
 
-  private InstanceInput handled(Commit commit, List<Delivery> events, Effect.Offer offer) {
+  private InstanceInput resultOf(Commit commit, List<Delivery> events, Effect.Offer offer) {
     if (!(commit instanceof Commit.Refused refused)) {
       return commit instanceof Commit.Committed
-          ? new InstanceInput.Passed(events, false)
-          : InstanceInput.Signal.DISPLACED;
+          ? new InstanceInput.Passed(events, /* isParked= */ false)
+          : DISPLACED;
     }
     // While the node stops, the handler may lack something that has stopped already.
     return Backlog.isSingle(events)
@@ -375,20 +367,17 @@ final class EventSteps {
         : new InstanceInput.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
   }
 
-  /**
-   * Stores the row, and then moves on. A node of a later build might be able to handle the event.
-   */
+  /** Confirms the build, as a later one might handle the event. Then parks it, and moves on. */
   CompletionStage<InstanceInput> park(Effect.Park order) {
     List<Delivery> event = order.parking().event();
+    Optional<ParkedEvent> newRow = order.parking().row();
     return local
         .confirm(order.orders().selection())
         .thenCompose(
-            counts ->
-                !counts
-                    ? completedFuture(InstanceInput.Signal.DISPLACED)
-                    : order
-                        .parking()
-                        .row()
+            isConfirmed ->
+                !isConfirmed
+                    ? completedFuture(DISPLACED)
+                    : newRow
                         .map(queues::add)
                         .orElse(completedFuture(null))
                         .thenCompose(stored -> passParked(event)))
@@ -398,7 +387,7 @@ final class EventSteps {
                     event,
                     "%sit cannot be parked yet: %s"
                         .formatted(
-                            order.parking().row().map(row -> row.error() + "; ").orElse(""),
+                            newRow.map(row -> row.error() + "; ").orElse(""),
                             FailureText.of(Stages.unwrap(failure)))));
   }
 
@@ -413,8 +402,8 @@ final class EventSteps {
                 return refused(event, refused.error());
               }
               return commit instanceof Commit.Committed
-                  ? new InstanceInput.Passed(event, true)
-                  : InstanceInput.Signal.DISPLACED;
+                  ? new InstanceInput.Passed(event, /* isParked= */ true)
+                  : DISPLACED;
             });
   }
 
@@ -424,8 +413,6 @@ final class EventSteps {
         .handle(List.of(), later)
         .thenApply(
             commit ->
-                commit instanceof Commit.Committed
-                    ? new InstanceInput.MovedOn(later)
-                    : InstanceInput.Signal.DISPLACED);
+                commit instanceof Commit.Committed ? new InstanceInput.MovedOn(later) : DISPLACED);
   }
 }

@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
  * Tells callers when the instance has handled the events that they wait for.
  *
  * <p>The instance remembers what it has passed since its start. Normally the awaited event is
- * there, or is delivered within milliseconds. An event that neither happens to may have been
- * handled before the start, or may never be delivered because of the filter or a deletion. So the
- * instance reads the events ahead of it: an event that is not among them is passed. One such read
- * serves all callers that wait, and tells them how far behind the instance is.
+ * there, or is delivered within milliseconds. Otherwise it may have been handled before the start,
+ * or may never be delivered because of the filter or a deletion. So the instance reads the events
+ * ahead of it: an event that is not among them is passed. One such read serves all callers that
+ * wait, and tells them how far behind the instance is.
  */
 final class HandledQuestions {
   private static final Logger LOG = LoggerFactory.getLogger(HandledQuestions.class);
@@ -81,7 +81,7 @@ final class HandledQuestions {
   private boolean knowsPlace;
 
   /** Whether the events ahead are being read, or will be after a pause. */
-  private boolean isLooking;
+  private boolean isReadingAhead;
 
   /**
    * @param ahead reads the events after an offset that are stored now
@@ -101,9 +101,7 @@ final class HandledQuestions {
     this.ahead = ahead;
   }
 
-  /**
-   * The instance may have to handle events again. Nobody is told "handled" until {@link #begin}.
-   */
+  /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
   void doubt() {
     doubts++;
     knowsPlace = false;
@@ -115,9 +113,9 @@ final class HandledQuestions {
     knowsPlace = true;
     UUID generation = progress.get().generation();
     // Such a caller may know of a reset that this instance has not noticed yet. It asks again.
-    waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::remove);
+    waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::finish);
     waiters().forEach(waiter -> waiter.isLookedFor = false);
-    lookAfter(Duration.ZERO);
+    readAheadAfter(Duration.ZERO);
   }
 
   /**
@@ -134,12 +132,12 @@ final class HandledQuestions {
       return;
     }
     addWaiter(events, waitTime, reply);
-    lookAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
+    readAheadAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
   }
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     Waiter waiter = new Waiter(events, reply);
-    waiter.end = loop.after(waitTime, () -> forget(waiter));
+    waiter.end = loop.after(waitTime, () -> unlist(waiter));
     waiting.computeIfAbsent(events.streamId(), added -> new ArrayList<>()).add(waiter);
   }
 
@@ -152,15 +150,15 @@ final class HandledQuestions {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private void remove(Waiter waiter) {
+  private void finish(Waiter waiter) {
     waiter.isDone = true;
     if (waiter.end != null) {
       waiter.end.cancel();
     }
-    forget(waiter);
+    unlist(waiter);
   }
 
-  private void forget(Waiter waiter) {
+  private void unlist(Waiter waiter) {
     waiting.computeIfPresent(
         waiter.events.streamId(),
         (streamId, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
@@ -179,7 +177,7 @@ final class HandledQuestions {
     passed.add(event.streamId(), event.version(), isParked || isPartParked || event.part() > 0);
     for (Waiter waiter : List.copyOf(waiting.getOrDefault(event.streamId(), List.of()))) {
       if (waiter.events.toVersion() <= event.version()) {
-        remove(waiter);
+        finish(waiter);
         answer(waiter.events, waiter.reply);
       }
     }
@@ -197,7 +195,7 @@ final class HandledQuestions {
                     State.RETRYING, FailureText.of(requireNonNull(failure)), null));
           } else if (position.isEmpty() || before != doubts) {
             addWaiter(events, local.settings().heartbeatInterval(), reply);
-            lookAfter(local.settings().pollInterval());
+            readAheadAfter(local.settings().pollInterval());
           } else {
             answerWhetherParked(
                 events,
@@ -233,7 +231,7 @@ final class HandledQuestions {
         });
   }
 
-  /** An event is not parked while its queue moves on by itself. The caller then asks again. */
+  /** Answers "parked" only if the queue needs an operator or a deployment; otherwise "behind". */
   private void answerForQueue(ParkedEvent row, Consumer<HandledAnswer> reply) {
     CompletionStage<List<ParkedEvent>> queue =
         row.attempts() == 0 && local.build().keepsOrder()
@@ -262,21 +260,21 @@ final class HandledQuestions {
     return waiting.values().stream().flatMap(List::stream).toList();
   }
 
-  private void lookAfter(Duration pause) {
-    if (!isLooking && !waiting.isEmpty()) {
-      isLooking = true;
-      loop.after(pause, this::look);
+  private void readAheadAfter(Duration pause) {
+    if (!isReadingAhead && !waiting.isEmpty()) {
+      isReadingAhead = true;
+      loop.after(pause, this::readAhead);
     }
   }
 
-  private void look() {
+  private void readAhead() {
     List<Waiter> waiters = waiters();
     if (waiters.isEmpty()) {
-      isLooking = false;
+      isReadingAhead = false;
       return;
     }
     if (!knowsPlace) {
-      looked(waiters, null);
+      answerFromAhead(waiters, null);
       return;
     }
     int before = doubts;
@@ -286,14 +284,14 @@ final class HandledQuestions {
           if (failure != null) {
             LOG.debug("Cannot read the events ahead: {}", failure.toString());
           }
-          looked(waiters, found != null && before == doubts ? found.orElse(null) : null);
+          answerFromAhead(waiters, found != null && before == doubts ? found.orElse(null) : null);
         });
   }
 
   /**
    * @param ahead null if the events ahead are not known
    */
-  private void looked(List<Waiter> waiters, @Nullable EventsAhead ahead) {
+  private void answerFromAhead(List<Waiter> waiters, @Nullable EventsAhead ahead) {
     boolean hasAnswered = false;
     for (Waiter waiter : waiters) {
       AwaitedEvents events = waiter.events;
@@ -301,7 +299,7 @@ final class HandledQuestions {
         continue;
       }
       if (ahead != null && ahead.isPassed(events.streamId(), events.toVersion())) {
-        remove(waiter);
+        finish(waiter);
         answer(events, waiter.reply);
         hasAnswered = true;
       } else {
@@ -309,9 +307,9 @@ final class HandledQuestions {
         reportTo(waiter, ahead);
       }
     }
-    isLooking = false;
+    isReadingAhead = false;
     if (knowsPlace && waiters().stream().anyMatch(one -> !one.isLookedFor)) {
-      lookAfter(hasAnswered ? PAUSE : local.settings().pollInterval());
+      readAheadAfter(hasAnswered ? PAUSE : local.settings().pollInterval());
     }
   }
 

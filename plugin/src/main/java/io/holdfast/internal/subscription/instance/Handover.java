@@ -9,6 +9,7 @@ import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,15 +35,15 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
 
   /** Goes as far as it can without waiting. */
   CompletionStage<InstanceInput> next(Subscription old, FeedOffset reported) {
-    return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : over());
+    return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : end());
   }
 
-  private CompletionStage<InstanceInput> over() {
+  private CompletionStage<InstanceInput> end() {
     return local.read().thenApply(now -> Signal.HANDED_OVER);
   }
 
   private CompletionStage<InstanceInput> goOn(Subscription old, FeedOffset reported) {
-    // The tool knows no handlers, so it may ask for any number.
+    // The command-line tool cannot ask the handler, so it may ask for any number.
     Optional<String> obstacle = local.progress().obstacle(old.instances(), old.nextInstances());
     if (obstacle.isPresent()) {
       LOG.warn(
@@ -50,17 +51,17 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
           local.name(),
           old.instances(),
           obstacle.get());
-      return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> over());
+      return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> end());
     }
     return finalOffset(old, instance)
         .thenCompose(
             own ->
                 own.isPresent()
-                    ? collect(old)
+                    ? finishIfAllReady(old)
                     : local
                         .progress()
                         .freeze(old, instance, reported)
-                        .thenCompose(last -> last.isEmpty() ? over() : report(old, last.get())));
+                        .thenCompose(last -> last.isEmpty() ? end() : report(old, last.get())));
   }
 
   private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int of) {
@@ -69,29 +70,23 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
         .thenApply(
             found ->
                 found
-                    .filter(
-                        last ->
-                            last.generation().equals(old.generation())
-                                && last.state().equals(Progress.HANDED_OVER))
+                    .filter(last -> last.generation().equals(old.generation()))
+                    .filter(last -> last.state().equals(Progress.HANDED_OVER))
                     .map(Progress::offset));
   }
 
   private CompletionStage<InstanceInput> report(Subscription old, FeedOffset offset) {
+    Instant now = local.clocks().wall().instant();
     Progress last =
-        new Progress(
-            old.generation(),
-            offset,
-            Progress.HANDED_OVER,
-            0,
-            null,
-            local.clocks().wall().instant());
+        new Progress(old.generation(), offset, Progress.HANDED_OVER, 0, /* error= */ null, now);
     return local
         .store()
         .checkpoint(local.name(), instance, owner, last)
-        .thenCompose(isOwner -> isOwner ? collect(old) : completedFuture(Signal.SUPERSEDED));
+        .thenCompose(
+            isOwner -> isOwner ? finishIfAllReady(old) : completedFuture(Signal.SUPERSEDED));
   }
 
-  private CompletionStage<InstanceInput> collect(Subscription old) {
+  private CompletionStage<InstanceInput> finishIfAllReady(Subscription old) {
     if (instance != 0) {
       return completedFuture(Signal.STILL_HANDING_OVER);
     }
@@ -112,6 +107,6 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                 beginning.isEmpty()
                     ? completedFuture(null)
                     : local.store().rescale(local.name(), old, beginning.get()))
-        .thenCompose(done -> over());
+        .thenCompose(done -> end());
   }
 }

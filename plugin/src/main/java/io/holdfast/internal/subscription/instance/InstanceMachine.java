@@ -59,6 +59,11 @@ record InstanceMachine(
   /** A feed that has been open for this many heartbeat intervals can certainly be read. */
   private static final int STEADY_HEARTBEATS = 2;
 
+  /** A batch that was halved after a failure grows by a sixteenth with each success. */
+  private static final int GROWTH_DIVISOR = 16;
+
+  private static final Instant ALREADY_OVERDUE = Instant.MAX;
+
   record Transition(InstanceState state, List<Effect> effects) {}
 
   /** The state before the first input, which should be {@link Signal#POLLED}. */
@@ -68,10 +73,10 @@ record InstanceMachine(
         new Closed(),
         ReportSchedule.OFF,
         InstanceProgress.startingAt(known.generation(), known.beginning()),
-        null,
-        null,
-        false,
-        false,
+        /* wanted= */ null,
+        /* followed= */ null,
+        /* isStopping= */ false,
+        /* isInspectionDue= */ false,
         maxEvents,
         now,
         Optional.empty());
@@ -83,7 +88,7 @@ record InstanceMachine(
         : new Turn(this, state, now).take(input);
   }
 
-  /** The draft of one transition. */
+  /** A mutable copy of the {@link InstanceState}, which explains the fields, for one input. */
   private static final class Turn {
     private final InstanceMachine machine;
     private final SubscriptionSettings settings;
@@ -91,7 +96,7 @@ record InstanceMachine(
     private final List<Effect> effects = new ArrayList<>();
     private Phase phase;
     private Reading reading;
-    private ReportSchedule checkpoint;
+    private ReportSchedule reports;
     private InstanceProgress progress;
     private @Nullable Orders wanted;
     private @Nullable Orders followed;
@@ -107,7 +112,7 @@ record InstanceMachine(
       this.now = now;
       this.phase = state.phase();
       this.reading = state.reading();
-      this.checkpoint = state.checkpoint();
+      this.reports = state.checkpoint();
       this.progress = state.progress();
       this.wanted = state.wanted();
       this.followed = state.followed();
@@ -122,7 +127,7 @@ record InstanceMachine(
       return new InstanceState(
           phase,
           reading,
-          checkpoint,
+          reports,
           progress,
           wanted,
           followed,
@@ -145,21 +150,19 @@ record InstanceMachine(
       } else if (input instanceof InstanceInput.FeedWaits waits) {
         heldUp(waits);
       } else if (input instanceof InstanceInput.FeedEnded ended) {
-        close();
+        closeFeed();
         reading = new Broken(ended.error());
       } else if (input instanceof InstanceInput.NothingBetween gap) {
         moveOn(gap);
       } else if (input instanceof InstanceInput.Reported reported) {
-        checkpoint =
+        reports =
             isFinal(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
       } else if (input instanceof InstanceInput.NotReported failed) {
         if (!isFinal(failed.report())) {
           effects.add(new Effect.Warn("store its offset", failed.error()));
         }
-        checkpoint =
-            isFinal(failed.report())
-                ? ReportSchedule.OFF
-                : checkpoint.failed(settings, effects::add);
+        reports =
+            isFinal(failed.report()) ? ReportSchedule.OFF : reports.failed(settings, effects::add);
       } else {
         Effect.Step step = ((Busy) phase).step();
         phase = new Idle();
@@ -167,8 +170,8 @@ record InstanceMachine(
       }
       proceed();
       if (!(phase instanceof Ended)) {
-        checkpoint =
-            checkpoint.next(
+        reports =
+            reports.next(
                 progress, state().isWaiting(), input == Signal.REPORT_DUE, settings, effects::add);
       }
       return new Transition(state(), effects);
@@ -186,9 +189,8 @@ record InstanceMachine(
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {}
         case PULSE_ENDED ->
-            checkpoint =
-                checkpoint.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : checkpoint;
-        case SUPERSEDED -> end(false);
+            reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
+        case SUPERSEDED -> end(/* isReplaced= */ false);
         case INSPECTED -> inspected();
         case DISPLACED -> reopen();
         case STILL_HANDING_OVER -> {
@@ -212,7 +214,7 @@ record InstanceMachine(
       }
     }
 
-    /** The next inspection shows the cause, so a feed cannot cause more than a report a poll. */
+    /** Only notes the cause. The next inspection shows it, which limits reports to one a poll. */
     private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
         reading =
@@ -223,7 +225,7 @@ record InstanceMachine(
 
     /** The instance's own failure, or its call that hangs, goes first in the status. */
     private void retrying(Optional<String> event) {
-      boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(Instant.MAX);
+      boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
       if (!event.equals(retried) && !isOverdue) {
         retried = event;
         if (reading instanceof Following && progress.attempts() == 0) {
@@ -244,7 +246,9 @@ record InstanceMachine(
 
     /** The feed may be held up in one log, and still deliver the events of others. */
     private InstanceProgress withoutFailure(InstanceProgress reached) {
-      return obstacle().isPresent() ? reached.retrying(0, obstacle().get()) : reached.in(usual());
+      return obstacle().isPresent()
+          ? reached.retrying(0, obstacle().get())
+          : reached.in(healthyState());
     }
 
     private void defined(Orders orders) {
@@ -259,7 +263,7 @@ record InstanceMachine(
     private void polled() {
       isInspectionDue = true;
       if (phase instanceof Busy busy && !isLeaving() && !now.isBefore(busy.overdueAt())) {
-        phase = new Busy(busy.step(), Instant.MAX);
+        phase = new Busy(busy.step(), ALREADY_OVERDUE);
         String delay =
             busy.step() instanceof Effect.Offer offer
                 ? "its handler has not completed " + Backlog.describe(offer.events())
@@ -268,7 +272,7 @@ record InstanceMachine(
             progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
         progress = progress.retrying(progress.attempts(), delay + before);
       }
-      // Otherwise a restart would read the logs from the last event on, whose rows must stay.
+      // An idle instance moves its offset on, or all logs since its last event must be kept.
       if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
         movedAt = now;
         effects.add(new Effect.Seek(followed, progress.offset()));
@@ -284,7 +288,7 @@ record InstanceMachine(
           && followed.areLike(gap.orders())
           && mayMoveOn()
           && gap.from().equals(progress.offset())) {
-        close();
+        closeFeed();
         reading = new Skipping(gap.later());
       }
     }
@@ -310,7 +314,7 @@ record InstanceMachine(
         if (step instanceof Effect.Offer offer) {
           shrink(offer.events());
         }
-        close();
+        closeFeed();
         fail(
             step instanceof Effect.Take ? "start" : "go on",
             ((InstanceInput.Failed) result).error());
@@ -325,9 +329,9 @@ record InstanceMachine(
         progress =
             InstanceProgress.startingAt(
                     definition.generation(), definition.offsetOf(machine.number, taken.last()))
-                .in(usual());
+                .in(healthyState());
         // A report would replace the final offset of a handover.
-        checkpoint = definition.isRescaling() ? ReportSchedule.OFF : ReportSchedule.FIRST;
+        reports = definition.isRescaling() ? ReportSchedule.OFF : ReportSchedule.FIRST;
       }
     }
 
@@ -349,7 +353,7 @@ record InstanceMachine(
     private void passed(InstanceInput.Passed passed) {
       progress = withoutFailure(progress.after(passed.events(), !machine.storesOffsets));
       movedAt = now;
-      maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / 16);
+      maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / GROWTH_DIVISOR);
 
       changeBacklog(backlog -> backlog.after(passed.events()));
       if (reading instanceof Following following && following.backlog().isEmpty()) {
@@ -393,7 +397,7 @@ record InstanceMachine(
     }
 
     private void reopen() {
-      close();
+      closeFeed();
       effects.add(new Effect.Doubt());
       rest(settings.minBackoff());
     }
@@ -403,7 +407,7 @@ record InstanceMachine(
       effects.add(new Effect.Wake(Signal.RESTED, delay));
     }
 
-    private void close() {
+    private void closeFeed() {
       if (reading instanceof Following) {
         effects.add(new Effect.Unfollow());
       }
@@ -411,7 +415,7 @@ record InstanceMachine(
     }
 
     private void end(boolean isReplaced) {
-      close();
+      closeFeed();
       phase = new Ended();
       effects.add(new Effect.End(isReplaced));
     }
@@ -426,7 +430,7 @@ record InstanceMachine(
       effects.add(step);
     }
 
-    private State usual() {
+    private State healthyState() {
       return followed != null && followed.definition().paused() ? State.PAUSED : State.RUNNING;
     }
 
@@ -436,10 +440,10 @@ record InstanceMachine(
         return;
       }
       Orders orders = wanted;
-      if (isStopping || isLeaving() || (orders != null && endsSlices(orders))) {
+      if (isStopping || isLeaving() || (orders != null && changesInstances(orders))) {
         leave();
       } else if (orders != null && !orders.areLike(requireNonNull(followed))) {
-        follow(orders);
+        adoptOrders(orders);
         work(orders);
       } else if (phase instanceof Idle && orders == null) {
         begin(new Effect.Take());
@@ -453,23 +457,21 @@ record InstanceMachine(
       return progress.state() == State.STOPPED;
     }
 
-    private boolean endsSlices(Orders orders) {
+    private boolean changesInstances(Orders orders) {
       return orders.definition().isRescaling()
           || orders.definition().instances() != machine.instances;
     }
 
-    /**
-     * Stores a last report, which is not retried. Then the instance ends, or hands its slices over.
-     */
+    /** Stores a last report, without a retry. Then ends, or hands the slices over. */
     private void leave() {
-      close();
+      closeFeed();
       if (!isLeaving()) {
         progress = progress.in(State.STOPPED);
         phase = new Leaving();
       }
-      if (checkpoint.mode() != ReportSchedule.Mode.OFF) {
-        if (checkpoint.mode() != ReportSchedule.Mode.WRITING) {
-          checkpoint = checkpoint.write(progress, false, effects::add);
+      if (reports.mode() != ReportSchedule.Mode.OFF) {
+        if (reports.mode() != ReportSchedule.Mode.WRITING) {
+          reports = reports.write(progress, /* isIdle= */ false, effects::add);
         }
         return;
       }
@@ -484,11 +486,11 @@ record InstanceMachine(
       }
     }
 
-    private void follow(Orders orders) {
-      close();
+    private void adoptOrders(Orders orders) {
+      closeFeed();
       followed = orders;
       phase = new Idle();
-      progress = progress.in(usual());
+      progress = progress.in(healthyState());
       if (!orders.generation().equals(progress.generation())) {
         progress =
             progress.at(orders.generation(), orders.definition().beginningOf(machine.number));
@@ -502,10 +504,10 @@ record InstanceMachine(
         return; // The node stops the instance.
       }
       if (reading instanceof Broken broken) {
-        close();
+        closeFeed();
         broken.error().ifPresentOrElse(error -> fail("read the feed", error), this::reopen);
       } else if (reading instanceof Skipping skipping) {
-        close();
+        closeFeed();
         begin(new Effect.MoveOn(skipping.later()));
       } else if (reading instanceof Closed) {
         effects.add(new Effect.Doubt());
@@ -515,7 +517,7 @@ record InstanceMachine(
         begin(new Effect.Inspect(orders, progress.offset()));
       } else if (reading instanceof Following following
           && !following.backlog().isEmpty()
-          && !checkpoint.isFull(progress, settings)) {
+          && !reports.isFull(progress, settings)) {
         Backlog backlog = following.backlog();
         begin(
             backlog.parking().isPresent()

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * reports again. For example, if {@code events} is 130 here and 100 in the last report, a crash
  * would repeat 30 events.
  *
- * @param generation changes with each reset of the subscription; the offset belongs to this one
+ * @param generation changes with each reset or handover; the offset belongs to this one
  * @param offset the place from which a restart could continue
  * @param events counts the events that only a report protects from being repeated. It stays 0 if
  *     the handler stores the offset in its own transactions
  * @param state the state to report
- * @param attempts how often the present step has failed
- * @param error the last failure of the present step
+ * @param attempts the consecutive failures, of any steps
+ * @param error the last failure, or why the instance waits
  */
 record InstanceProgress(
     UUID generation,
@@ -70,12 +70,11 @@ record InstanceProgress(
     return new InstanceProgress(generation, offset, events, state, 0, null);
   }
 
-  /** The same progress while a step that has failed is retried. */
   InstanceProgress retrying(int attempts, String error) {
     return new InstanceProgress(generation, offset, events, State.RETRYING, attempts, error);
   }
 
-  /** Whether the two differ in nothing but their events. */
+  /** Whether the two differ in nothing but their offset and their count of events. */
   boolean hasSameStatus(InstanceProgress other) {
     return generation.equals(other.generation)
         && state == other.state

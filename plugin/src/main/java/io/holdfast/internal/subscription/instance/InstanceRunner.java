@@ -164,7 +164,7 @@ public final class InstanceRunner {
    */
   public void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
-      return; // One of the two knows another number of instances.
+      return; // The caller and this instance disagree about the number of instances.
     }
     Orders known = state.wanted();
     if (known == null || events.mayBeIn(known.generation())) {
@@ -291,13 +291,10 @@ public final class InstanceRunner {
         named.thenCompose(
             id -> {
               id.ifPresent(present -> pulse = present);
+              var stored = report.progress().toStored(now, report.isIdle(), id);
               return local
                   .store()
-                  .checkpoint(
-                      local.name(),
-                      number,
-                      owner,
-                      report.progress().toStored(now, report.isIdle(), id))
+                  .checkpoint(local.name(), number, owner, stored)
                   .<InstanceInput>thenApply(
                       isOwner -> {
                         pulse = id.orElse(null);
@@ -330,7 +327,7 @@ public final class InstanceRunner {
     }
   }
 
-  /** The events are read last, so that none before the end is missed. */
+  /** Finds the feed's end, and then checks that no event is ahead. The reverse could skip one. */
   private void seek(Effect.Seek seek) {
     loop.whenComplete(
         local
@@ -339,11 +336,8 @@ public final class InstanceRunner {
             .thenCompose(
                 later ->
                     ahead(seek.from())
-                        .thenApply(
-                            found ->
-                                found
-                                    .filter(events -> events.lag().events() == 0)
-                                    .map(none -> later))),
+                        .thenApply(found -> found.filter(events -> events.lag().events() == 0))
+                        .thenApply(noEvents -> noEvents.map(none -> later))),
         (later, failure) -> {
           if (later != null && later.isPresent()) {
             accept(new InstanceInput.NothingBetween(seek.orders(), seek.from(), later.get()));
@@ -363,6 +357,7 @@ public final class InstanceRunner {
             events ->
                 local
                     .confirm(reads.selection())
-                    .thenApply(counts -> Optional.of(events).filter(any -> counts)));
+                    .thenApply(
+                        isConfirmed -> isConfirmed ? Optional.of(events) : Optional.empty()));
   }
 }

@@ -2,10 +2,12 @@
 package io.holdfast.internal.subscription.instance;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -17,12 +19,10 @@ import org.slf4j.LoggerFactory;
 final class InstanceWatch {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceWatch.class);
 
-  /** With the default backoff, three seconds. */
+  /** Consecutive failures that count as a problem: three seconds, with the default backoff. */
   private static final int REPORTED_FAILURES = 5;
 
-  /**
-   * By default, an event is handled or parked within a minute, unless its handler never completes.
-   */
+  /** By default, an event is handled or parked within a minute, unless its handler hangs. */
   private static final Duration MAX_STANDSTILL = Duration.ofMinutes(5);
 
   private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
@@ -71,19 +71,15 @@ final class InstanceWatch {
       }
       hasOpened = true;
     } else if (input instanceof InstanceInput.MustPark parking) {
-      parking
-          .row()
-          .filter(row -> row.attempts() != 0)
-          .ifPresent(
-              row -> {
-                local.meters().failed();
-                warn(
-                    row.attempts() < 0
-                        ? "goes on, because " + local.retries().describe(row)
-                        : "parks %s after %s attempts: %s"
-                            .formatted(
-                                Backlog.describe(parking.event()), row.attempts(), row.error()));
-              });
+      ParkedEvent row = parking.row().orElse(null);
+      if (row != null && row.attempts() != 0) {
+        local.meters().failed();
+        warn(
+            ParkedRows.isRetried(row)
+                ? "goes on, because " + local.retries().describe(row)
+                : "parks %s after %s attempts: %s"
+                    .formatted(Backlog.describe(parking.event()), row.attempts(), row.error()));
+      }
     }
   }
 

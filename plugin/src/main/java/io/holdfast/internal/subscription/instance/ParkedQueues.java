@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
  * The parked events of one instance, as a queue for each stream. Only the instance adds events, and
  * anybody may remove them. So a queue has all versions that may be parked, and the rows are read
  * before a decision depends on one. The instance uses it in one step at a time.
+ *
+ * <p>Each inspection calls {@link #look}, but only some of these looks list all rows again.
  */
 final class ParkedQueues {
   /** The listings become rarer by one look for each this many events. */
@@ -32,7 +34,7 @@ final class ParkedQueues {
   /** The looks between two listings under a policy without order. */
   private static final int UNORDERED_LOOKS = 10;
 
-  private static final int UNCOUNTED_LOOKS = 600;
+  private static final int LOOKS_AFTER_TOMBSTONES = 600;
 
   private final ParkedRows rows;
   private final int instance;
@@ -43,8 +45,8 @@ final class ParkedQueues {
   private final Set<UUID> added = new HashSet<>();
 
   /**
-   * Includes the events that were removed since the last listing. Empty if too many were removed to
-   * list the others; any stream may then have some.
+   * The number of events, with those removed since the last listing. Empty if tombstones have made
+   * the listing fail; any stream may then have parked events.
    */
   private volatile OptionalInt count = OptionalInt.of(0);
 
@@ -53,7 +55,7 @@ final class ParkedQueues {
 
   private volatile Optional<ParkedEvent> firstRetried = Optional.empty();
   private volatile int parkedCount;
-  private int looksLeft;
+  private int looksUntilListing;
 
   ParkedQueues(ParkedRows rows, int instance, boolean keepsOrder) {
     this.rows = rows;
@@ -88,7 +90,7 @@ final class ParkedQueues {
   /** Must precede the first delivery of each reading. */
   CompletionStage<?> open() {
     added.clear();
-    return list().thenRun(() -> looksLeft = 0);
+    return list().thenRun(() -> looksUntilListing = 0);
   }
 
   /**
@@ -100,7 +102,7 @@ final class ParkedQueues {
     if (count.equals(OptionalInt.of(0))) {
       return completedFuture(Optional.of(List.of()));
     }
-    return looksLeft-- > 0 ? completedFuture(Optional.empty()) : list();
+    return looksUntilListing-- > 0 ? completedFuture(Optional.empty()) : list();
   }
 
   private CompletionStage<Optional<List<ParkedEvent>>> list() {
@@ -114,9 +116,9 @@ final class ParkedQueues {
               added.retainAll(
                   all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
               count = found.isEmpty() ? OptionalInt.empty() : OptionalInt.of(all.size());
-              looksLeft =
+              looksUntilListing =
                   found.isEmpty()
-                      ? UNCOUNTED_LOOKS
+                      ? LOOKS_AFTER_TOMBSTONES
                       : all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
               publish();
               return found;

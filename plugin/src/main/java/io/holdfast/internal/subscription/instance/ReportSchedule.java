@@ -32,12 +32,12 @@ record ReportSchedule(
   /** The thing that the next write waits for. */
   enum Mode {
     OFF,
-    WRITING,
-    WRITTEN,
-    BACKOFF,
-    EVENTS,
-    HEARTBEAT,
-    PULSE
+    WRITING, // the write in flight
+    WRITTEN, // nothing yet: the next call sets a timer
+    BACKOFF, // the delay after a failed write
+    EVENTS, // checkpoint-interval, because events are unreported
+    HEARTBEAT, // heartbeat-interval
+    PULSE // the end of the beats that replace writes
   }
 
   /** Whether no event may be handled before a write succeeds. */
@@ -48,28 +48,29 @@ record ReportSchedule(
   /**
    * Writes, beats, or sets the timer, as far as that is due.
    *
-   * @param hasRung whether the timer has just ended
+   * @param isTimerDue whether the timer has just ended
    */
   ReportSchedule next(
       InstanceProgress now,
       boolean isWaiting,
-      boolean hasRung,
+      boolean isTimerDue,
       SubscriptionSettings settings,
       Consumer<Effect> effects) {
-    if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !hasRung)) {
+    if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !isTimerDue)) {
       return this;
     } else if (stored == null || isFull(now, settings) || !now.hasSameStatus(stored)) {
-      return write(now, false, effects);
+      return write(now, /* isIdle= */ false, effects);
     }
     boolean isIdle = isWaiting && now.error() == null && now.equals(stored);
-    boolean beats = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
-    if (hasRung && !(beats && mode == Mode.PULSE)) {
+    boolean mayBeat = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
+    if (isTimerDue && !(mayBeat && mode == Mode.PULSE)) {
       return write(now, isIdle, effects);
-    } else if (hasRung) {
+    } else if (isTimerDue) {
       effects.accept(new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_CHECK == 0));
     }
-    Mode next = now.events() > stored.events() ? Mode.EVENTS : beats ? Mode.PULSE : Mode.HEARTBEAT;
-    if (next == mode && !hasRung) {
+    Mode next =
+        now.events() > stored.events() ? Mode.EVENTS : mayBeat ? Mode.PULSE : Mode.HEARTBEAT;
+    if (next == mode && !isTimerDue) {
       return this;
     }
     effects.accept(
@@ -77,7 +78,7 @@ record ReportSchedule(
             InstanceInput.Signal.REPORT_DUE,
             next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval()));
     return new ReportSchedule(
-        next, stored, beats ? pulse : Optional.empty(), hasRung ? count + 1 : count);
+        next, stored, mayBeat ? pulse : Optional.empty(), isTimerDue ? count + 1 : count);
   }
 
   ReportSchedule write(InstanceProgress now, boolean isIdle, Consumer<Effect> effects) {

@@ -22,7 +22,7 @@ public sealed interface WaitReason {
   /** The text for people, in the event's row. */
   String text();
 
-  /** The attempts in the event's row. */
+  /** The attempts in the event's row, whose sign encodes the reason; see {@link ParkedRows}. */
   default int storedAttempts() {
     return this instanceof Failed failed
         ? failed.attempts()

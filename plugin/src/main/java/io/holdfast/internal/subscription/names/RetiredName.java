@@ -16,7 +16,7 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
-import java.util.List;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -79,7 +79,11 @@ record RetiredName(
         && report.at().plus(SILENCE).isAfter(clocks.wall().instant());
   }
 
-  /** Passes on each row of a parked event or a discard, after a guard for its partition. */
+  /**
+   * Runs an action for each row of a parked event or a discard.
+   *
+   * @param guard the name that the action changes; its mark is confirmed after each read
+   */
   CompletionStage<Void> eachParked(
       RetiredName guard, Function<ParkedEvent, CompletionStage<?>> action) {
     return Stages.oneByOne(
@@ -88,12 +92,12 @@ record RetiredName(
             store
                 .parked(name, partition)
                 .thenCompose(
-                    (List<ParkedEvent> rows) ->
-                        rows.isEmpty()
-                            ? completedFuture(null)
-                            : guard
-                                .confirm()
-                                .thenCompose(marked -> Stages.oneByOne(rows, action))));
+                    rows -> rows.isEmpty() ? completedFuture(null) : guard.change(rows, action)));
+  }
+
+  private <T> CompletionStage<Void> change(
+      Collection<T> rows, Function<T, CompletionStage<?>> action) {
+    return confirm().thenCompose(marked -> Stages.oneByOne(rows, action));
   }
 
   /** Removes all rows but the one with the mark. Deleting a partition would hide later rows. */
@@ -102,12 +106,9 @@ record RetiredName(
         .owners(name)
         .thenCompose(
             owners ->
-                confirm()
-                    .thenCompose(
-                        marked ->
-                            Stages.oneByOne(
-                                owners.entrySet(),
-                                one -> store.removeInstance(name, one.getKey(), one.getValue()))))
+                change(
+                    owners.entrySet(),
+                    one -> store.removeInstance(name, one.getKey(), one.getValue())))
         .thenCompose(removed -> eachParked(this, event -> store.removeParked(name, event)));
   }
 }

@@ -27,14 +27,27 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes and renames subscriptions. Thread-safe.
  *
- * <p>Both begin with a {@link Retirement}, at which all nodes stop the subscription. The marks say
- * how far the work has come, so the same call finishes it after a crash, and several callers may
- * work at once. A renaming marks the old name, copies its rows to a new name that is still marked,
- * declares the old one renamed, and only then puts the new one into service.
+ * <p>A subscription has rows in several tables, which cannot change together. So the work begins
+ * with a <em>mark</em>, a {@link Retirement} in the subscription's row, at which all nodes stop it.
+ * Each call reads the marks, and continues from there. So a repeated call finishes the work after a
+ * crash, and several callers may work at once; {@link RetiredName} makes late ones harmless.
+ *
+ * <pre>
+ * old name    new name    next step
+ * in service  -           beginDeletion or beginRenaming marks the old name
+ * DELETING    -           finishDeletion removes all rows, and the mark last
+ * LEAVING     -           reserveAndTransfer inserts the new name
+ * LEAVING     ARRIVING    transfer copies offsets and parked events, and moves the SQL rows
+ * RENAMED     ARRIVING    finishRenaming puts the new name into service,
+ * RENAMED     in service  and then removes the old name's rows, except for its mark
+ * </pre>
+ *
+ * <p>The two names are never in service together, or both would handle the same events.
  *
  * @param ledger the database of a read model in SQL
  */
@@ -46,47 +59,49 @@ public record SubscriptionNames(
 
   /** Also removes the rows that a name without a subscription has left. */
   public CompletionStage<Void> delete(String name) {
-    return translated(name, "deleted", deleteRows(name));
+    return translated(name, "deleted", continueDeletion(name));
   }
 
-  private CompletionStage<Void> deleteRows(String name) {
+  private CompletionStage<Void> continueDeletion(String name) {
     return store
         .find(name)
         .thenCompose(
             found -> {
-              RetiredName retired = found.flatMap(row -> retired(name, row)).orElse(null);
+              RetiredName retired = found.flatMap(row -> ifMarked(name, row)).orElse(null);
               if (retired == null) {
                 return beginDeletion(name, found, found.map(Subscription::build));
               } else if (retired.mark().stage() == Stage.DELETING) {
                 requireLedger(name, Optional.ofNullable(retired.mark().build()));
                 return finishDeletion(retired);
               }
-              return partner(retired)
-                  .thenCompose(
-                      partner -> {
-                        if (retired.mark().stage() == Stage.LEAVING) {
-                          throw rejected(name, retired.mark().explanation());
-                        } else if (partner.isPresent()) {
-                          throw rejected(name, "its renaming is unfinished; repeat that first");
-                        }
-                        return beginDeletion(name, found, Optional.empty());
-                      });
+              return findPartner(retired).thenCompose(partner -> deleteIfRenamed(retired, partner));
             });
+  }
+
+  private CompletionStage<Void> deleteIfRenamed(RetiredName old, Optional<RetiredName> partner) {
+    if (old.mark().stage() == Stage.LEAVING) {
+      throw rejected(old.name(), old.mark().explanation());
+    } else if (partner.isPresent()) {
+      throw rejected(old.name(), "its renaming is unfinished; repeat that first");
+    }
+    return beginDeletion(old.name(), Optional.of(old.row()), /* build= */ Optional.empty());
   }
 
   private CompletionStage<Void> beginDeletion(
       String name, Optional<Subscription> found, Optional<String> build) {
     requireLedger(name, build);
-    Retirement mark = Retirement.first(Stage.DELETING, ids.get(), "", build.orElse(null));
-    Subscription row =
-        found.orElseGet(
-            () -> new Subscription(1, mark.token(), FeedOffset.beginning(), false, 0, 0));
-    // Nothing is marked if the database cannot be used.
+    Retirement mark =
+        Retirement.first(Stage.DELETING, ids.get(), /* other= */ "", build.orElse(null));
+    // A name without a subscription needs a row for the mark: one instance, with the defaults.
+    Subscription placeholder =
+        new Subscription(1, mark.token(), FeedOffset.beginning(), false, 0, 0);
+    Subscription row = found.orElse(placeholder);
+    // The query only tests the SQL database: if that fails, the subscription stays in service.
     return ledger
         .map(sql -> sql.has(name))
         .orElse(completedFuture(false))
         .thenCompose(
-            usable ->
+            reached ->
                 found.isPresent()
                     ? store.setBuild(name, row.build(), mark.text())
                     : store.insert(name, row.withBuild(mark.text())))
@@ -94,7 +109,7 @@ public record SubscriptionNames(
             isMarked ->
                 isMarked
                     ? finishDeletion(new RetiredName(store, clocks, name, row, mark))
-                    : deleteRows(name));
+                    : continueDeletion(name));
   }
 
   private CompletionStage<Void> finishDeletion(RetiredName old) {
@@ -107,24 +122,25 @@ public record SubscriptionNames(
   }
 
   public CompletionStage<Void> rename(String from, String to) {
-    return translated(from, "renamed", renameRows(from, to));
+    return translated(from, "renamed", continueRenaming(from, to));
   }
 
-  /** Does the next stage, and looks again. */
-  private CompletionStage<Void> renameRows(String from, String to) {
+  /** Does the next step of the table above, and then reads the marks again. */
+  private CompletionStage<Void> continueRenaming(String from, String to) {
     return store
         .find(from)
         .thenCompose(
             found -> {
               Subscription row = found.orElseThrow(() -> rejected(from, "it does not exist"));
-              RetiredName old = retired(from, row).orElse(null);
+              RetiredName old = ifMarked(from, row).orElse(null);
               if (old == null) {
-                return beginRenaming(from, row, to).thenCompose(done -> renameRows(from, to));
+                return beginRenaming(from, row, to).thenCompose(done -> continueRenaming(from, to));
               } else if (!old.mark().other().equals(to) || old.mark().stage() == Stage.ARRIVING) {
                 throw rejected(from, old.mark().explanation());
               }
               return old.mark().stage() == Stage.LEAVING
-                  ? unlessOvertaken(move(old, to)).thenCompose(done -> renameRows(from, to))
+                  ? unlessOvertaken(reserveAndTransfer(old, to))
+                      .thenCompose(done -> continueRenaming(from, to))
                   : finishRenaming(old);
             });
   }
@@ -136,17 +152,15 @@ public record SubscriptionNames(
         .thenCompose(
             obstacle ->
                 obstacle.isEmpty()
-                    ? store.setBuild(from, row.build(), mark.text())
-                    : store
-                        .find(from)
-                        .thenApply(
-                            now -> {
-                              // Otherwise the obstacle is the work of another caller.
-                              if (now.flatMap(same -> retired(from, same)).isEmpty()) {
-                                throw rejected(from, obstacle.get());
-                              }
-                              return false;
-                            }));
+                    ? store.setBuild(from, row.build(), mark.text()).thenAccept(isMarked -> {})
+                    : store.find(from).thenAccept(now -> requireMarked(from, now, obstacle.get())));
+  }
+
+  /** Another caller may have begun this renaming since the first read, and taken the new name. */
+  private void requireMarked(String from, Optional<Subscription> now, String obstacle) {
+    if (now.flatMap(row -> ifMarked(from, row)).isEmpty()) {
+      throw rejected(from, obstacle);
+    }
   }
 
   private CompletionStage<Optional<String>> obstacle(String from, Subscription row, String to) {
@@ -167,29 +181,31 @@ public record SubscriptionNames(
         .thenCombine(
             sql.has(to),
             (hasOld, hasNew) ->
-                hasOld ? Optional.of(taken(to)).filter(any -> hasNew) : Optional.of(missing));
+                hasOld && !hasNew ? Optional.empty() : Optional.of(hasOld ? taken(to) : missing));
   }
 
   private static String taken(String name) {
     return "the name '%s' is taken. Delete that subscription, and try again".formatted(name);
   }
 
-  private CompletionStage<Void> move(RetiredName old, String to) {
+  private CompletionStage<Void> reserveAndTransfer(RetiredName old, String to) {
     Retirement leaving = old.mark();
     requireLedger(old.name(), Optional.ofNullable(leaving.build()));
     Retirement arriving =
         new Retirement(Stage.ARRIVING, leaving.token(), ids.get(), old.name(), leaving.build());
     return old.awaitInstances()
         .thenCompose(stopped -> store.insert(to, old.row().withBuild(arriving.text())))
-        .thenCompose(inserted -> partner(old))
+        .thenCompose(inserted -> findPartner(old))
         .thenCompose(next -> old.confirm().thenApply(marked -> next))
-        .thenCompose(next -> move(old, next.orElseThrow(() -> rejected(old.name(), taken(to)))));
+        .thenApply(next -> next.orElseThrow(() -> rejected(old.name(), taken(to))))
+        .thenCompose(next -> transfer(old, next));
   }
 
-  private CompletionStage<Void> move(RetiredName old, RetiredName next) {
+  private CompletionStage<Void> transfer(RetiredName old, RetiredName next) {
     Retirement renamed =
         new Retirement(Stage.RENAMED, old.mark().token(), next.mark().copy(), next.name(), null);
-    return copy(old, next)
+    return copyOffsets(old, next)
+        .thenCompose(copied -> copyParked(old, next))
         .thenCompose(
             copied ->
                 ledger
@@ -199,9 +215,9 @@ public record SubscriptionNames(
         .thenAccept(done -> {});
   }
 
-  /** The offsets are fenced first, so each event that they have passed has its row by then. */
-  private CompletionStage<Void> copy(RetiredName old, RetiredName next) {
-    List<Integer> rows =
+  /** Copies two rows for each instance: its offset, and its {@link ErasureReport}. */
+  private CompletionStage<Void> copyOffsets(RetiredName old, RetiredName next) {
+    List<Integer> rowNrs =
         IntStream.range(0, next.row().instances())
             .flatMap(instance -> IntStream.of(instance, ErasureReport.rowOf(instance)))
             .boxed()
@@ -209,41 +225,47 @@ public record SubscriptionNames(
     return store
         .owners(next.name())
         .thenCompose(
-            owners ->
-                Stages.oneByOne(
-                    rows, row -> takeAndCopy(old, next, row, Optional.ofNullable(owners.get(row)))))
-        .thenCompose(
-            copied ->
-                old.eachParked(next, row -> store.park(next.name(), copyOf(row, old.mark()))));
+            owners -> Stages.oneByOne(rowNrs, nr -> fenceAndCopy(old, next, nr, owners.get(nr))));
   }
 
-  private CompletionStage<?> takeAndCopy(
-      RetiredName old, RetiredName next, int instance, Optional<UUID> owner) {
+  /**
+   * Must follow {@link #copyOffsets}. An instance that still runs could otherwise park an event
+   * after this copy, and store an offset past it. The new name would lose that event.
+   */
+  private CompletionStage<Void> copyParked(RetiredName old, RetiredName next) {
+    return old.eachParked(next, row -> store.park(next.name(), withNewId(row, old.mark())));
+  }
+
+  /** Takes the old row, so that its instance can no longer change it. */
+  private CompletionStage<?> fenceAndCopy(
+      RetiredName old, RetiredName next, int rowNr, @Nullable UUID owner) {
     return store
-        .take(old.name(), instance, ids.get())
+        .take(old.name(), rowNr, ids.get())
         .thenCompose(
             last ->
-                last.isEmpty() ? completedFuture(null) : copy(next, instance, owner, last.get()));
+                last.isEmpty() ? completedFuture(null) : storeCopy(next, rowNr, owner, last.get()));
   }
 
-  /** If another owner has come, another caller has stored the same offset. */
-  private CompletionStage<Void> copy(
-      RetiredName next, int instance, Optional<UUID> owner, Progress last) {
-    boolean keepsState = instance < 0 || last.state().equals(Progress.HANDED_OVER);
+  /** Writes only if the new row still has this owner. If not, another caller has made the copy. */
+  private CompletionStage<Void> storeCopy(
+      RetiredName next, int rowNr, @Nullable UUID owner, Progress last) {
+    boolean isErasureReport = rowNr < 0; // Its state holds the place in the log of erasures.
+    boolean keepsState = isErasureReport || last.state().equals(Progress.HANDED_OVER);
     String state = keepsState ? last.state() : State.STOPPED.name();
-    Progress copy = new Progress(last.generation(), last.offset(), state, 0, null, last.at());
+    Progress copy =
+        new Progress(last.generation(), last.offset(), state, 0, /* error= */ null, last.at());
     return next.confirm()
-        .thenCompose(
-            marked -> store.replaceInstance(next.name(), instance, owner.orElse(null), copy))
+        .thenCompose(marked -> store.replaceInstance(next.name(), rowNr, owner, copy))
         .thenAccept(done -> {});
   }
 
   /**
-   * All callers give the copy the same id. It is new to the name, which may have had the original:
-   * a removed row never comes back.
+   * A removed row can never be stored again, so a renaming from A to B and back needs new ids. They
+   * are derived from the renaming's token, so that all callers write the same copy.
    */
-  private static ParkedEvent copyOf(ParkedEvent row, Retirement mark) {
+  private static ParkedEvent withNewId(ParkedEvent row, Retirement mark) {
     long salt = mark.token().getMostSignificantBits() ^ mark.token().getLeastSignificantBits();
+    long saltBelowVariant = salt >>> 2; // The two highest bits are the UUID's variant.
     UUID id = row.generation();
     return new ParkedEvent(
         row.instance(),
@@ -253,18 +275,23 @@ public record SubscriptionNames(
         row.attempts(),
         row.error(),
         row.parkedAt(),
-        new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits() ^ (salt >>> 2)));
+        new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits() ^ saltBelowVariant));
   }
 
   private CompletionStage<Void> finishRenaming(RetiredName old) {
-    return partner(old)
+    return findPartner(old)
         .thenCompose(
-            next -> next.map(own -> release(own, old.mark())).orElse(completedFuture(null)))
+            next ->
+                next.map(own -> activateOrRemove(own, old.mark())).orElse(completedFuture(null)))
         .thenCompose(released -> unlessOvertaken(old.clear()));
   }
 
-  /** A late caller may have inserted the new name again, after it was used and deleted. */
-  private CompletionStage<Void> release(RetiredName next, Retirement renamed) {
+  /**
+   * Puts the new name into service, if its row is the one that got the copies. It may be another: a
+   * caller stalls before its insert, a second one finishes the renaming, the new name is deleted,
+   * and then the insert arrives. That row has no offsets, and is removed.
+   */
+  private CompletionStage<Void> activateOrRemove(RetiredName next, Retirement renamed) {
     Retirement mark = next.mark();
     return mark.copy().equals(renamed.copy())
         ? store.setBuild(next.name(), mark.text(), mark.build()).thenAccept(done -> {})
@@ -272,18 +299,18 @@ public record SubscriptionNames(
   }
 
   /** The other name, while it has a mark of the same renaming. */
-  private CompletionStage<Optional<RetiredName>> partner(RetiredName one) {
+  private CompletionStage<Optional<RetiredName>> findPartner(RetiredName one) {
     String name = one.mark().other();
     return store
         .find(name)
         .thenApply(
             found ->
                 found
-                    .flatMap(row -> retired(name, row))
+                    .flatMap(row -> ifMarked(name, row))
                     .filter(other -> other.mark().token().equals(one.mark().token())));
   }
 
-  private Optional<RetiredName> retired(String name, Subscription row) {
+  private Optional<RetiredName> ifMarked(String name, Subscription row) {
     return Retirement.in(row.build()).map(mark -> new RetiredName(store, clocks, name, row, mark));
   }
 

@@ -51,8 +51,8 @@ public record Discards(ParkedRows rows) {
   }
 
   /**
-   * Must precede the removal of a row by a replay or a rebuild. The event may have been discarded
-   * before an earlier rebuild.
+   * Must precede the removal of a row by a replay or a rebuild. A mark may be left from before an
+   * earlier rebuild. If a restore then lists the event again, it would be dropped, not replayed.
    */
   public CompletionStage<Void> unmark(String stream, long version) {
     return marks(stream, version).thenCompose(rows::removeRows);

@@ -150,14 +150,13 @@ public final class LocalSubscription {
     return definition.latest();
   }
 
-  /** Reads the definition. */
   public CompletionStage<Subscription> read() {
     return definition.read();
   }
 
   /**
-   * Completes after this node's next poll. That may be older than a read, so it only tells when to
-   * read.
+   * Completes after this node's next poll. A poll's result may be older than the latest read, so it
+   * is never used: if it differs, the definition is read again.
    */
   public CompletionStage<Subscription> nextPoll() {
     return node.polls()
@@ -168,9 +167,9 @@ public final class LocalSubscription {
   }
 
   /**
-   * Whether this node's build still counts. An instance uses nothing that it has read from the feed
-   * without this check. So it passes no event that was appended after another build had started,
-   * however late it learns of that build.
+   * Whether this node's build may still run. An instance uses nothing that it has read from the
+   * feed without this check. So it passes no event that was appended after another build had
+   * started, however late it learns of that build.
    *
    * @param used must still be the selection, because a build may have come and gone
    */

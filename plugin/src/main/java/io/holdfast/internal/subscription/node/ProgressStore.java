@@ -96,10 +96,7 @@ public interface ProgressStore {
      */
     CompletionStage<Optional<FeedOffset>> open(FeedOffset reported);
 
-    /**
-     * The position, by a read that begins after this call; empty if the session has not put it
-     * there.
-     */
+    /** Reads the position afresh; empty if somebody other than this session has changed it. */
     CompletionStage<Optional<Position>> current(FeedOffset reported);
 
     /** Passes events, perhaps none, to the handler, and moves on to the offset. */
@@ -117,7 +114,7 @@ public interface ProgressStore {
     /** Runs the callback for an erasure, at the instance's present offset. */
     CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
 
-    /** The mark in the stored offset; empty if only reports have marks. */
+    /** The last handled erasure, as the stored offset names it; empty if only reports do. */
     Optional<Mark> erased();
   }
 

@@ -23,18 +23,14 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
    * @return stops reading
    */
   public Runnable follow(FeedOffset from, FeedReader.Follower follower) {
-    return narrowed()
-        .map(
-            own ->
-                local
-                    .feed()
-                    .follow(
-                        own,
-                        InstanceSlices.within(from, slices),
-                        local.handling().maxEvents(),
-                        this::sift,
-                        follower))
-        .orElse(() -> {});
+    Optional<FeedFilter> filter = narrowed();
+    if (filter.isEmpty()) {
+      return () -> {};
+    }
+    FeedOffset start = InstanceSlices.within(from, slices);
+    return local
+        .feed()
+        .follow(filter.get(), start, local.handling().maxEvents(), this::sift, follower);
   }
 
   private CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events) {
@@ -44,29 +40,27 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
             sorted ->
                 local
                     .confirm(selection)
-                    .thenApply(counts -> counts ? Optional.of(sorted) : Optional.empty()));
+                    .thenApply(
+                        isConfirmed -> isConfirmed ? Optional.of(sorted) : Optional.empty()));
   }
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */
   public CompletionStage<Void> scan(FeedOffset from, Predicate<Delivery> reader) {
-    return narrowed()
-        .map(
-            own ->
-                local
-                    .feed()
-                    .scan(
-                        own,
-                        InstanceSlices.within(from, slices),
-                        event ->
-                            selection
-                                .sort(event)
-                                .thenApply(parts -> parts.stream().allMatch(reader))))
-        .orElse(completedFuture(null));
+    Optional<FeedFilter> filter = narrowed();
+    if (filter.isEmpty()) {
+      return completedFuture(null);
+    }
+    return local
+        .feed()
+        .scan(
+            filter.get(),
+            InstanceSlices.within(from, slices),
+            event -> selection.sort(event).thenApply(parts -> parts.stream().allMatch(reader)));
   }
 
   /**
-   * Empty if the filter has none of the slices. The tool, which sets any number of instances, knows
-   * no filters.
+   * Empty if the filter has none of the slices. That can happen because the command-line tool sets
+   * the number of instances without knowing the filter.
    */
   private Optional<FeedFilter> narrowed() {
     try {

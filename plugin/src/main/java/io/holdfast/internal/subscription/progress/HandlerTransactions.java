@@ -48,7 +48,7 @@ final class HandlerTransactions {
   /** The offsets as they were last seen, with their receipts. */
   private final Map<Integer, Optional<String>> seen = new ConcurrentHashMap<>();
 
-  /** The last change of each offset. A replay would never win a race against a busy instance. */
+  /** Queues this node's changes of each offset, or a replay would always lose to its instance. */
   private final Map<Integer, CompletionStage<?>> changes = new ConcurrentHashMap<>();
 
   HandlerTransactions(
@@ -59,18 +59,18 @@ final class HandlerTransactions {
   }
 
   private Turn turn(int instance) {
-    return allowsOverlap ? Turn.NONE : new Turn(instance, true);
+    return allowsOverlap ? Turn.NONE : new Turn(instance, /* awaitsReturn= */ true);
   }
 
-  private CompletionStage<Optional<String>> stored(int instance) {
+  private CompletionStage<Optional<String>> readStored(int instance) {
     return local
         .handling()
         .calls()
         .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
-        .thenApply(text -> see(instance, text));
+        .thenApply(text -> remember(instance, text));
   }
 
-  private Optional<String> see(int instance, Optional<String> text) {
+  private Optional<String> remember(int instance, Optional<String> text) {
     seen.put(instance, text);
     return text;
   }
@@ -81,22 +81,25 @@ final class HandlerTransactions {
         .handling()
         .calls()
         .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
-        .thenRun(() -> change.ifPresent(made -> see(instance, Optional.of(made.after()))));
+        .thenRun(() -> change.ifPresent(made -> remember(instance, Optional.of(made.after()))));
   }
 
   /** Changes nothing. */
   CompletionStage<Optional<String>> offset(int instance) {
-    return stored(instance).thenApply(Receipt::without);
+    return readStored(instance).thenApply(Receipt::without);
   }
 
   /** The offset, after the rows of its receipt are removed. */
   CompletionStage<Optional<String>> open(int instance) {
-    return stored(instance)
+    return readStored(instance)
         .thenCompose(text -> clearReceipt(instance, text))
         .thenApply(Receipt::without);
   }
 
-  /** The offset is read again, because a rebuild may have parked the event anew. */
+  /**
+   * Removes the rows of the event that an offset's receipt names. Reads the rows, and then the
+   * offset again: if that has changed, a rebuild may have parked the event anew.
+   */
   private CompletionStage<Optional<String>> clearReceipt(int instance, Optional<String> text) {
     Receipt receipt = Receipt.in(text).orElse(null);
     if (receipt == null) {
@@ -113,7 +116,7 @@ final class HandlerTransactions {
                             row -> receipt.part().isEmpty() || row.part().equals(receipt.part()))
                         .toList(),
                     row -> rows.rowsOf(row).thenAccept(found::addAll)))
-        .thenCompose(read -> found.isEmpty() ? completedFuture(text) : stored(instance))
+        .thenCompose(read -> found.isEmpty() ? completedFuture(text) : readStored(instance))
         .thenCompose(
             now ->
                 now.equals(text)
@@ -147,7 +150,7 @@ final class HandlerTransactions {
             local
                 .handling()
                 .erase(turn(made.instance()), subject, Optional.of(made))
-                .thenRun(() -> see(made.instance(), Optional.of(made.after()))),
+                .thenRun(() -> remember(made.instance(), Optional.of(made.after()))),
         Optional.empty());
   }
 
@@ -164,18 +167,16 @@ final class HandlerTransactions {
             instance,
             () -> {
               Optional<String> last = seen.getOrDefault(instance, Optional.empty());
-              return replace(
-                  change,
-                  transaction,
-                  Receipt.without(last).equals(change.before()) ? last : change.before(),
-                  after);
+              Optional<String> before =
+                  Receipt.without(last).equals(change.before()) ? last : change.before();
+              return tryCommit(change, transaction, before, after);
             })
         .thenCompose(done -> clearReceipt(instance, Optional.of(after)))
         .thenAccept(cleared -> {});
   }
 
-  /** A replay on another node changes the receipt, which is no reason to fail. */
-  private CompletionStage<Void> replace(
+  /** Tries again if only the receipt has changed, as after a replay on another node. */
+  private CompletionStage<Void> tryCommit(
       OffsetChange change,
       Function<OffsetChange, CompletionStage<Void>> transaction,
       Optional<String> before,
@@ -191,14 +192,14 @@ final class HandlerTransactions {
     }
     return committed.exceptionallyCompose(
         failure ->
-            stored(instance)
+            readStored(instance)
                 .exceptionally(unread -> before)
                 .thenCompose(
                     now ->
                         !now.equals(before)
                                 && !now.equals(Optional.of(after))
                                 && Receipt.without(now).equals(change.before())
-                            ? replace(change, transaction, now, after)
+                            ? tryCommit(change, transaction, now, after)
                             : failedFuture(failure)));
   }
 
@@ -215,11 +216,12 @@ final class HandlerTransactions {
     Subscription definition = local.definition();
     int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
     return withOffset
-        ? inTurn(instance, () -> replay(definition, instance, event, parts, MAX_RACES))
+        ? inTurn(instance, () -> replayNoted(definition, instance, event, parts, MAX_RACES))
         : whileParked(instance, event, text -> call(instance, parts, Optional.empty()));
   }
 
-  private CompletionStage<Void> replay(
+  /** Applies the event and notes a receipt. Tries again if the offset has moved meanwhile. */
+  private CompletionStage<Void> replayNoted(
       Subscription definition, int instance, ParkedEvent event, List<FeedEvent> parts, int races) {
     return whileParked(
         instance,
@@ -241,20 +243,24 @@ final class HandlerTransactions {
               .thenCompose(unerased -> call(instance, parts, Optional.of(change)))
               .exceptionallyCompose(
                   failure ->
-                      stored(instance)
+                      readStored(instance)
                           .exceptionallyCompose(unread -> failedFuture(outage(unread)))
                           .thenCompose(
                               now ->
                                   now.equals(text)
                                       ? failedFuture(failure)
-                                      : replay(definition, instance, event, parts, races - 1)));
+                                      : replayNoted(
+                                          definition, instance, event, parts, races - 1)));
         });
   }
 
-  /** The rows are read after the offset, so they are gone if its receipt was replaced before. */
+  /**
+   * Reads the offset, and applies the event only if it then still has rows. In the other order, a
+   * caller could apply the event and replace its receipt between the reads, and go unnoticed.
+   */
   private CompletionStage<Void> whileParked(
       int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
-    return stored(instance)
+    return readStored(instance)
         .thenCompose(text -> clearReceipt(instance, text))
         .thenCompose(
             text ->

@@ -23,10 +23,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Runs the callback for erasures after each call of a handler without transactions that had events
- * of an erased subject. The call may be that of a replay or of a former owner, or it was given up.
- * Events that are not in clear count, too: a node may have died after handling them in clear.
- * Thread-safe.
+ * Removes data that a handler without transactions has written after its subject's erasure. For
+ * example, a call begins, the erasure's callback runs, and then the call writes. That can happen to
+ * a replay, a former owner, or a call that was given up. So after each call, the callback runs
+ * again for its erased subjects. Events that are not in clear count, too: a node may have died
+ * after handling them in clear. Thread-safe.
  */
 final class LateEffects {
   private final LocalSubscription local;

@@ -109,19 +109,19 @@ final class LedgerProgress implements ProgressStore {
         offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
   }
 
-  /** The contents, unless their offset is foreign because the number of instances is changing. */
-  private CompletionStage<Optional<Position>> own(
+  /** Empty if a handover, not a restore, has left an offset for another number of instances. */
+  private CompletionStage<Optional<Position>> positionIfValid(
       Contents contents, Subscription in, int instance) {
     Optional<Position> position = Optional.of(position(contents, in, instance));
     return offset(contents, in, instance).isPresent()
         ? completedFuture(position)
-        : local.read().thenApply(now -> position.filter(any -> now.keepsInstancesOf(in)));
+        : local.read().thenApply(now -> now.keepsInstancesOf(in) ? position : Optional.empty());
   }
 
   @Override
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
-    return reads.get().thenCompose(contents -> own(contents, definition, instance));
+    return reads.get().thenCompose(contents -> positionIfValid(contents, definition, instance));
   }
 
   @Override
@@ -137,19 +137,18 @@ final class LedgerProgress implements ProgressStore {
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
-        return copies.reconcile(
-            definition,
-            instance,
-            () ->
-                chain
-                    .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
-                    .thenCompose(
-                        contents -> {
-                          Optional<String> text = text(contents, instance);
-                          chain.beginAt(
-                              text, definition.instances(), offsets.markIn(text, definition));
-                          return own(contents, definition, instance);
-                        }));
+        return copies.reconcile(definition, instance, this::openLedger);
+      }
+
+      private CompletionStage<Optional<Position>> openLedger() {
+        return chain
+            .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
+            .thenCompose(
+                contents -> {
+                  Optional<String> text = text(contents, instance);
+                  chain.beginAt(text, definition.instances(), offsets.markIn(text, definition));
+                  return positionIfValid(contents, definition, instance);
+                });
       }
 
       @Override
@@ -202,12 +201,12 @@ final class LedgerProgress implements ProgressStore {
 
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
-    return replay(event, parts, false);
+    return replay(event, parts, /* isRetry= */ false);
   }
 
   @Override
   public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
-    return replay(event, parts, true);
+    return replay(event, parts, /* isRetry= */ true);
   }
 
   private CompletionStage<Commit> replay(
@@ -227,12 +226,12 @@ final class LedgerProgress implements ProgressStore {
                     ? copies
                         .unmark(event.streamId(), event.version())
                         .thenApply(done -> new Commit.Committed())
-                    : replayAfter(
+                    : replayIfUnblocked(
                         HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
 
-  /** The event before may be discarded, which the ledger does not know yet. */
-  private CompletionStage<Commit> replayAfter(
+  /** If a discarded event has blocked the replay, drops that from the ledger, and tries again. */
+  private CompletionStage<Commit> replayIfUnblocked(
       HandlerException failure, ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     return failure
         .earlierParked()
@@ -274,13 +273,17 @@ final class LedgerProgress implements ProgressStore {
                   .<Object>call(
                       Turn.NONE,
                       () ->
-                          ledger.replaceOffsets(contents.offsets(), firsts(contents, old, finals)))
+                          ledger.replaceOffsets(
+                              contents.offsets(), firstOffsets(contents, old, finals)))
                   .thenApply(done -> Optional.of(old.beginning()));
             });
   }
 
-  /** The divided offsets are right only if the ledger still has the final ones, or has these. */
-  private static Map<Integer, String> firsts(
+  /**
+   * The offsets of the next instances. If the ledger has neither the final offsets nor the divided
+   * ones, a restore has intervened, and all begin where the subscription began.
+   */
+  private static Map<Integer, String> firstOffsets(
       Contents contents, Subscription old, List<FeedOffset> finals) {
     List<OffsetText> divided =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());

@@ -50,8 +50,7 @@ final class OffsetChain {
   private final Supplier<CompletionStage<Optional<String>>> read;
   private volatile Link stored = new Link(Optional.empty());
 
-  /** The number of instances that the strings begin with. */
-  private volatile int number = OffsetText.ANY;
+  private volatile int instancesInText = OffsetText.ANY;
 
   private volatile Mark erased = Mark.NONE;
 
@@ -65,7 +64,7 @@ final class OffsetChain {
 
   void beginAt(Optional<String> text, int instances, Mark mark) {
     stored = new Link(text);
-    number = instances;
+    instancesInText = instances;
     erased = mark;
   }
 
@@ -73,7 +72,7 @@ final class OffsetChain {
     return erased;
   }
 
-  /** Take it before a read, because transactions may commit during the read. */
+  /** Call it before a read. {@link Link#leadsTo} then accepts the commits made during that read. */
   Link last() {
     return stored;
   }
@@ -91,7 +90,7 @@ final class OffsetChain {
       Function<OffsetChange, CompletionStage<?>> transaction) {
     Mark before = erased;
     erased = mark;
-    number = instances; // Only a string with a number has room for the mark.
+    instancesInText = instances; // Only a string with a number has room for the mark.
     return commit(List.of(), offset, transaction)
         .whenComplete(
             (commit, failure) ->
@@ -104,7 +103,9 @@ final class OffsetChain {
       Function<OffsetChange, CompletionStage<?>> transaction) {
     OffsetChange change =
         new OffsetChange(
-            instance, stored.text, new OffsetText(number, Optional.of(offset), erased).text());
+            instance,
+            stored.text,
+            new OffsetText(instancesInText, Optional.of(offset), erased).text());
     Link tried = new Link(Optional.of(change.after()));
     stored.next = tried;
     if (!events.isEmpty()) {
@@ -112,7 +113,7 @@ final class OffsetChain {
     }
     return discreet(transaction.apply(change))
         .thenApply(done -> committed(tried))
-        .exceptionallyCompose(failure -> decide(change, HandlerException.of(failure)));
+        .exceptionallyCompose(failure -> outcomeAfter(change, HandlerException.of(failure)));
   }
 
   private ProgressStore.Commit committed(Link tried) {
@@ -121,7 +122,7 @@ final class OffsetChain {
     return new ProgressStore.Commit.Committed();
   }
 
-  private CompletionStage<ProgressStore.Commit> decide(
+  private CompletionStage<ProgressStore.Commit> outcomeAfter(
       OffsetChange change, HandlerException failure) {
     return discreet(read.get())
         .handle(

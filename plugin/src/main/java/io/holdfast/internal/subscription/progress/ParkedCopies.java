@@ -29,8 +29,9 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
   }
 
   /**
-   * Makes the rows of an instance equal to the ledger's list. The rows are read first: if a replay
-   * or a rebuild has removed one, the ledger has lost its event by the time it is opened.
+   * Makes the rows of an instance equal to the ledger's list. The rows are read first. Otherwise a
+   * replay between the two reads would leave a listed event without a row, which would be parked
+   * again.
    *
    * @return the offset that {@code open} has found
    */
@@ -46,10 +47,10 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
                         position ->
                             position.isEmpty()
                                 ? completedFuture(Optional.empty())
-                                : reconcile(listed.orElse(List.of()), position.get())));
+                                : alignRows(listed.orElse(List.of()), position.get())));
   }
 
-  private CompletionStage<Optional<FeedOffset>> reconcile(
+  private CompletionStage<Optional<FeedOffset>> alignRows(
       List<ParkedEvent> listed, Position position) {
     List<ParkedEvent> surplus =
         listed.stream()
@@ -69,6 +70,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
 
   /** The new row has no attempts, so the instance replays it by itself. */
   private CompletionStage<Void> restore(String stream, long version, FeedOffset passed) {
+    String reason = "waits for a replay, because the database lacks it";
     return rows()
         .ofStream(stream, version, version)
         .thenCompose(
@@ -78,13 +80,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
                 needsNoRow
                     ? completedFuture(null)
                     : rows()
-                        .park(
-                            local.newRow(
-                                stream,
-                                version,
-                                passed,
-                                0,
-                                "waits for a replay, because the database lacks it")));
+                        .park(local.newRow(stream, version, passed, /* attempts= */ 0, reason)));
   }
 
   /** Removes an event from the ledger if an operator has discarded it. */

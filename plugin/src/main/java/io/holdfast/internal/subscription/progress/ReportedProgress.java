@@ -50,6 +50,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
   @Override
   public Session session(Subscription definition, int instance) {
+    Turn turn = new Turn(instance, /* awaitsReturn= */ false);
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
@@ -63,13 +64,12 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
       @Override
       public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
-        return pass(new Turn(instance, false), events);
+        return pass(turn, events);
       }
 
       @Override
       public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
-        return outcome(
-            local.handling().erase(new Turn(instance, false), erasure.subject(), Optional.empty()));
+        return outcome(local.handling().erase(turn, erasure.subject(), Optional.empty()));
       }
 
       @Override
@@ -84,7 +84,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     };
   }
 
-  /** The instance goes on meanwhile, so a call of its handler may wait for a replay. */
+  /** Takes no turn, so that a call of the handler can wait for a replay without a deadlock. */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
     return pass(Turn.NONE, parts);
@@ -92,7 +92,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
   @Override
   public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
-    return pass(new Turn(event.instance(), false), parts);
+    return pass(new Turn(event.instance(), /* awaitsReturn= */ false), parts);
   }
 
   private CompletionStage<Commit> pass(Turn turn, List<FeedEvent> events) {

@@ -80,7 +80,7 @@ record TransactionalProgress(
         : waitingReads.computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one))).get();
   }
 
-  /** A mark does not hold for other slices, or for the events of a node without a callback. */
+  /** The last handled erasure. It is void for other slices, and on a node without a callback. */
   Mark markIn(Optional<String> text, Subscription definition) {
     OffsetText found = OffsetText.parse(text);
     return local.handling().erasures().isPresent() && found.instances() == definition.instances()
@@ -114,7 +114,7 @@ record TransactionalProgress(
                   OffsetText found = OffsetText.parse(text);
                   chain.beginAt(text, found.instances(), markIn(text, definition));
                   Optional<FeedOffset> offset = found.of(definition, instance);
-                  return offset.isPresent() ? completedFuture(offset) : foreign(definition);
+                  return offset.isPresent() ? completedFuture(offset) : requireRescaled(definition);
                 });
       }
 
@@ -124,7 +124,8 @@ record TransactionalProgress(
         return reads
             .get()
             .thenApply(
-                text -> Optional.of(new Position(reported)).filter(any -> before.leadsTo(text)));
+                text ->
+                    before.leadsTo(text) ? Optional.of(new Position(reported)) : Optional.empty());
       }
 
       @Override
@@ -160,7 +161,7 @@ record TransactionalProgress(
   }
 
   /** An offset of another number of instances is in order only if that number is changing. */
-  private CompletionStage<Optional<FeedOffset>> foreign(Subscription known) {
+  private CompletionStage<Optional<FeedOffset>> requireRescaled(Subscription known) {
     return local
         .read()
         .thenApply(
@@ -184,7 +185,7 @@ record TransactionalProgress(
 
   @Override
   public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
-    return replay(event, parts, true);
+    return replay(event, parts, /* withOffset= */ true);
   }
 
   private CompletionStage<Commit> replay(
@@ -229,7 +230,7 @@ record TransactionalProgress(
    */
   CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, Supplier<OffsetText> foreign) {
-    return replace(
+    return replaceInHandover(
             old,
             instance,
             found ->
@@ -240,27 +241,30 @@ record TransactionalProgress(
             stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
   }
 
-  /** A handler whose offsets are deleted rebuilds its data, so the beginning stays. */
+  /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
     List<OffsetText> firsts =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
-    CompletionStage<Boolean> isOn = completedFuture(true);
+    CompletionStage<Boolean> isStillDue = completedFuture(true);
     for (int i = 0; i < firsts.size(); i++) {
       int instance = i;
-      isOn =
-          isOn.thenCompose(
+      isStillDue =
+          isStillDue.thenCompose(
               soFar ->
                   soFar
-                      ? replace(old, instance, any -> firsts.get(instance))
+                      ? replaceInHandover(old, instance, any -> firsts.get(instance))
                           .thenApply(Optional::isPresent)
                       : completedFuture(false));
     }
-    return isOn.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());
+    return isStillDue.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());
   }
 
-  /** Replaces only a string that was read during the handover, and so never a later offset. */
-  private CompletionStage<Optional<OffsetText>> replace(
+  /**
+   * Reads the offset, and then checks that the handover is still on; empty if not. So a late caller
+   * never replaces an offset that the next generation has stored.
+   */
+  private CompletionStage<Optional<OffsetText>> replaceInHandover(
       Subscription old, int instance, UnaryOperator<OffsetText> change) {
     return text(instance)
         .thenCompose(
@@ -270,11 +274,11 @@ record TransactionalProgress(
                     .thenCompose(
                         now ->
                             now.isHandoverOf(old)
-                                ? replace(instance, before, change.apply(OffsetText.parse(before)))
+                                ? store(instance, before, change.apply(OffsetText.parse(before)))
                                 : completedFuture(Optional.empty())));
   }
 
-  private CompletionStage<Optional<OffsetText>> replace(
+  private CompletionStage<Optional<OffsetText>> store(
       int instance, Optional<String> before, OffsetText after) {
     return before.equals(Optional.of(after.text()))
         ? completedFuture(Optional.of(after))

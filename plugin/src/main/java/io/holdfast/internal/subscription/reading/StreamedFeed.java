@@ -77,12 +77,12 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   private static Source<List<List<Delivery>>, NotUsed> inBatches(
       Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
     int maxEvents = batchSize * Math.max(1, EVENTS_OF_A_DELIVERY / batchSize);
-    long share = Math.max(1, MAX_BATCH_BYTES / maxEvents);
+    long minWeight = Math.max(1, MAX_BATCH_BYTES / maxEvents);
     return grouped(
         groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),
-        share * maxEvents,
-        // An event that has less counts as much, so that there are no more than maxEvents.
-        event -> Math.max(share, storedBytes(event)));
+        minWeight * maxEvents,
+        // With a minimum weight, one limit bounds both the bytes and the number of events.
+        event -> Math.max(minWeight, storedBytes(event)));
   }
 
   private static long storedBytes(List<Delivery> event) {
@@ -108,7 +108,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
     List<Delivery> parts = new ArrayList<>();
     return given(read, from)
         .recoverWithRetries(
-            -1,
+            -1, // without a limit
             new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
                 .match(
                     UnreadableEventException.class,
@@ -139,13 +139,13 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
 
   /** Fails only when the next element is requested. Pekko lets a failure overtake elements. */
   private static <T> Source<T, NotUsed> failingInTurn(Source<T, NotUsed> source) {
-    return tried(source).map(Try::get);
+    return failureAsElement(source).map(Try::get);
   }
 
   /** Collects the elements that arrive until the next group is requested. A failure comes last. */
   static <T> Source<List<T>, NotUsed> grouped(
       Source<T, NotUsed> source, long maxWeight, ToLongFunction<T> weight) {
-    return tried(source)
+    return failureAsElement(source)
         .<List<Try<T>>>batchWeighted(
             maxWeight,
             read -> read.isSuccess() ? weight.applyAsLong(read.get()) : maxWeight,
@@ -157,7 +157,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         .map(group -> group.stream().map(Try::get).toList());
   }
 
-  private static <T> Source<Try<T>, NotUsed> tried(Source<T, NotUsed> source) {
+  private static <T> Source<Try<T>, NotUsed> failureAsElement(Source<T, NotUsed> source) {
     return source
         .<Try<T>>map(Success::new)
         .recover(new PFBuilder<Throwable, Try<T>>().matchAny(Failure::new).build());
