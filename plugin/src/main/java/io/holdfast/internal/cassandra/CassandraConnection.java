@@ -63,21 +63,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The session of one store in an actor system. It is opened on first use, unless the application
- * gives one to the actor system. Failed attempts are retried, and shown in the log, until Cassandra
- * can be used. Callers wait up to {@code connect.timeout} after the first attempt began. They also
- * wait for each attempt that has opened a session, and may be creating tables. Otherwise they
- * immediately get the failure of the last attempt. If another attempt would fail in the same way,
- * callers also get the failure immediately, and the next attempt is made when somebody asks after a
- * backoff.
+ * gives one to the actor system. Failed attempts are logged and retried until Cassandra can be
+ * used.
+ *
+ * <p>Callers wait up to {@code connect.timeout} after the first attempt began. Later callers get
+ * the last failure at once, unless an attempt has opened a session: it may be creating tables, so
+ * they wait for it. A wrong configuration fails all callers at once, and ends the retries. The next
+ * call after a backoff starts them again.
  *
  * <p>{@link StoreShutdown} closes the session, if it was opened here.
  */
 final class CassandraConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CassandraConnection.class);
 
-  /**
-   * This number of attempts is logged at first, and then every attempt that is a multiple of it.
-   */
+  /** The first ten failed attempts are logged, and then every tenth. */
   private static final int LOGGED_ATTEMPTS = 10;
 
   private final ActorSystem system;
@@ -110,7 +109,7 @@ final class CassandraConnection {
   private boolean connecting;
 
   /** The setup of the attempt in progress; null unless that attempt has opened a session. */
-  private volatile @Nullable SchemaSetup answered;
+  private volatile @Nullable SchemaSetup runningSetup;
 
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
@@ -132,7 +131,6 @@ final class CassandraConnection {
   /** Null until this node is connected. */
   private volatile @Nullable Presence presence;
 
-  /** See {@link #get}. */
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
     this.system = system;
     this.settings = settings;
@@ -149,11 +147,7 @@ final class CassandraConnection {
     this.commitLogSync = new CommitLogSyncCheck(system, settings);
   }
 
-  /**
-   * The connection of a store.
-   *
-   * @param store the path of the store's sections
-   */
+  /** The connection of the store whose sections have this path. */
   static CassandraConnection get(ClassicActorSystemProvider system, String store) {
     return CassandraConnections.of(system).storage(store).connection();
   }
@@ -165,10 +159,6 @@ final class CassandraConnection {
   /** Whether this node copies small batches; false until it is connected. */
   boolean makesCopies() {
     return makesCopies;
-  }
-
-  private boolean waitsForDisk() {
-    return commitLogSync.waitsForDisk();
   }
 
   /** See {@link SchemaVersion#hasEarlyEntries}; false until this node is connected. */
@@ -237,11 +227,11 @@ final class CassandraConnection {
 
   private synchronized CompletionStage<Tables> connected() {
     if (closed) {
-      return CompletableFuture.failedFuture(isShutDown());
+      return CompletableFuture.failedFuture(shutdownFailure());
     }
     CompletableFuture<Tables> current = tables;
     boolean isFailed = current != null && current.isCompletedExceptionally();
-    if (current == null || (isFailed && !connecting && hasRested())) {
+    if (current == null || (isFailed && !connecting && isBackoffOver())) {
       LOG.info("Connecting to Cassandra at {}", contactPoints);
       current = new CompletableFuture<>();
       tables = current;
@@ -252,7 +242,7 @@ final class CassandraConnection {
       CompletableFuture<Tables> waiting = current;
       system
           .scheduler()
-          .scheduleOnce(settings.connectTimeout(), () -> tellWhoWait(waiting), blocking);
+          .scheduleOnce(settings.connectTimeout(), () -> failWaitingCallers(waiting), blocking);
       system
           .scheduler()
           .scheduleOnce(
@@ -262,8 +252,8 @@ final class CassandraConnection {
                 unfinishedStart().ifPresent(late -> LOG.info(late.getMessage()));
               },
               blocking);
-    } else if (isFailed && answered != null) {
-      // The failure is out of date.
+    } else if (isFailed && runningSetup != null) {
+      // A later attempt has opened a session, so callers wait for its result.
       current = new CompletableFuture<>();
       tables = current;
     }
@@ -272,7 +262,7 @@ final class CassandraConnection {
 
   /** The reason why callers wait although Cassandra answers; empty if they do not. */
   Optional<StorageException> unfinishedStart() {
-    return Optional.ofNullable(answered)
+    return Optional.ofNullable(runningSetup)
         .map(
             setup ->
                 "This node is connected to Cassandra at %s. After %s s, its start still waits for %s"
@@ -284,7 +274,7 @@ final class CassandraConnection {
   }
 
   @GuardedBy("this")
-  private boolean hasRested() {
+  private boolean isBackoffOver() {
     return System.nanoTime() - failedNanos >= settings.connectRetryInterval().toNanos();
   }
 
@@ -298,7 +288,7 @@ final class CassandraConnection {
     return shutdown.admit(change);
   }
 
-  private static StorageException isShutDown() {
+  private static StorageException shutdownFailure() {
     return new StorageException(
         "this actor system has closed its connection to Cassandra to shut down", Effect.NONE);
   }
@@ -309,7 +299,7 @@ final class CassandraConnection {
             (opened, failure) -> {
               if (failure == null) {
                 LOG.info("Connected to Cassandra, keyspace {}", settings.keyspace());
-                tell(CompletableFuture.completedFuture(opened), false);
+                publish(CompletableFuture.completedFuture(opened), /* willRetry= */ false);
               } else {
                 blocking.execute(() -> failed(attempt, Stages.unwrap(failure)));
               }
@@ -324,9 +314,9 @@ final class CassandraConnection {
     if (isMisconfigured(failure)) {
       String message =
           "Cassandra at %s cannot be used: %s".formatted(contactPoints, failure.getMessage());
-      tell(
+      publish(
           CompletableFuture.failedFuture(new StorageException(message, Effect.NONE, failure)),
-          false);
+          /* willRetry= */ false);
       return;
     }
     String error = contactPoints.explain(failure);
@@ -339,17 +329,17 @@ final class CassandraConnection {
                 passed.toSeconds(),
                 attempt,
                 error,
-                answered != null
+                runningSetup != null
                     ? ""
-                    : " Check datastax-java-driver.%s.".formatted(suspect(failure)),
+                    : " Check datastax-java-driver.%s.".formatted(suspectedSetting(failure)),
                 settings.path("cassandra.connect.timeout"),
                 settings.connectTimeout().toSeconds());
     StorageException notReady = new StorageException(message, Effect.NONE, failure);
     lastFailure = notReady;
-    answered = null;
+    runningSetup = null;
     Failures.problem(failure).ifPresent(problem -> measurements.report(problem, message));
     if (passed.plus(pause).compareTo(settings.connectTimeout()) > 0) {
-      tell(CompletableFuture.failedFuture(notReady), true);
+      publish(CompletableFuture.failedFuture(notReady), /* willRetry= */ true);
     }
     if (attempt <= LOGGED_ATTEMPTS || attempt % LOGGED_ATTEMPTS == 0) {
       LOG.warn(
@@ -365,8 +355,8 @@ final class CassandraConnection {
    * Ends the waiting of callers after the timeout. An attempt may hang if something accepts
    * connections and does not answer. But callers wait for an attempt that Cassandra has answered.
    */
-  private void tellWhoWait(CompletableFuture<Tables> waiting) {
-    if (answered != null || waiting.isDone()) {
+  private void failWaitingCallers(CompletableFuture<Tables> waiting) {
+    if (runningSetup != null || waiting.isDone()) {
       return;
     }
     StorageException failure = lastFailure;
@@ -390,26 +380,26 @@ final class CassandraConnection {
   }
 
   /** Gives the outcome to the waiting callers and to later ones. */
-  private void tell(CompletableFuture<Tables> outcome, boolean goesOn) {
+  private void publish(CompletableFuture<Tables> outcome, boolean willRetry) {
     CompletableFuture<Tables> waiting;
     synchronized (this) {
       waiting = tables;
       tables = outcome;
-      connecting = goesOn;
-      answered = null;
+      connecting = willRetry;
+      runningSetup = null;
       failedNanos = System.nanoTime();
     }
     CompletionStage<Tables> told = outcome;
     if (waiting != null) {
       told.whenComplete((opened, failure) -> Stages.complete(waiting, opened, failure));
     }
-    if (!goesOn) {
+    if (!willRetry) {
       started.complete(null);
     }
   }
 
   /** The driver's setting that is probably wrong if no session can be opened. */
-  private static String suspect(Throwable failure) {
+  private static String suspectedSetting(Throwable failure) {
     List<Throwable> causes =
         failure instanceof AllNodesFailedException all
             ? all.getAllErrors().values().stream().flatMap(List::stream).toList()
@@ -449,6 +439,7 @@ final class CassandraConnection {
     }
   }
 
+  /** Checks Cassandra, completes the schema, prepares the statements and records this node. */
   private CompletionStage<Tables> prepare(CqlSession opened) {
     ReplicationWatch replication = new ReplicationWatch(settings);
     Runnable stopListening = replication.listenTo(opened);
@@ -468,7 +459,7 @@ final class CassandraConnection {
           }
         };
     SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
-    answered = setup;
+    runningSetup = setup;
     return commitLogSync
         .atStart(opened)
         .thenCompose(allowed -> setup.run(heldLock()))
@@ -532,7 +523,7 @@ final class CassandraConnection {
             inLimits,
             replication::check,
             reconnection::admission,
-            this::waitsForDisk,
+            commitLogSync::waitsForDisk,
             shared != null,
             measurements::report,
             () -> measurements.add(Quantity.HEDGES, 1));
@@ -554,7 +545,7 @@ final class CassandraConnection {
   /** Completes when no command takes this node for a running one any more. Never fails. */
   private CompletionStage<Void> close() {
     closed = true;
-    tell(CompletableFuture.failedFuture(isShutDown()), false);
+    publish(CompletableFuture.failedFuture(shutdownFailure()), /* willRetry= */ false);
     CompletionStage<Void> left = leave();
     Runnable end = release;
     if (end != null) {

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.event.EventStream;
 import org.jspecify.annotations.Nullable;
@@ -135,12 +136,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return with(tables -> tables.settings().probe(timeout));
   }
 
-  /** Through it go all changes of several requests, so that no shutdown interrupts them. */
+  /** Admits each change that has several requests, so that no shutdown interrupts it. */
   public StoreShutdown shutdown() {
     return connection.shutdown();
   }
 
-  /** The name of the store's keyspace. */
   public String keyspace() {
     return connection.settings().keyspace();
   }
@@ -380,14 +380,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public void insertCopies(List<BatchCopy> copies) {
-    connection
-        .tables()
-        .thenAccept(
-            tables ->
-                tables
-                    .copies()
-                    .insert(
-                        copies, lost -> connection.measurements().add(Quantity.COPIES_LOST, lost)));
+    IntConsumer countLost = lost -> connection.measurements().add(Quantity.COPIES_LOST, lost);
+    connection.tables().thenAccept(tables -> tables.copies().insert(copies, countLost));
   }
 
   /** Whether this node's readers use copies of batches. */
@@ -427,12 +421,12 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Boolean> closeLog(UUID writer, long number, long end, Instant now) {
-    return with(tables -> tables.writers().retire(writer, number, end, now, true));
+    return with(tables -> tables.writers().retire(writer, number, end, now, /* closed= */ true));
   }
 
   @Override
   public CompletionStage<Boolean> retire(UUID writer, long number, long end, Instant now) {
-    return with(tables -> tables.writers().retire(writer, number, end, now, false));
+    return with(tables -> tables.writers().retire(writer, number, end, now, /* closed= */ false));
   }
 
   @Override

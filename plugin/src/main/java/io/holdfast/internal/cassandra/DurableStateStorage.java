@@ -29,11 +29,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 public final class DurableStateStorage {
   private final CassandraConnection connection;
 
-  /**
-   * The storage that the store's section {@code cassandra} describes.
-   *
-   * @param store the path of the store's sections in the system's configuration
-   */
+  /** The storage of the store whose sections have this path. */
   public DurableStateStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
   }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Presence {
   /** An idle node notices a lock after this time. No guarantee depends on it. */
-  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(20);
+  private static final Duration LOCK_CHECK_INTERVAL = Duration.ofSeconds(20);
 
   /** A start or a shutdown waits no longer for the node's record. */
   private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(2);
@@ -34,7 +34,7 @@ final class Presence {
   private final StoreLockTable table;
   private final NodeAdmission admission;
   private final NodeRecord record;
-  private final Cancellable looks;
+  private final Cancellable lockChecks;
 
   @GuardedBy("this")
   private @Nullable CompletionStage<Void> left;
@@ -54,26 +54,26 @@ final class Presence {
     this.admission =
         new NodeAdmission(table, settings.keyspace(), Schema.VERSION, atStart, shutOut);
     this.record = new NodeRecord(system, session, statements);
-    this.looks =
+    this.lockChecks =
         system
             .scheduler()
             .scheduleWithFixedDelay(
-                LOOK_INTERVAL, LOOK_INTERVAL, admission::confirm, system.dispatcher());
+                LOCK_CHECK_INTERVAL, LOCK_CHECK_INTERVAL, admission::confirm, system.dispatcher());
   }
 
   NodeAdmission admission() {
     return admission;
   }
 
-  /** Never fails. */
+  /** Writes this node's row in {@code nodes}. Never fails. */
   CompletionStage<Void> enter() {
     return limited(record.begin());
   }
 
-  /** Never fails. Only the first call sends requests. */
+  /** Deletes that row and the registrations of this node's writers, once. Never fails. */
   synchronized CompletionStage<Void> leave() {
     if (left == null) {
-      looks.cancel();
+      lockChecks.cancel();
       left = limited(record.end().thenCombine(table.leave(), (recorded, registered) -> null));
     }
     return left;

@@ -16,17 +16,15 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  */
 public final class SnapshotStorage {
   private final CassandraConnection connection;
-  private final Duration patience;
+  private final Duration roomTimeout;
 
   /**
-   * The storage that the store's section {@code cassandra} describes.
-   *
    * @param store the path of the store's sections in the system's configuration
-   * @param patience how long an operation waits for room in the bytes that reads hold
+   * @param roomTimeout how long an operation waits for room in the {@code ReadBudget}
    */
-  public SnapshotStorage(ClassicActorSystemProvider system, String store, Duration patience) {
+  public SnapshotStorage(ClassicActorSystemProvider system, String store, Duration roomTimeout) {
     this.connection = CassandraConnection.get(system, store);
-    this.patience = patience;
+    this.roomTimeout = roomTimeout;
   }
 
   /**
@@ -37,7 +35,7 @@ public final class SnapshotStorage {
    */
   public CompletionStage<Void> save(SnapshotRow snapshot, int chunkSize) {
     return connection.change(
-        () -> connected(tables -> tables.snapshotWrites().save(snapshot, chunkSize, patience)));
+        () -> connected(tables -> tables.snapshotWrites().save(snapshot, chunkSize, roomTimeout)));
   }
 
   /**
@@ -53,7 +51,8 @@ public final class SnapshotStorage {
         .thenCompose(
             started ->
                 connected(
-                    tables -> tables.snapshotLoads().load(persistenceId, criteria, patience, use)));
+                    tables ->
+                        tables.snapshotLoads().load(persistenceId, criteria, roomTimeout, use)));
   }
 
   /** Deletes all snapshots that match. */

@@ -117,14 +117,12 @@ public final class StoreShutdown {
             });
   }
 
-  /**
-   * Admits operations until it is closed, and tells when the last of them has ended. Thread-safe.
-   */
+  /** Admits operations until it is closed, and tells when the last one has ended. Thread-safe. */
   static final class OperationGate {
     private final CompletableFuture<Void> empty = new CompletableFuture<>();
 
     @GuardedBy("this")
-    private long underWay;
+    private long inFlight;
 
     @GuardedBy("this")
     private boolean closed;
@@ -156,24 +154,24 @@ public final class StoreShutdown {
 
     private synchronized boolean enter() {
       if (!closed) {
-        underWay++;
+        inFlight++;
       }
       return !closed;
     }
 
     private void leave() {
       synchronized (this) {
-        underWay--;
+        inFlight--;
       }
       completeIfEmpty();
     }
 
     private void completeIfEmpty() {
-      boolean none;
+      boolean isDrained;
       synchronized (this) {
-        none = closed && underWay == 0;
+        isDrained = closed && inFlight == 0;
       }
-      if (none) {
+      if (isDrained) {
         empty.complete(null);
       }
     }

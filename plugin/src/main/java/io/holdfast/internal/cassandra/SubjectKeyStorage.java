@@ -25,11 +25,7 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
   private final CassandraConnection connection;
   private final Executor executor;
 
-  /**
-   * The storage that the store's section {@code cassandra} describes.
-   *
-   * @param store the path of the store's sections in the system's configuration
-   */
+  /** The storage of the store whose sections have this path. */
   public SubjectKeyStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
     this.executor = system.classicSystem().dispatcher();

@@ -3,11 +3,11 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.util.Objects.requireNonNull;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.table.Statements;
-import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * Reads batches of the table {@code events}: where a stream ends, and which rows belong together.
- * Claims decide on what these reads find.
+ * Claims decide on what these reads find. {@code FenceStorage} specifies the public methods.
  */
 public final class BatchReads {
   private final EventsTable.Reading table;
@@ -57,19 +57,14 @@ public final class BatchReads {
    * The last batch between two sequence numbers in a partition. A row without a header is skipped,
    * and noted in {@code headerless}.
    *
-   * @param after excludes deleted rows. Cassandra fetches rows one by one, as the limit is 1, from
-   *     a replica that has missed their deletion
+   * @param after excludes deleted rows. If a replica has missed their deletion, Cassandra would
+   *     fetch them from it one by one, because the query's limit is 1
    */
   private CompletionStage<Tail> readLast(
       String persistenceId, long partitionNr, long after, long before, LongAccumulator headerless) {
-    return readRow(
-            "find the end of",
-            EventsTable.SELECT_LAST,
-            persistenceId,
-            persistenceId,
-            partitionNr,
-            after,
-            before)
+    BoundStatement select =
+        statements.get(EventsTable.SELECT_LAST).bind(persistenceId, partitionNr, after, before);
+    return readRow("find the end of", persistenceId, select)
         .thenCompose(
             rows -> {
               if (rows.isEmpty()) {
@@ -85,6 +80,7 @@ public final class BatchReads {
             });
   }
 
+  /** Like {@link #batchOf}. A batch of one row is included, which saves reading it again. */
   private static Tail tailOf(Row last, String persistenceId) {
     Tail tail = batchOf(last, persistenceId);
     long first = tail.batchFirstSequenceNr();
@@ -93,7 +89,7 @@ public final class BatchReads {
     }
     BatchRows batch = new BatchRows(persistenceId, tail);
     batch.add(last);
-    return new Tail(first, first, 0, batch.stored().orElse(null), tail.sizes());
+    return new Tail(first, first, /* headerlessTo= */ 0, batch.stored().orElse(null), tail.sizes());
   }
 
   /**
@@ -106,8 +102,8 @@ public final class BatchReads {
     return new Tail(
         header.batchFirstSequenceNr(),
         Math.max(sequenceNr, header.batchLastSequenceNr()),
-        0,
-        null,
+        /* headerlessTo= */ 0,
+        /* single= */ null,
         header.sizes());
   }
 
@@ -131,12 +127,10 @@ public final class BatchReads {
   public CompletionStage<List<StoredBatch>> readLastBatches(Map<String, StreamOwnership> streams) {
     Map<Long, Map<String, StreamOwnership>> partitions = new HashMap<>();
     streams.forEach(
-        (id, row) ->
-            partitions
-                .computeIfAbsent(
-                    table.partitions().after(Math.max(row.head(), row.deletedTo())),
-                    nr -> new HashMap<>())
-                .put(id, row));
+        (id, row) -> {
+          long partitionNr = table.partitions().after(Math.max(row.head(), row.deletedTo()));
+          partitions.computeIfAbsent(partitionNr, nr -> new HashMap<>()).put(id, row);
+        });
     List<StoredBatch> found = new ArrayList<>();
     return Stages.oneByOne(
             partitions.entrySet(),
@@ -179,24 +173,22 @@ public final class BatchReads {
     BatchRows batch = new BatchRows(id, tail);
     batch.add(row);
     long last = tail.sequenceNr();
-    return last >= owner.head()
-            && last > owner.deletedTo()
-            && table.partitions().after(last) <= partitionNr
-        ? batch.stored()
-        : Optional.empty();
+    boolean isCurrent = last >= owner.head() && last > owner.deletedTo();
+    boolean endsInPartition = table.partitions().after(last) <= partitionNr;
+    return isCurrent && endsInPartition ? batch.stored() : Optional.empty();
   }
 
   public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo) {
     long partitionNr = table.partitions().after(tail.batchFirstSequenceNr() - 1);
     long first = Math.max(tail.batchFirstSequenceNr(), deletedTo + 1);
-    return readBatch(persistenceId, partitionNr, first, tail)
+    return collectRows(persistenceId, partitionNr, first, tail)
         .thenApply(batch -> batch.isWhole(first) ? batch.stored() : Optional.empty());
   }
 
   public CompletionStage<Optional<StoredBatch>> readRemains(String persistenceId, Tail tail) {
     long first = tail.batchFirstSequenceNr();
-    return readBatch(persistenceId, table.partitions().after(first - 1), first, tail)
+    return collectRows(persistenceId, table.partitions().after(first - 1), first, tail)
         .thenApply(BatchRows::remains);
   }
 
@@ -207,15 +199,15 @@ public final class BatchReads {
   public CompletionStage<Optional<StoredBatch>> readBatch(
       String persistenceId, long lastSequenceNr) {
     long highest = table.partitions().highestOf(lastSequenceNr);
-    return readBatch(persistenceId, highest, lastSequenceNr)
+    return readBatchIn(persistenceId, highest, lastSequenceNr)
         .thenCompose(
             found ->
                 found.isPresent() || highest == 0
                     ? CompletableFuture.completedFuture(found)
-                    : readBatch(persistenceId, highest - 1, lastSequenceNr));
+                    : readBatchIn(persistenceId, highest - 1, lastSequenceNr));
   }
 
-  private CompletionStage<Optional<StoredBatch>> readBatch(
+  private CompletionStage<Optional<StoredBatch>> readBatchIn(
       String persistenceId, long partitionNr, long lastSequenceNr) {
     return selectBatch(persistenceId, partitionNr, lastSequenceNr, lastSequenceNr)
         .thenCompose(
@@ -224,12 +216,12 @@ public final class BatchReads {
                 return CompletableFuture.completedFuture(Optional.empty());
               }
               Tail batch = batchOf(rows.get(0), persistenceId);
-              return readBatch(persistenceId, partitionNr, batch.batchFirstSequenceNr(), batch)
+              return collectRows(persistenceId, partitionNr, batch.batchFirstSequenceNr(), batch)
                   .thenApply(BatchRows::stored);
             });
   }
 
-  private CompletionStage<BatchRows> readBatch(
+  private CompletionStage<BatchRows> collectRows(
       String persistenceId, long partitionNr, long first, Tail batch) {
     return selectBatch(persistenceId, partitionNr, first, batch.sequenceNr())
         .thenApply(
@@ -263,7 +255,7 @@ public final class BatchReads {
               if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {
                 return 0L;
               }
-              // The write time of a changed header is no epoch.
+              // Throws if the header was changed, because its write time is then no epoch.
               HeaderColumns.read(persistenceId, rows.get(0));
               return BatchRows.epoch(rows.get(0));
             });
@@ -272,20 +264,15 @@ public final class BatchReads {
   /** Finds the row only in the partition of a batch that begins with it. */
   private CompletionStage<List<Row>> readRowAfter(
       String operation, String persistenceId, long head) {
-    return readRow(
-        operation,
-        EventsTable.SELECT_EPOCH,
-        persistenceId,
-        persistenceId,
-        table.partitions().after(head),
-        head + 1);
+    long partitionNr = table.partitions().after(head);
+    BoundStatement select =
+        statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, head + 1);
+    return readRow(operation, persistenceId, select);
   }
 
   private CompletionStage<List<Row>> readRow(
-      String operation, TableStatement statement, String persistenceId, Object... values) {
+      String operation, String persistenceId, BoundStatement select) {
     return table.read(
-        "%s stream '%s'".formatted(operation, persistenceId),
-        table.largestRow(),
-        statements.get(statement).bind(values));
+        "%s stream '%s'".formatted(operation, persistenceId), table.largestRow(), select);
   }
 }

@@ -17,7 +17,7 @@ public final class BatchRows {
   private final Tail batch;
   private final Set<String> eventTypes = new TreeSet<>();
   private final Set<String> tags = new TreeSet<>();
-  private long rows;
+  private long completeRows;
   private @Nullable UUID writer;
   private long logPosition = StoredBatch.UNLOGGED;
   private long epoch;
@@ -30,8 +30,8 @@ public final class BatchRows {
   }
 
   /**
-   * Adds a row if it belongs to the batch and is complete. A row whose content was changed counts:
-   * its batch may be acknowledged.
+   * Adds a row if it belongs to the batch and is complete. All rows must have the epoch of the
+   * first. A row whose content was changed counts, because its batch may be acknowledged.
    */
   void add(Row row) {
     if (!HeaderColumns.isIn(row)) {
@@ -49,7 +49,7 @@ public final class BatchRows {
               entry(rowEpoch), header.writer(), header.logPosition(), header.transaction());
       return;
     }
-    rows++;
+    completeRows++;
     writer = header.writer();
     logPosition = header.logPosition();
     epoch = rowEpoch;
@@ -68,7 +68,7 @@ public final class BatchRows {
 
   /** Whether all rows from that one on were found. */
   boolean isWhole(long first) {
-    return rows == batch.sequenceNr() - first + 1;
+    return completeRows == batch.sequenceNr() - first + 1;
   }
 
   /** The batch; empty if none of its rows was found. */

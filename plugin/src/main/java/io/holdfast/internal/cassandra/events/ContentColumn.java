@@ -115,7 +115,6 @@ public enum ContentColumn {
     return missing;
   }
 
-  /** The column's name. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -39,7 +39,7 @@ final class DuplicateRows {
   CompletionStage<Void> check(String persistenceId, long partitionNr, long from, long to) {
     return partitions.highestOf(to) == partitionNr
         ? completedFuture(null)
-        : first(persistenceId, partitionNr + 1, from, to)
+        : readFirstRow(persistenceId, partitionNr + 1, from, to)
             .thenCompose(
                 newer ->
                     newer.isEmpty()
@@ -47,15 +47,17 @@ final class DuplicateRows {
                         : fail(persistenceId, EventRows.sequenceNr(newer.get())));
   }
 
-  /**
-   * Fails with the numbers of the partitions, and with the statement that deletes the older rows.
-   */
+  /** Fails with the two partitions' numbers, and the statement that deletes the older rows. */
   <T> CompletionStage<T> fail(String persistenceId, long sequenceNr) {
     long lower = partitions.lowestOf(sequenceNr);
-    return first(persistenceId, lower + 1, 1, sequenceNr)
+    return readFirstRow(persistenceId, lower + 1, 1, sequenceNr)
         .thenCompose(
             newer ->
-                first(persistenceId, lower, newer.map(EventRows::sequenceNr).orElse(1L), sequenceNr)
+                readFirstRow(
+                        persistenceId,
+                        lower,
+                        newer.map(EventRows::sequenceNr).orElse(1L),
+                        sequenceNr)
                     .thenApply(older -> deletion(persistenceId, lower, older, newer)))
         .thenApply(
             deletion -> {
@@ -63,7 +65,7 @@ final class DuplicateRows {
             });
   }
 
-  private CompletionStage<Optional<Row>> first(
+  private CompletionStage<Optional<Row>> readFirstRow(
       String persistenceId, long partitionNr, long from, long to) {
     return requests
         .send(

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * ignored.
  *
  * <p>Before schema version 3, a header did not say where its batch ends and which columns its row
- * has. A header with checksums ends with one of its own bytes, since claims decide by headers which
+ * has. Later builds appended the transaction, the checksums and the sizes, so a header may end
+ * before each of these. One checksum covers the header itself, since claims decide by headers which
  * rows they clear.
  *
  * @param batchFirstSequenceNr the first sequence number of the row's batch
@@ -111,7 +112,6 @@ public record EventHeader(
         place.sizes());
   }
 
-  /** The header of a row that fills the sequence number of a rejected event. */
   static EventHeader ofFiller(Place place, @Nullable EventChecksums checksums) {
     return new EventHeader(
         place.batchFirstSequenceNr(),
@@ -130,10 +130,7 @@ public record EventHeader(
         place.sizes());
   }
 
-  /**
-   * The type by which readers of all streams select events, if the row has no event type of its
-   * own.
-   */
+  /** The type by which the feed selects events, if the row has no event type of its own. */
   String type() {
     return !manifest.isEmpty() || serializer == null ? manifest : serializer.manifest();
   }
@@ -195,7 +192,8 @@ public record EventHeader(
 
   /** An upper limit for the number of bytes. */
   private int maxSize() {
-    int size = FIXED_BYTES + maxSize(writerUuid) + maxSize(manifest) + 2 * MAX_LENGTH_BYTES + 3;
+    int size = FIXED_BYTES + maxSize(writerUuid) + maxSize(manifest);
+    size += 2 * MAX_LENGTH_BYTES + 3; // the counts of tags and rows, two flags, and the columns
     for (String tag : tags) {
       size += maxSize(tag);
     }
@@ -259,13 +257,14 @@ public record EventHeader(
     Set<String> tags = tags(bytes);
     Serializer serializer = serializer(bytes);
     SerializedObject metadata = metadata(bytes);
-    boolean saysMore = bytes.hasRemaining();
-    long batchLast = saysMore ? batchFirst + length(bytes) : UNKNOWN;
-    int columns = saysMore ? bytes.get() : UNKNOWN;
-    boolean goesOn = bytes.hasRemaining();
+    boolean hasBatchEnd = bytes.hasRemaining();
+    long batchLast = hasBatchEnd ? batchFirst + length(bytes) : UNKNOWN;
+    int columns = hasBatchEnd ? bytes.get() : UNKNOWN;
+    boolean hasTransactionFlag = bytes.hasRemaining();
     UUID transaction =
-        goesOn && bytes.get() == 1 ? new UUID(bytes.getLong(), bytes.getLong()) : null;
-    boolean hasChecksums = transaction == null ? goesOn : bytes.hasRemaining();
+        hasTransactionFlag && bytes.get() == 1 ? new UUID(bytes.getLong(), bytes.getLong()) : null;
+    // The flag for "no transaction" is written only if checksums follow.
+    boolean hasChecksums = transaction == null ? hasTransactionFlag : bytes.hasRemaining();
     return new EventHeader(
         batchFirst,
         batchLast,

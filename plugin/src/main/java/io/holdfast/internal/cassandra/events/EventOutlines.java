@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * so it does no harm that a read repairs only the columns that it selects. Thread-safe.
  */
 public final class EventOutlines {
-  /** Receives one event after the other. */
   public interface Visitor {
     /** Returns whether to go on. */
     boolean visit(long sequenceNr, String id, String type, Set<String> tags);
@@ -34,6 +33,7 @@ public final class EventOutlines {
   private static final int FIRST_PAGE_ROWS = 200;
 
   private static final int PAGE_ROWS = 5_000;
+  private static final long FINISHED = 0;
 
   /** The assumed size of a row, unless larger ones were seen. Few events have that many tags. */
   private static final int ROW_BYTES = 16 << 10;
@@ -52,11 +52,12 @@ public final class EventOutlines {
    * Passes the events from {@code to} down to {@code from}, both inclusive, until the visitor wants
    * no more.
    *
-   * @return the sequence number at which a reader of whole rows must go on, because there is no
-   *     intact event of an event store in the present format; 0 if nothing is left to do
+   * @return 0 if the search is finished. Otherwise the sequence number of a row that is missing,
+   *     damaged, of schema version 1 or no event store's event. The caller must read whole rows
+   *     from there on
    */
   public CompletionStage<Long> visit(String persistenceId, long from, long to, Visitor visitor) {
-    return visit(
+    return visitPages(
         new Search(persistenceId, from, visitor),
         to,
         table.partitions().highestOf(to),
@@ -64,10 +65,11 @@ public final class EventOutlines {
         ROW_BYTES);
   }
 
-  private CompletionStage<Long> visit(
+  /** Reads down from {@code next}. After an empty page, it goes on in the partition before. */
+  private CompletionStage<Long> visitPages(
       Search search, long next, long partitionNr, int rows, int rowBytes) {
     if (next < search.from()) {
-      return CompletableFuture.completedFuture(0L);
+      return CompletableFuture.completedFuture(FINISHED);
     } else if (partitionNr < table.partitions().lowestOf(search.from())) {
       return CompletableFuture.completedFuture(next);
     }
@@ -92,7 +94,7 @@ public final class EventOutlines {
             passed ->
                 passed.isOver()
                     ? CompletableFuture.completedFuture(passed.next())
-                    : visit(
+                    : visitPages(
                         search,
                         passed.next(),
                         passed.next() == next ? partitionNr - 1 : partitionNr,
@@ -100,37 +102,34 @@ public final class EventOutlines {
                         Math.max(passed.largestRow(), ROW_BYTES)));
   }
 
-  /**
-   * @param next the sequence number after the rows that were passed; where the search is over, the
-   *     result
-   */
+  /** The outcome of a page. If the search is over, {@code next} is its result. */
   private record Passed(long next, boolean isOver, int largestRow) {}
 
   private static Passed pass(Search search, long first, Iterable<Row> rows) {
     long next = first;
-    int largest = 0;
+    int largestBytes = 0;
     for (Row row : rows) {
       ByteBuffer encoded = row.getByteBuffer(HEADER);
       String id = row.getString(EVENT_ID);
       String type = row.getString(EVENT_TYPE);
       if (row.getLong(SEQUENCE_NR) != next || encoded == null || id == null || type == null) {
-        return new Passed(next, true, largest);
+        return new Passed(next, true, largestBytes);
       }
-      largest = Math.max(largest, encoded.remaining());
-      EventHeader header = unchanged(search.persistenceId(), row, encoded);
+      largestBytes = Math.max(largestBytes, encoded.remaining());
+      EventHeader header = intactHeader(search.persistenceId(), row, encoded);
       if (header == null) {
-        return new Passed(next, true, largest);
+        return new Passed(next, true, largestBytes);
       }
       if (!search.visitor().visit(next, id, type, header.tags())) {
-        return new Passed(0, true, largest);
+        return new Passed(FINISHED, true, largestBytes);
       }
       next--;
     }
-    return new Passed(next, false, largest);
+    return new Passed(next, false, largestBytes);
   }
 
   /** The header; null if the row was changed. The reader of whole rows reports that. */
-  private static @Nullable EventHeader unchanged(
+  private static @Nullable EventHeader intactHeader(
       String persistenceId, Row row, ByteBuffer encoded) {
     EventHeader header;
     try {

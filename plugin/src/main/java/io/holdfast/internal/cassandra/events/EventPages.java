@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * range has no row and no deletion explains this, the read fails: nothing is skipped. Rows that
  * arrive and do not fit their page are dropped, and read again for the next one. Not thread-safe.
  *
- * <p>With a query, only the candidates of the {@link TagIndex} are read, part by part. A part is a
- * list of scattered rows, or a run of rows among which many are candidates.
+ * <p>With a query, only the candidates of the {@link TagIndex} are read, part by part. Close
+ * candidates such as 7, 8, 10 are a <em>run</em>, which is read as the range 7–10. Scattered ones
+ * such as 7, 900, 4000 are <em>listed</em> after {@code IN}.
  */
 public final class EventPages implements PageCursor<EventRow> {
   /**
@@ -102,7 +103,7 @@ public final class EventPages implements PageCursor<EventRow> {
   private long goneTo;
 
   /** The next request; {@code null} at the end. */
-  private @Nullable BoundStatement following;
+  private @Nullable BoundStatement nextRequest;
 
   EventPages(
       EventsTable.Reading table,
@@ -121,7 +122,7 @@ public final class EventPages implements PageCursor<EventRow> {
     this.remaining = range.limit();
     this.query = range.to() - range.from() < MIN_INDEXED ? null : range.query();
     if (range.from() <= range.to()) {
-      this.following = query == null ? openPartition() : openPart(query, cursor.expected());
+      this.nextRequest = query == null ? openPartition() : openPart(query, cursor.expected());
     }
   }
 
@@ -132,7 +133,7 @@ public final class EventPages implements PageCursor<EventRow> {
 
   @Override
   public boolean hasNext() {
-    return following != null;
+    return nextRequest != null;
   }
 
   @Override
@@ -161,7 +162,7 @@ public final class EventPages implements PageCursor<EventRow> {
   /** Reads a page that holds at most this many bytes, which the caller has reserved. */
   public CompletionStage<Page> read(long room) {
     BoundStatement statement =
-        requireNonNull(following, "following").setPageSize(size().rowsIn(room));
+        requireNonNull(nextRequest, "following").setPageSize(size().rowsIn(room));
     return table
         .requests()
         .readPage(statement, "%s", operation(persistenceId))
@@ -173,7 +174,7 @@ public final class EventPages implements PageCursor<EventRow> {
     return hasNext() ? cursor.expected() - 1 : range.to();
   }
 
-  /** The largest row of the previous page, but at least half of the value before. */
+  /** The bytes of the largest recent row. The value falls by at most half with each page. */
   int largestRow() {
     return largestRow;
   }
@@ -186,10 +187,11 @@ public final class EventPages implements PageCursor<EventRow> {
     return goneTo;
   }
 
+  /** Takes the rows that fit, chooses the next request, and checks for gaps and duplicates. */
   private CompletionStage<Page> take(AsyncResultSet answer, long room) {
     long partition = cursor.partitionNr();
     long last = 0;
-    List<EventRow> seen = new ArrayList<>();
+    List<EventRow> toIndex = new ArrayList<>();
     List<EventRow> rows = new ArrayList<>(answer.remaining());
     List<Gap> gaps = new ArrayList<>();
     long bytes = 0;
@@ -209,7 +211,9 @@ public final class EventPages implements PageCursor<EventRow> {
       cursor.pass(sequenceNr).ifPresent(gaps::add);
       last = sequenceNr;
       Optional<EventRow> stored = EventRows.read(persistenceId, row);
-      stored.filter(any -> query != null).ifPresent(seen::add);
+      if (query != null) {
+        stored.ifPresent(toIndex::add);
+      }
       Optional<EventRow> event = stored.filter(range.filter());
       event.ifPresent(rows::add);
       bytes += event.isPresent() ? size : 0;
@@ -219,17 +223,12 @@ public final class EventPages implements PageCursor<EventRow> {
       table.lately().saw(largest);
     }
     remaining -= rows.size();
-    following =
-        remaining <= 0
-            ? null
-            : isCut
-                ? reopenPartition()
-                : hasMorePages(answer) ? Requests.following(answer) : openPartition();
-    if (following == null && remaining > 0) {
+    nextRequest = remaining <= 0 ? null : isCut ? reopenPartition() : requestAfter(answer);
+    if (nextRequest == null && remaining > 0) { // The range is read, or one of its parts.
       cursor.gapAtEnd().ifPresent(gaps::add);
       long next = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
       if (query != null && range.from() <= next && next <= range.to()) {
-        following = openPart(query, next);
+        nextRequest = openPart(query, next);
       }
     }
     CompletionStage<Void> checked = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
@@ -239,8 +238,8 @@ public final class EventPages implements PageCursor<EventRow> {
           checked.thenCompose(
               done -> table.duplicates().check(persistenceId, partition, range.from(), to));
     }
-    if (!seen.isEmpty()) { // After the checks, because a row that is stored twice may be wrong.
-      checked = checked.thenRun(() -> table.index().add(persistenceId, seen));
+    if (!toIndex.isEmpty()) { // After the checks, because a row that is stored twice may be wrong.
+      checked = checked.thenRun(() -> table.index().add(persistenceId, toIndex));
     }
     Page page = new Page(rows, bytes);
     return checked.thenApply(done -> page);
@@ -261,25 +260,26 @@ public final class EventPages implements PageCursor<EventRow> {
             });
   }
 
-  /**
-   * Whether to request another page. A page that ends with the range may say that there is another
-   * one.
-   */
-  private boolean hasMorePages(AsyncResultSet page) {
-    return page.hasMorePages() && !cursor.isAtEnd();
+  /** The cursor is asked, too: Cassandra may announce more pages after the range's last row. */
+  private @Nullable BoundStatement requestAfter(AsyncResultSet page) {
+    return page.hasMorePages() && !cursor.isAtEnd() ? Requests.following(page) : openPartition();
   }
 
-  /** Moves on to the next candidates. A full list must span more rows than a page has. */
+  /**
+   * Moves on to the next candidates; null if there are none. They are listed only if they are so
+   * far apart that a full list gets further than one page of a range would.
+   */
   private @Nullable BoundStatement openPart(List<QueryItem> items, long start) {
     int maxListed = Math.min(MAX_LISTED, table.requests().inLimits().rows());
-    long spread = 2L + range.maxPageRows() / maxListed;
+    long maxAverageDistance = 2L + range.maxPageRows() / maxListed;
     long end = range.reverse() ? range.from() : range.to();
     var candidates = table.index().candidates(persistenceId, items, start, end).iterator();
     List<Long> part = new ArrayList<>();
     boolean isRun = true;
     while (candidates.hasNext() && part.size() < MAX_RUN) {
       long next = candidates.nextLong();
-      boolean isNear = part.isEmpty() || Math.abs(next - part.get(0)) <= spread * part.size();
+      boolean isNear =
+          part.isEmpty() || Math.abs(next - part.get(0)) <= maxAverageDistance * part.size();
       if (!isNear && part.size() >= maxListed) {
         break;
       }
@@ -289,7 +289,8 @@ public final class EventPages implements PageCursor<EventRow> {
     if (part.isEmpty()) {
       return null;
     }
-    Range span = new Range(min(part), max(part), 1, 1, range.reverse());
+    Range span =
+        new Range(min(part), max(part), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
     cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(part));
     return openPartition();
   }

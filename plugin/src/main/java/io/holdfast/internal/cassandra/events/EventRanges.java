@@ -45,6 +45,7 @@ public final class EventRanges {
     public static final Found NOTHING = new Found(List.of(), 0, 0);
   }
 
+  /** A range that is begun, with its index among the ranges and its rows so far. */
   private record Reading(
       int index, EventPages pages, List<EventRow> rows, CompletableFuture<Long> deletedTo) {
     Part part() {
@@ -70,10 +71,10 @@ public final class EventRanges {
   private final Queue<Reading> due = new PriorityQueue<>(Comparator.comparingInt(Reading::index));
 
   @GuardedBy("this")
-  private long free;
+  private long freeRoom;
 
   @GuardedBy("this")
-  private long bytes;
+  private long arrivedBytes;
 
   @GuardedBy("this")
   private int inFlight;
@@ -96,7 +97,7 @@ public final class EventRanges {
     this.ranges = ranges;
     this.deletedTo = deletedTo;
     this.parallelism = Math.min(parallelism, ranges.size());
-    this.free = room;
+    this.freeRoom = room;
   }
 
   /**
@@ -107,7 +108,7 @@ public final class EventRanges {
   public static PageSize size(List<StreamRange> ranges, int parallelism, PageSize one) {
     LongSummaryStatistics rows =
         ranges.stream().mapToLong(range -> range.to() - range.from() + 1).summaryStatistics();
-    // As much again is for the rows that have arrived.
+    // Twice the rows in flight, because those that have arrived need room, too.
     return new PageSize(
         Math.min(rows.getSum(), 2L * parallelism * Math.min(MAX_PAGE_ROWS, rows.getMax())),
         one.rowBytes(),
@@ -116,16 +117,19 @@ public final class EventRanges {
 
   /** Fails with a {@link io.holdfast.internal.StorageException}. */
   public CompletionStage<Found> read() {
-    goOn();
+    sendOrFinish();
     return result;
   }
 
-  private void goOn() {
+  private void sendOrFinish() {
     Found found;
     Throwable failed;
     synchronized (this) {
       try {
-        while (failure == null && inFlight < parallelism && bytes < PageSize.BYTES && sendNext()) {
+        while (failure == null
+            && inFlight < parallelism
+            && arrivedBytes < PageSize.BYTES
+            && sendNext()) {
           // Continues as long as there is room.
         }
       } catch (RuntimeException e) {
@@ -138,7 +142,7 @@ public final class EventRanges {
       found =
           new Found(
               begun.stream().map(Reading::part).toList(),
-              PageSize.held(begun.stream().mapToLong(one -> one.rows().size()).sum(), bytes),
+              PageSize.held(begun.stream().mapToLong(one -> one.rows().size()).sum(), arrivedBytes),
               begun.stream().mapToInt(one -> one.pages().largestRow()).max().orElse(0));
     }
     Stages.complete(result, found, failed);
@@ -155,13 +159,15 @@ public final class EventRanges {
       return false;
     }
     PageSize size = next.pages().size();
-    long wanted = size.rows() * size.rowBytes();
-    // Other readers may have raised the estimate since the room was reserved.
-    long least = bytes == 0 ? PageSize.held(1, next.pages().largestRow()) : size.rowBytes();
-    if (free < (inFlight > 0 ? wanted : least)) {
+    long pageRoom = size.rows() * size.rowBytes();
+    // Beside other requests, a range waits for room for a full page. Alone, it needs one row.
+    // The first row ignores the estimate, which other readers may have raised above our room.
+    long oneRowRoom =
+        arrivedBytes == 0 ? PageSize.held(1, next.pages().largestRow()) : size.rowBytes();
+    if (freeRoom < (inFlight > 0 ? pageRoom : oneRowRoom)) {
       return false;
     }
-    send(due.remove(), Math.min(free, Math.max(wanted, free / parallelism)));
+    send(due.remove(), Math.min(freeRoom, Math.max(pageRoom, freeRoom / parallelism)));
     return true;
   }
 
@@ -189,12 +195,12 @@ public final class EventRanges {
                 .thenAccept(reading.deletedTo()::complete);
     CompletionStage<EventPages.Page> read =
         reading.pages().read(room).thenCombine(deletion, (page, known) -> page);
-    free -= room;
+    freeRoom -= room;
     inFlight++;
     read.whenComplete(
         (page, failed) -> {
           arrived(reading, room, page, failed);
-          goOn();
+          sendOrFinish();
         });
   }
 
@@ -205,8 +211,8 @@ public final class EventRanges {
       failure = failed;
       return;
     }
-    free += room - page.heldBytes();
-    bytes += page.bytes();
+    freeRoom += room - page.heldBytes();
+    arrivedBytes += page.bytes();
     reading.rows().addAll(page.rows());
     if (reading.pages().hasNext()) {
       due.add(reading);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.Stages;
@@ -20,12 +21,11 @@ import io.holdfast.internal.fence.Batch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/** The table {@code events}. */
+/** The table {@code events}. A row's write time is its epoch, and {@link Partitions} places it. */
 public final class EventsTable {
   /**
    * All columns of a row, except its partition. Every read of the table selects all of them, except
@@ -40,9 +40,7 @@ public final class EventsTable {
 
   static final String ACTOR_EVENT_COLUMNS = "persistence_id, partition_nr, seq_nr, header, payload";
 
-  /**
-   * The columns with which rows are written. A persistent actor's event has only the first ones.
-   */
+  /** The columns that are written. A persistent actor's event has only the first ones. */
   static final String WRITTEN_COLUMNS =
       ACTOR_EVENT_COLUMNS + ", event_id, event_type, content_type, json, metadata";
 
@@ -161,9 +159,7 @@ public final class EventsTable {
   public static final TableStatement SCAN_LAST =
       DEFINITION.scan(SCAN + PARTITION + " ORDER BY seq_nr DESC LIMIT 1");
 
-  /**
-   * Only for deleted rows, which nobody reads any more: a part of them on a replica does no harm.
-   */
+  /** Only for deleted rows. Nobody reads them, so a repair of only their keys does no harm. */
   private static final TableStatement SELECT_KEYS =
       DEFINITION.statement(
           "SELECT seq_nr FROM %s.events" + PARTITION + " AND seq_nr >= ? AND seq_nr <= ?");
@@ -318,7 +314,7 @@ public final class EventsTable {
   }
 
   private CompletionStage<Long> firstUndeleted(
-      String persistenceId, long deletedTo, long partitionNr, long lowest) {
+      String persistenceId, long deletedTo, long partitionNr, long lowestFound) {
     return requests
         .send(
             statements
@@ -330,23 +326,21 @@ public final class EventsTable {
         .thenCompose(
             page -> {
               Row row = page.one();
-              long found = row == null ? lowest : row.getLong("seq_nr");
+              long found = row == null ? lowestFound : row.getLong("seq_nr");
               boolean mayGoOn = row != null || partitionNr > partitions.lowestOf(deletedTo);
               return partitionNr > 0 && mayGoOn
                   ? firstUndeleted(persistenceId, deletedTo, partitionNr - 1, found)
-                  : CompletableFuture.completedFuture(found);
+                  : completedFuture(found);
             });
   }
 
   public CompletionStage<Void> clearAfter(String persistenceId, long sequenceNr, long epoch) {
-    return send(
-            "clear the end of",
-            DELETE_AFTER,
-            persistenceId,
-            epoch,
-            persistenceId,
-            partitions.after(sequenceNr),
-            sequenceNr)
+    BoundStatement delete =
+        statements
+            .get(DELETE_AFTER)
+            .bind(epoch, persistenceId, partitions.after(sequenceNr), sequenceNr);
+    return requests
+        .send(delete, "clear the end of stream '%s'", persistenceId)
         .thenApply(cleared -> null);
   }
 
@@ -361,18 +355,16 @@ public final class EventsTable {
     LongStream touched =
         LongStream.rangeClosed(
             partitions.lowestOf(deletedTo + 1), partitions.highestOf(toSequenceNr));
+    long writeTime = epoch + toSequenceNr;
     return Stages.oneByOne(
         touched.boxed().toList(),
         partitionNr ->
-            send(
-                "delete events of",
-                DELETE_RANGE,
-                persistenceId,
-                epoch + toSequenceNr,
-                persistenceId,
-                partitionNr,
-                0L,
-                toSequenceNr));
+            requests.send(
+                statements
+                    .get(DELETE_RANGE)
+                    .bind(writeTime, persistenceId, partitionNr, 0L, toSequenceNr),
+                "delete events of stream '%s'",
+                persistenceId));
   }
 
   /**
@@ -386,11 +378,5 @@ public final class EventsTable {
     TableStatement listed = range.reverse() ? SELECT_LISTED_BACKWARDS : SELECT_LISTED;
     return new EventPages(
         reading, statements.get(select), statements.get(listed), persistenceId, range, deletedTo);
-  }
-
-  private CompletionStage<AsyncResultSet> send(
-      String operation, TableStatement statement, String persistenceId, Object... values) {
-    return requests.send(
-        statements.get(statement).bind(values), "%s stream '%s'", operation, persistenceId);
   }
 }

@@ -23,25 +23,36 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads the first rows of many streams with one request, for one reader. Thread-safe.
+ * Reads the first rows of many streams with one request, for a reader that goes through all
+ * streams. This only saves requests: the caller reads a stream alone if it is omitted or cut short
+ * here. Thread-safe.
+ *
+ * <p>Cassandra reads all partitions of a request in parallel, and only then cuts the answer at the
+ * row limit. To waste little, a request names as many streams as probably fit, judged by the
+ * streams before. For example, with a limit of 100 rows, the answer for A–D has 40 rows of A, 45 of
+ * B and 15 of C. A and B are finished. C may have more, so the next request names C and D.
  *
  * <p>A request counts in the {@code ReadBudget} until its answer is decoded. The result does not,
  * since its reader may have to wait for room before it can use all of it. So a result is limited to
- * {@link #MAX_BYTES}.
- *
- * <p>Cassandra reads all partitions of a request in parallel, each up to its own limit, and then
- * cuts the answer. So the first request names few streams, and later ones as many as probably fit.
+ * {@link #MAX_RESULT_BYTES}.
  */
 public final class FirstRows {
-  private static final int MAX_BYTES = 256 << 10;
+  private static final int MAX_RESULT_BYTES = 256 << 10;
 
   /** Cassandra fetches deleted rows in small steps from a replica that has missed the deletion. */
-  private static final long MAX_DELETED = 10_000;
+  private static final long MAX_DELETED_ROWS = 10_000;
+
+  /** A new stream enters the averages as one of this many. */
+  private static final int AVERAGED_STREAMS = 16;
+
+  // The factors by which the next streams may exceed the averages, and still fit.
+  private static final double ROWS_MARGIN = 1.2;
+  private static final int BYTES_MARGIN = 2;
 
   private static final int FEW_STREAMS = 8;
   private static final String OPERATION = "read the first events of streams";
 
-  // They follow the columns of all reads.
+  // The indexes of the columns that the query selects after EventsTable.COLUMNS.
   private static final int HEADER_TIME = Columns.count(EventsTable.COLUMNS);
   private static final int FORMER_HEADER_TIME = HEADER_TIME + 1;
   private static final int PERSISTENCE_ID = HEADER_TIME + 2;
@@ -57,12 +68,12 @@ public final class FirstRows {
   private final PreparedStatement select;
   private final Use use;
 
-  // Averages of the latest streams. Guarded by this object.
+  // Moving averages for one stream. They begin high, so that the first request names few streams.
   @GuardedBy("this")
-  private double streamRows = 50;
+  private double averageRows = 50;
 
   @GuardedBy("this")
-  private double streamBytes = MAX_BYTES;
+  private double averageBytes = MAX_RESULT_BYTES;
 
   FirstRows(EventsTable.Reading table, PreparedStatement select, Use use) {
     this.table = table;
@@ -72,86 +83,98 @@ public final class FirstRows {
 
   /** How many streams probably fit into one result. One query may name all of them. */
   public synchronized int streamsAtOnce() {
-    int fitting = (int) Math.max(FEW_STREAMS, MAX_BYTES / (1 + 2 * streamBytes));
+    int fitting = (int) Math.max(FEW_STREAMS, MAX_RESULT_BYTES / (1 + BYTES_MARGIN * averageBytes));
     return Math.min(fitting, table.requests().inLimits().partitions());
   }
 
-  private synchronized double streamRows() {
-    return Math.max(1, streamRows);
+  private synchronized double expectedRows() {
+    return Math.max(1, averageRows);
   }
 
   private synchronized void sawStream(int rows, long bytes) {
-    streamRows += (rows - streamRows) / 16;
-    streamBytes += (bytes - streamBytes) / 16;
+    averageRows += (rows - averageRows) / AVERAGED_STREAMS;
+    averageBytes += (bytes - averageBytes) / AVERAGED_STREAMS;
   }
 
   /**
-   * Reads as many of the streams as fit. Fails with a {@link StorageException}.
+   * Omits the streams that do not fit into the result or the budget, and those with too many
+   * deleted events: only partition 0 is read. Fails with a {@link StorageException}.
    *
    * @param streams their rows in {@code streams}, by their ids
    */
   public CompletionStage<List<Found>> read(Map<String, StreamOwnership> streams) {
-    return new Read(streams).goOn();
+    return new Read(streams).readRest();
   }
 
   /** Sends one request at a time. */
   private final class Read {
     private final Map<String, StreamOwnership> unread;
     private final List<Found> found = new ArrayList<>();
-    private long bytes;
+    private long resultBytes;
 
     Read(Map<String, StreamOwnership> streams) {
-      long limit = Math.min(MAX_DELETED, table.partitions().size());
+      long limit = Math.min(MAX_DELETED_ROWS, table.partitions().size());
       unread = new LinkedHashMap<>(streams);
       unread.values().removeIf(stream -> stream.deletedTo() >= limit);
     }
 
-    CompletionStage<List<Found>> goOn() {
-      long all = table.budget().maxBytes();
+    CompletionStage<List<Found>> readRest() {
+      long budgetBytes = table.budget().maxBytes();
       PageSize size = table.pageSize(0, Long.MAX_VALUE);
-      long row = size.rowBytes();
-      long most = Math.min(size.rows() * row, all / 4);
-      if (unread.isEmpty() || bytes >= MAX_BYTES || most < 2 * row) {
+      long rowBytes = size.rowBytes();
+      long maxRequestBytes = Math.min(size.rows() * rowBytes, budgetBytes / 4);
+      long minRequestBytes = 2 * rowBytes; // half of the row limit must be at least one row
+      if (unread.isEmpty()
+          || resultBytes >= MAX_RESULT_BYTES
+          || maxRequestBytes < minRequestBytes) {
         return completedFuture(found);
       }
-      Need need = new Need(Math.max(2 * row, size.need(all).least()), most);
+      Need need =
+          new Need(Math.max(minRequestBytes, size.need(budgetBytes).least()), maxRequestBytes);
       return table
           .budget()
           .with(use, OPERATION, need, room -> send(size.rowsIn(room.bytes())))
-          .thenCompose(done -> goOn());
+          .thenCompose(done -> readRest());
     }
 
-    /** A stream gets at most half of the rows, so each answer is the last one for some stream. */
-    private CompletionStage<Void> send(int limit) {
-      double requests = Math.ceil(unread.size() * 1.2 * streamRows() / limit);
+    /**
+     * Requests an even share of the unread streams. A stream may fill only half of the answer. So
+     * the row limit never cuts the first stream, and each request finishes at least one.
+     */
+    private CompletionStage<Void> send(int rowLimit) {
+      double requestsLeft = Math.ceil(unread.size() * ROWS_MARGIN * expectedRows() / rowLimit);
       List<String> ids =
-          unread.keySet().stream().limit((long) Math.ceil(unread.size() / requests)).toList();
+          unread.keySet().stream().limit((long) Math.ceil(unread.size() / requestsLeft)).toList();
       Requests sender = table.requests();
       return sender
-          .readPage(select.bind(ids, limit / 2, limit).setPageSize(limit), OPERATION)
+          .readPage(select.bind(ids, rowLimit / 2, rowLimit).setPageSize(rowLimit), OPERATION)
           .thenCompose(page -> sender.readRest(page, () -> OPERATION))
-          .thenAccept(rows -> take(ids, rows, limit));
+          .thenAccept(rows -> take(ids, rows, rowLimit));
     }
 
-    private void take(List<String> ids, List<Row> rows, int limit) {
-      boolean isCut = rows.size() >= limit;
-      int largest = 0;
+    /** Splits an answer by stream. A stream that the row limit may have cut stays unread. */
+    private void take(List<String> ids, List<Row> rows, int rowLimit) {
+      boolean isCut = rows.size() >= rowLimit;
+      int largestRowBytes = 0;
       for (int from = 0, to = 0; from < rows.size(); from = to) {
         Row first = rows.get(from);
         while (to < rows.size() && isOfOneStream(first, rows.get(to))) {
-          largest = Math.max(largest, Columns.sizeOf(rows.get(to)));
+          largestRowBytes = Math.max(largestRowBytes, Columns.sizeOf(rows.get(to)));
           to++;
         }
-        boolean isLong = to - from >= limit / 2;
-        if (isLong || !isCut || to < rows.size()) {
-          add(requireNonNull(first.getString(PERSISTENCE_ID)), rows.subList(from, to), !isLong);
+        boolean isAtStreamLimit = to - from >= rowLimit / 2;
+        if (isAtStreamLimit || !isCut || to < rows.size()) {
+          add(
+              requireNonNull(first.getString(PERSISTENCE_ID)),
+              rows.subList(from, to),
+              !isAtStreamLimit);
         }
       }
-      if (largest > 0) {
-        table.lately().saw(largest);
+      if (largestRowBytes > 0) {
+        table.lately().saw(largestRowBytes);
       }
-      if (!isCut) {
-        ids.forEach(id -> add(id, List.of(), true));
+      if (!isCut) { // The requested streams that are still unread have no rows.
+        ids.forEach(id -> add(id, List.of(), /* isWholePartition= */ true));
       }
     }
 
@@ -160,33 +183,32 @@ public final class FirstRows {
           .equals(other.getBytesUnsafe(PERSISTENCE_ID));
     }
 
-    /**
-     * Does nothing if the stream was added before.
-     *
-     * @param isPartition whether these are all rows of the partition
-     */
-    private void add(String id, List<Row> rows, boolean isPartition) {
+    /** Moves a stream from the unread ones to the result, unless it is there already. */
+    private void add(String id, List<Row> rows, boolean isWholePartition) {
       StreamOwnership before = unread.remove(id);
       if (before == null) {
         return;
       }
-      List<ScannedStreams.Row> places = new ArrayList<>(rows.size());
+      List<ScannedStreams.Row> scanned = new ArrayList<>(rows.size());
       List<EventRow> events = new ArrayList<>(rows.size());
-      long size = 0;
-      boolean isIntact = true;
+      long streamBytes = 0;
+      boolean areAllDecoded = true;
       boolean isLastPartition = true;
       for (Row row : rows) {
         long sequenceNr = EventRows.sequenceNr(row);
         isLastPartition = table.partitions().after(sequenceNr) == 0;
         if (sequenceNr > before.deletedTo()) {
-          size += Columns.sizeOf(row);
-          isIntact = isIntact && bytes + size <= MAX_BYTES && decode(id, row, places, events);
+          streamBytes += Columns.sizeOf(row);
+          areAllDecoded =
+              areAllDecoded
+                  && resultBytes + streamBytes <= MAX_RESULT_BYTES
+                  && decode(id, row, scanned, events);
         }
       }
-      bytes += size;
-      sawStream(rows.size(), size);
-      boolean isAll = isPartition && isLastPartition && isIntact;
-      found.add(new Found(new Scan(id, before, places, isAll), events));
+      resultBytes += streamBytes;
+      sawStream(rows.size(), streamBytes);
+      boolean isAll = isWholePartition && isLastPartition && areAllDecoded;
+      found.add(new Found(new Scan(id, before, scanned, isAll), events));
     }
   }
 
@@ -195,7 +217,7 @@ public final class FirstRows {
    * settled, and then the read of its stream alone reports it.
    */
   private static boolean decode(
-      String id, Row row, List<ScannedStreams.Row> places, List<EventRow> events) {
+      String id, Row row, List<ScannedStreams.Row> scanned, List<EventRow> events) {
     if (!HeaderColumns.isIn(row)) {
       return false;
     }
@@ -206,7 +228,7 @@ public final class FirstRows {
     } catch (StorageException damaged) {
       return false;
     }
-    return places.add(
+    return scanned.add(
         new ScannedStreams.Row(
             EventRows.sequenceNr(row),
             Math.max(Columns.bigint(row, HEADER_TIME), Columns.bigint(row, FORMER_HEADER_TIME)),

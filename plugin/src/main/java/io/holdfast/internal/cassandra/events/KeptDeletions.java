@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The deletions of a persistent actor whose events are kept for the feed. They are a field of the
  * stream's properties, so the fence, the logs and the copies treat these events as existing ones.
  * Immutable.
+ *
+ * <p>With {@code "kept":[[5,t1],[9,t2]]}, the actor recovers from event 10 on. When t1 is older
+ * than {@code feed.keep-deleted-events}, the rows up to 5 are removed (here: <em>erased</em>), and
+ * then their {@link Mark}.
  */
 public final class KeptDeletions {
   private static final String FIELD = "kept";
@@ -27,7 +31,7 @@ public final class KeptDeletions {
   /** The events up to a sequence number were deleted at this time, or earlier. */
   private record Mark(long sequenceNr, long millis) {}
 
-  private final ObjectNode others;
+  private final ObjectNode otherProperties;
 
   /** In the order of their sequence numbers. */
   private final List<Mark> marks = new ArrayList<>();
@@ -37,7 +41,7 @@ public final class KeptDeletions {
       marks.add(new Mark(mark.path(0).asLong(), mark.path(1).asLong()));
     }
     properties.remove(FIELD);
-    this.others = properties;
+    this.otherProperties = properties;
   }
 
   /** Properties that are no JSON object have no deletions. The event store reports them. */
@@ -82,12 +86,10 @@ public final class KeptDeletions {
   public static boolean hasOtherProperties(@Nullable String properties) {
     KeptDeletions kept = in(properties);
     return properties != null
-        && (!kept.others.isEmpty() || !properties.equals(kept.json(kept.marks)));
+        && (!kept.otherProperties.isEmpty() || !properties.equals(kept.json(kept.marks)));
   }
 
-  /**
-   * The highest sequence number that was deleted by a time, in milliseconds since 1970; 0 for none.
-   */
+  /** The highest sequence number deleted by a time, in milliseconds since 1970; 0 for none. */
   public long madeBy(long millis) {
     return marks.stream()
         .takeWhile(mark -> mark.millis() <= millis)
@@ -102,7 +104,8 @@ public final class KeptDeletions {
   }
 
   /**
-   * The properties after a deletion beyond all earlier ones. A dropped mark only delays an erasure.
+   * The properties after a deletion beyond all earlier ones. If the new mark replaces the last one,
+   * the events of that one are only erased later.
    *
    * @param step deletions within one such period share a mark
    */
@@ -126,7 +129,7 @@ public final class KeptDeletions {
   }
 
   private String json(List<Mark> kept) {
-    ObjectNode properties = others.deepCopy();
+    ObjectNode properties = otherProperties.deepCopy();
     ArrayNode field = properties.putArray(FIELD);
     kept.forEach(mark -> field.addArray().add(mark.sequenceNr()).add(mark.millis()));
     return properties.toString();

@@ -21,7 +21,7 @@ final class RangeCursor {
   /** The only sequence numbers to read, in the order of reading; {@code null} for all. */
   private final @Nullable NavigableSet<Long> only;
 
-  /** 1 if the range is read forwards, -1 if backwards. */
+  /** 1 forwards, -1 backwards. So {@code (a - b) * step < 0} says that a is read before b. */
   private final int step;
 
   /** The last sequence number to read. */
@@ -30,7 +30,6 @@ final class RangeCursor {
   private final long lastPartition;
   private long partitionNr;
 
-  /** The sequence number of the next row, if none is missing. */
   private long expected;
 
   RangeCursor(EventPages.Range range, Partitions partitions, @Nullable NavigableSet<Long> only) {
@@ -69,7 +68,8 @@ final class RangeCursor {
   boolean nextPartition() {
     while ((lastPartition - partitionNr) * step > 0) {
       partitionNr += step;
-      if (!List.of().equals(listed())) {
+      List<Long> wanted = listed();
+      if (wanted == null || !wanted.isEmpty()) {
         return true;
       }
     }
@@ -81,7 +81,7 @@ final class RangeCursor {
     return expected;
   }
 
-  /** Whether a row comes too late, so that it is stored twice. */
+  /** Whether the cursor is beyond this number. A row that arrives with it is stored twice. */
   boolean hasPassed(long sequenceNr) {
     return (sequenceNr - expected) * step < 0;
   }
@@ -100,13 +100,13 @@ final class RangeCursor {
   }
 
   private Optional<Gap> gapBefore(long sequenceNr) {
-    Long last = only == null ? Long.valueOf(sequenceNr - step) : only.lower(sequenceNr);
-    if (last == null || (last - expected) * step < 0) {
+    Long lastMissing = only == null ? Long.valueOf(sequenceNr - step) : only.lower(sequenceNr);
+    if (lastMissing == null || hasPassed(lastMissing)) {
       return Optional.empty();
     }
     // The rows between listed ones may be there, so only the highest is named.
-    long highest = Math.max(expected, last);
-    return Optional.of(new Gap(only == null ? Math.min(expected, last) : highest, highest));
+    long highest = Math.max(expected, lastMissing);
+    return Optional.of(new Gap(only == null ? Math.min(expected, lastMissing) : highest, highest));
   }
 
   /** How many sequence numbers are left to read. */

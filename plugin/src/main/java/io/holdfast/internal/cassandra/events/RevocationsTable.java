@@ -89,13 +89,16 @@ public final class RevocationsTable {
   }
 
   private CompletionStage<AsyncResultSet> insert(UUID inbox, Map<String, Long> streams) {
-    return send("revoke streams of", INSERT, inbox, Uuids.timeBased(), streams, TTL_SECONDS);
+    return requests.send(
+        statements.get(INSERT).bind(inbox, Uuids.timeBased(), streams, TTL_SECONDS),
+        "revoke streams of writer %s",
+        inbox);
   }
 
   /** The inbox of a stream that a writer loses: a hash, in the form of the column's time UUIDs. */
   private static UUID inboxOf(UUID writer, String persistenceId) {
     UUID hash = UUID.nameUUIDFromBytes((writer + persistenceId).getBytes(UTF_8));
-    long timeBased = (hash.getMostSignificantBits() & ~0xF000L) | 0x1000L;
+    long timeBased = (hash.getMostSignificantBits() & ~0xF000L) | 0x1000L; // UUID version 1
     return new UUID(timeBased, hash.getLeastSignificantBits());
   }
 
@@ -155,14 +158,11 @@ public final class RevocationsTable {
   }
 
   public CompletionStage<Void> delete(UUID writer, UUID revocation) {
-    return send("delete a revocation of", DELETE, writer, revocation).thenApply(deleted -> null);
-  }
-
-  private CompletionStage<AsyncResultSet> send(
-      String operation, TableStatement statement, UUID writer, Object... others) {
-    Object[] values = new Object[others.length + 1];
-    values[0] = writer;
-    System.arraycopy(others, 0, values, 1, others.length);
-    return requests.send(statements.get(statement).bind(values), "%s writer %s", operation, writer);
+    return requests
+        .send(
+            statements.get(DELETE).bind(writer, revocation),
+            "delete a revocation of writer %s",
+            writer)
+        .thenApply(deleted -> null);
   }
 }

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code streams}. All columns except {@code births}, {@code bids} and {@code contested}
- * are written by conditional statements.
+ * are written by conditional statements. A writer <em>announces</em> its bid in one of the first
+ * two. A full claim first <em>contests</em> the stream, so that no bid wins meanwhile.
  */
 public final class StreamsTable {
   public static final TableDefinition DEFINITION =
@@ -132,7 +133,7 @@ public final class StreamsTable {
       DEFINITION.statement(
           "UPDATE %s.streams SET contested = contested + ? WHERE persistence_id = ?");
 
-  /** The write time is the claimed epoch, so that a mark removes only those of earlier epochs. */
+  /** The write time is the claimed epoch, so that only values of earlier epochs are replaced. */
   private static final TableStatement CONTEST =
       DEFINITION.statement(
           "UPDATE %s.streams USING TIMESTAMP ? SET contested = ? WHERE persistence_id = ?");
@@ -157,23 +158,23 @@ public final class StreamsTable {
   private final Statements statements;
   private final GroupedReads reads;
   private final GroupedWrites writes;
-  private final boolean claiming;
+  private final boolean birthsNeedClaim;
 
   /**
    * @param writes to add bids with
-   * @param claiming whether there may be nodes that do not know births
+   * @param birthsNeedClaim whether there may be nodes that do not know births
    */
   public StreamsTable(
       Requests requests,
       Statements statements,
       CassandraSettings settings,
       GroupedWrites writes,
-      boolean claiming) {
+      boolean birthsNeedClaim) {
     this.requests = requests;
     this.statements = statements;
     this.reads = new GroupedReads(requests, statements.get(SELECT), settings);
     this.writes = writes;
-    this.claiming = claiming;
+    this.birthsNeedClaim = birthsNeedClaim;
   }
 
   public CompletionStage<Optional<StreamOwnership>> read(String persistenceId) {
@@ -227,16 +228,16 @@ public final class StreamsTable {
                 .build();
     return writes
         .write(List.of(row), () -> "announce stream '%s'".formatted(persistenceId))
-        .thenApply(done -> claiming);
+        .thenApply(done -> birthsNeedClaim);
   }
 
   public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
-    Set<Long> mark = Set.of(claimedEpoch);
+    Set<Long> contested = Set.of(claimedEpoch);
     return writes.write(
         List.of(
             claimedEpoch == 0
-                ? statements.get(CONTEST_FIRST).bind(mark, persistenceId)
-                : statements.get(CONTEST).bind(claimedEpoch, mark, persistenceId)),
+                ? statements.get(CONTEST_FIRST).bind(contested, persistenceId)
+                : statements.get(CONTEST).bind(claimedEpoch, contested, persistenceId)),
         () -> "begin the claim of stream '%s'".formatted(persistenceId));
   }
 
@@ -302,7 +303,8 @@ public final class StreamsTable {
         afterId == null
             ? statements.get(SELECT_IDS).bind()
             : statements.get(SELECT_IDS_AFTER).bind(afterId);
-    return pages(select.setPageSize(pageSize));
+    return new PersistenceIdPages(
+        requests, select.setPageSize(pageSize), "list the streams", StreamsTable::listed);
   }
 
   public TableScan<StoredStream> scan(TokenRange range) {
@@ -340,11 +342,7 @@ public final class StreamsTable {
             });
   }
 
-  private PersistenceIdPages pages(BoundStatement select) {
-    return new PersistenceIdPages(requests, select, "list the streams", StreamsTable::listed);
-  }
-
-  /** The id in a row of a list; empty for a row with neither an owner nor births, see above. */
+  /** The id in a row of a list; empty if the row has only its key, see {@link #ownership}. */
   private static Optional<PersistenceIdPages.Entry> listed(Row row) {
     return row.isNull(LISTED_OWNER) && row.isNull(LISTED_BIRTHS)
         ? Optional.empty()

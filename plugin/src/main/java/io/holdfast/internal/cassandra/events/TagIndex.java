@@ -25,28 +25,34 @@ import java.util.stream.LongStream;
  */
 final class TagIndex {
   private static final int BLOCK_ROWS = 1024;
+  private static final long HASH_BITS = -BLOCK_ROWS;
+  private static final long TAG_SEED = 1;
+  private static final long TYPE_SEED = 2;
+  private static final int BLOCK_OVERHEAD_BYTES = 512;
   private static final Block UNKNOWN = new Block(new BitSet(), new long[0]);
 
   /**
    * The known rows among {@link #BLOCK_ROWS} consecutive ones. Immutable.
    *
-   * @param names for each type and tag of each row, its hash plus the row's offset; sorted
+   * @param names one number for each type and tag of each row: its hash in the high bits, and the
+   *     row's offset in the block in the low ten. They are sorted, so the rows of one name are
+   *     adjacent
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Block(BitSet known, long[] names) {
     Block with(List<EventRow> rows) {
-      BitSet all = (BitSet) known.clone();
-      LongStream.Builder more = LongStream.builder();
+      BitSet nowKnown = (BitSet) known.clone();
+      LongStream.Builder addedNames = LongStream.builder();
       for (EventRow row : rows) {
         int offset = (int) (row.sequenceNr() % BLOCK_ROWS);
         if (!known.get(offset)) {
-          all.set(offset);
-          more.add(hash(false, row.type()) + offset);
-          row.tags().forEach(tag -> more.add(hash(true, tag) + offset));
+          nowKnown.set(offset);
+          addedNames.add(hash(TYPE_SEED, row.type()) + offset);
+          row.tags().forEach(tag -> addedNames.add(hash(TAG_SEED, tag) + offset));
         }
       }
-      LongStream merged = LongStream.concat(Arrays.stream(names), more.build());
-      return all.equals(known) ? this : new Block(all, merged.sorted().toArray());
+      LongStream merged = LongStream.concat(Arrays.stream(names), addedNames.build());
+      return nowKnown.equals(known) ? this : new Block(nowKnown, merged.sorted().toArray());
     }
 
     /** The offsets of the rows that are unknown or may match. */
@@ -55,21 +61,22 @@ final class TagIndex {
       candidates.flip(0, BLOCK_ROWS);
       for (QueryItem item : query) {
         BitSet rows = (BitSet) known.clone();
-        item.tags().forEach(tag -> rows.and(withAny(true, Set.of(tag))));
+        item.tags().forEach(tag -> rows.and(withAny(TAG_SEED, Set.of(tag))));
         if (!item.types().isEmpty() && !rows.isEmpty()) {
-          rows.and(withAny(false, item.types()));
+          rows.and(withAny(TYPE_SEED, item.types()));
         }
         candidates.or(rows);
       }
       return candidates;
     }
 
-    private BitSet withAny(boolean areTags, Set<String> wanted) {
+    private BitSet withAny(long seed, Set<String> wanted) {
       BitSet rows = new BitSet();
       for (String name : wanted) {
-        long hash = hash(areTags, name);
-        int at = Arrays.binarySearch(names, hash);
-        for (at = at < 0 ? ~at : at; at < names.length && (names[at] & -BLOCK_ROWS) == hash; at++) {
+        long hash = hash(seed, name);
+        int found = Arrays.binarySearch(names, hash);
+        int first = found < 0 ? -found - 1 : found;
+        for (int at = first; at < names.length && (names[at] & HASH_BITS) == hash; at++) {
           rows.set((int) (names[at] - hash));
         }
       }
@@ -78,7 +85,7 @@ final class TagIndex {
 
     /** Each block also counts its own objects, and those of its stream. */
     long bytes(String id) {
-      return names.length == 0 ? 0 : 512 + 2L * id.length() + 8L * names.length;
+      return names.length == 0 ? 0 : BLOCK_OVERHEAD_BYTES + 2L * id.length() + 8L * names.length;
     }
   }
 
@@ -96,13 +103,12 @@ final class TagIndex {
     this.maxBytes = maxBytes;
   }
 
-  /** A multiple of {@link #BLOCK_ROWS}. */
-  private static long hash(boolean isTag, String name) {
-    long hash = isTag ? 1 : 2;
+  private static long hash(long seed, String name) {
+    long hash = seed;
     for (int i = 0; i < name.length(); i++) {
       hash = (Long.rotateLeft(hash, 29) ^ name.charAt(i)) * 0x9E3779B97F4A7C15L;
     }
-    return hash & -BLOCK_ROWS;
+    return hash & HASH_BITS;
   }
 
   /** Adds at least one row of a stream. */
@@ -115,9 +121,9 @@ final class TagIndex {
       blocks.put(some.getKey(), after);
       bytes += after.bytes(id) - before.bytes(id);
     }
-    long own = blocks.values().stream().mapToLong(block -> block.bytes(id)).sum();
-    while (own > maxBytes / 2) {
-      own -= dropOldest(id, blocks);
+    long streamBytes = blocks.values().stream().mapToLong(block -> block.bytes(id)).sum();
+    while (streamBytes > maxBytes / 2) {
+      streamBytes -= dropOldest(id, blocks);
     }
     while (bytes > maxBytes) {
       var idlest = streams.entrySet().iterator().next();
@@ -142,6 +148,7 @@ final class TagIndex {
 
   /** The sequence numbers from {@code start} to {@code end}, up or down, that may match. Lazy. */
   LongStream candidates(String id, List<QueryItem> query, long start, long end) {
+    // Going down, the numbers are negated meanwhile, so that one ascending sort serves both ways.
     int step = end < start ? -1 : 1;
     return LongStream.rangeClosed(0, Math.abs(end / BLOCK_ROWS - start / BLOCK_ROWS))
         .map(passed -> start / BLOCK_ROWS + step * passed)

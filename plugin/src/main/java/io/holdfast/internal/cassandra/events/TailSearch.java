@@ -10,7 +10,9 @@ import java.util.function.LongFunction;
 /**
  * Finds the last batch of a stream in a logarithmic number of reads. No partition between the head
  * and the end is empty, because a batch is never longer than a partition. So the search goes
- * forward in growing steps until it finds an empty partition, and then bisects.
+ * forward in growing steps until it finds an empty partition, and then bisects. For example, if a
+ * stream ends in partition 5, it reads 0, 1, 3, 7 and 5. It stops at a partition that is not full,
+ * because the next batch would be there, too.
  */
 final class TailSearch {
   private final Partitions partitions;

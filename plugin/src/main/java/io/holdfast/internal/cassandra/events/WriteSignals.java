@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +17,7 @@ public final class WriteSignals {
   private final ConcurrentHashMap<String, List<CompletableFuture<Void>>> waiting =
       new ConcurrentHashMap<>();
 
-  /**
-   * Completes with the next write. A caller that no longer waits must complete the future itself.
-   */
+  /** Completes with the next write. A caller that stops waiting must complete the future. */
   public CompletableFuture<Void> next(String persistenceId) {
     CompletableFuture<Void> signal = new CompletableFuture<>();
     waiting.merge(persistenceId, List.of(signal), WriteSignals::joined);
@@ -48,9 +46,7 @@ public final class WriteSignals {
 
   private static List<CompletableFuture<Void>> joined(
       List<CompletableFuture<Void>> some, List<CompletableFuture<Void>> others) {
-    List<CompletableFuture<Void>> all = new ArrayList<>(some);
-    all.addAll(others);
-    return all;
+    return Stream.concat(some.stream(), others.stream()).toList();
   }
 
   private static @Nullable List<CompletableFuture<Void>> without(

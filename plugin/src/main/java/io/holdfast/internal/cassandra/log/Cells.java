@@ -21,8 +21,10 @@ final class Cells {
   /** In ascending order, in which Cassandra sends a map. */
   private final long[] keys;
 
+  /** For each cell, the buffer that has its value. */
   private final ByteBuffer[] columns;
-  private final int[] starts;
+
+  private final int[] valueStarts;
 
   /**
    * @param maps in the native protocol: the number of cells, then each key and value after its
@@ -35,23 +37,20 @@ final class Cells {
     }
     keys = new long[size];
     columns = new ByteBuffer[size];
-    starts = new int[size];
+    valueStarts = new int[size];
     int next = 0;
     for (ByteBuffer map : maps) {
-      int cell = Integer.BYTES;
+      int cellStart = Integer.BYTES;
       for (int end = next + map.getInt(0); next < end; next++) {
-        keys[next] = map.getLong(cell + Integer.BYTES);
+        keys[next] = map.getLong(cellStart + Integer.BYTES);
         columns[next] = map;
-        starts[next] = cell + 2 * Integer.BYTES + Long.BYTES;
-        cell = starts[next] + length(next);
+        valueStarts[next] = cellStart + 2 * Integer.BYTES + Long.BYTES;
+        cellStart = valueStarts[next] + length(next);
       }
     }
   }
 
-  /**
-   * The cells in the columns from one index to another, exclusive: a map, or ascending ranges of
-   * one.
-   */
+  /** Joins the columns {@code from} to before {@code to}: one map, or ascending ranges of it. */
   static Cells of(Row row, int from, int to) {
     List<ByteBuffer> maps = new ArrayList<>();
     for (int i = from; i < to; i++) {
@@ -64,7 +63,7 @@ final class Cells {
   }
 
   private int length(int index) {
-    return Math.max(0, columns[index].getInt(starts[index] - Integer.BYTES));
+    return Math.max(0, columns[index].getInt(valueStarts[index] - Integer.BYTES));
   }
 
   int size() {
@@ -72,7 +71,7 @@ final class Cells {
   }
 
   ByteBuffer value(int index) {
-    return columns[index].slice(starts[index], length(index));
+    return columns[index].slice(valueStarts[index], length(index));
   }
 
   @Nullable ByteBuffer find(long key) {

@@ -38,8 +38,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code commit_log}: each writer's rows, in partitions of ten thousand. If the first
- * rows of a log were deleted, it has a row at position 0 that says where it begins.
+ * The table {@code commit_log}: each writer's rows, in partitions of ten thousand. A log begins at
+ * position 1. Lower positions hold facts about it, in the columns of an ordinary row:
+ *
+ * <pre>
+ *   position          fact                                     column
+ *   BEGIN             the first position that is not deleted   settled_to
+ *   LIMIT             the limit of a closed log                settled_to
+ *   SEAL              the log's end; the streams in doubt      settled_to; voided
+ *   sweptPosition()   a part of a sweep is done                none
+ * </pre>
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
@@ -71,10 +79,7 @@ public final class CommitLogTable {
           "lane_header blob",
           "lane_entries map<bigint, blob>");
 
-  /**
-   * Nodes only ever overwrite a row by itself, with the write time 1, except for the one at 0. See
-   * also {@link #replace}.
-   */
+  /** A retry writes the same row with the same write time. Only {@link #replace} changes one. */
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.commit_log (writer_id, bucket, position, batch_entries, settled_to, voided,"
@@ -115,17 +120,15 @@ public final class CommitLogTable {
 
   public static final long BUCKET_SIZE = 10_000;
 
-  /** The position of the row that says where the log begins. */
   private static final long BEGIN = LogRow.FIRST_POSITION - 1;
+  private static final long LIMIT = -BUCKET_SIZE;
+  private static final long SEAL = LIMIT - 1;
+
+  private static final long ROW_WRITE_TIME = 1;
+  private static final long DELETION_WRITE_TIME = 2;
 
   /** From this row of a bucket on, the next bucket may have rows. */
   private static final long ALMOST_FULL = 9_000;
-
-  /** The position of the row with the limit of a closed log. Its partition has no entries. */
-  private static final long LIMIT = -BUCKET_SIZE;
-
-  /** The position of the row with the writer's seal. Earlier builds never read it. */
-  private static final long SEAL = LIMIT - 1;
 
   private static final int MAX_PAGE_ROWS = 100;
   private static final int MAX_LOGS_BY_LANE = 1_000;
@@ -152,14 +155,15 @@ public final class CommitLogTable {
   }
 
   public CompletionStage<Void> insert(UUID writer, LogRow row) {
-    return insert(writer, row, 1);
+    return insert(writer, row, ROW_WRITE_TIME);
   }
 
   /** Stores the row by {@linkplain Lanes lane}. Attempts for one row may differ in this. */
   public CompletionStage<Void> insertByLane(UUID writer, LogRow row) {
     LaneEntries lanes = LaneEntries.encode(row);
     BoundStatementBuilder bound =
-        bindKey(writer, row, 1).setByteBuffer("lane_header", LaneHeader.encode(row, lanes.order()));
+        bindKey(writer, row, ROW_WRITE_TIME)
+            .setByteBuffer("lane_header", LaneHeader.encode(row, lanes.order()));
     if (!row.entries().isEmpty()) {
       bound.set("lane_entries", lanes.cells(), columns.cellsType);
     }
@@ -175,7 +179,10 @@ public final class CommitLogTable {
   public CompletionStage<Void> replace(UUID writer, LogRow row) {
     // The row may be stored by lane, and some readers then see only its header.
     ByteBuffer header = LaneHeader.encode(row, LaneEntries.encode(row).order());
-    return send(bindColumns(writer, row, 2).setByteBuffer("lane_header", header), writer, row);
+    return send(
+        bindColumns(writer, row, DELETION_WRITE_TIME).setByteBuffer("lane_header", header),
+        writer,
+        row);
   }
 
   private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime) {
@@ -219,8 +226,8 @@ public final class CommitLogTable {
   }
 
   /**
-   * The same with only the entries of some lanes. This does not make a row with other entries
-   * durable: use it only when it is final.
+   * The same with only the entries of some lanes. The read repairs only these lanes, so rely on a
+   * row only when it is final.
    */
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
     int rows = pageRows();
@@ -233,7 +240,8 @@ public final class CommitLogTable {
               List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
               return found == null || (found.isEmpty() && page.hasMorePages())
                   ? readAllColumns(writer, from, rows, lanes)
-                  : completedFuture(pageOf(found, page.hasMorePages(), from, rows, 0));
+                  : completedFuture(
+                      pageOf(found, page.hasMorePages(), from, rows, /* storedTo= */ 0));
             });
   }
 
@@ -258,9 +266,7 @@ public final class CommitLogTable {
         writer);
   }
 
-  /**
-   * Null if a row is missing, incomplete, malformed or in another form: all columns then tell more.
-   */
+  /** Null if a row is missing, damaged or not stored by lane. The caller then reads all columns. */
   private @Nullable List<LogRow> rowsByLane(
       UUID writer, Iterable<Row> page, long from, Lanes lanes) {
     List<LogRow> rows = new ArrayList<>();
@@ -292,7 +298,7 @@ public final class CommitLogTable {
             page -> {
               LogPage first =
                   page(writer, page.currentPage(), page.hasMorePages(), from, rows, lanes);
-              // After a gap at the start, the read would end without the rows that explain it.
+              // The first row is missing. Later pages may show up to where rows must be stored.
               return first.rows().isEmpty() && page.hasMorePages()
                   ? requests
                       .readRest(page, () -> "read the log of writer " + writer)
@@ -479,10 +485,11 @@ public final class CommitLogTable {
                     : firstBucket(writer, 0, (to - 1) / BUCKET_SIZE)
                         // The deletion of the bucket before may have reached too few replicas.
                         .thenCompose(
-                            bucket -> delete(writer, Math.max(0, bucket - 1), to, copies)));
+                            bucket -> deleteFrom(writer, Math.max(0, bucket - 1), to, copies)));
   }
 
-  private CompletionStage<Void> delete(UUID writer, long bucket, long to, EventCopiesTable copies) {
+  private CompletionStage<Void> deleteFrom(
+      UUID writer, long bucket, long to, EventCopiesTable copies) {
     long end = Math.min(to, (bucket + 1) * BUCKET_SIZE);
     return copies
         .delete(writer, bucket * BUCKET_SIZE, end)
@@ -493,7 +500,8 @@ public final class CommitLogTable {
                     "delete rows of the log of writer %s",
                     writer))
         .thenCompose(
-            deleted -> end == to ? completedFuture(null) : delete(writer, bucket + 1, to, copies));
+            deleted ->
+                end == to ? completedFuture(null) : deleteFrom(writer, bucket + 1, to, copies));
   }
 
   /**
@@ -512,9 +520,9 @@ public final class CommitLogTable {
   }
 
   /**
-   * The first position without a row. The last row decides the log up to a position, and all rows
-   * below that position are stored. From there on, the rows are read with all columns, so that
-   * those that count stay readable.
+   * The first position without a row. The last row may follow a gap, but all rows below its {@code
+   * settled_to} are stored. The rows from there on are read with all columns, which repairs them,
+   * so that later readers find them, too.
    */
   public CompletionStage<Long> readEnd(UUID writer) {
     return readBegin(writer)
@@ -531,11 +539,7 @@ public final class CommitLogTable {
    * @param near a position that the log has recently had as its end
    */
   public CompletionStage<Long> readEnd(UUID writer, long near) {
-    return requests
-        .send(
-            statements.get(SELECT_LAST).bind(writer, near / BUCKET_SIZE, Long.MAX_VALUE),
-            "read the end of the log of writer %s",
-            writer)
+    return selectLast(writer, near / BUCKET_SIZE, Long.MAX_VALUE)
         .thenCompose(
             page -> {
               Row last = page.one();
@@ -555,6 +559,13 @@ public final class CommitLogTable {
             });
   }
 
+  private CompletionStage<AsyncResultSet> selectLast(UUID writer, long bucket, long before) {
+    return requests.send(
+        statements.get(SELECT_LAST).bind(writer, bucket, before),
+        "read the end of the log of writer %s",
+        writer);
+  }
+
   private CompletionStage<Long> readToEnd(UUID writer, long from) {
     return read(writer, from)
         .thenCompose(
@@ -565,7 +576,8 @@ public final class CommitLogTable {
   }
 
   /**
-   * Searches for the last bucket. A bucket is begun when the previous one is full, or almost full.
+   * Finds the {@code settled_to} of the log's last row. The step doubles while buckets have rows.
+   * After an empty bucket, it begins at 1 again, from the last bucket that had some.
    */
   private CompletionStage<Long> gallop(UUID writer, long settledTo, long bucket, long step) {
     return readSettledTo(writer, bucket + step, Long.MAX_VALUE)
@@ -578,13 +590,9 @@ public final class CommitLogTable {
             });
   }
 
-  /** The position to which the last row of a bucket decides the log; 0 if the bucket has no row. */
+  /** The {@code settled_to} of a bucket's last complete row; 0 if it has none. */
   private CompletionStage<Long> readSettledTo(UUID writer, long bucket, long before) {
-    return requests
-        .send(
-            statements.get(SELECT_LAST).bind(writer, bucket, before),
-            "read the end of the log of writer %s",
-            writer)
+    return selectLast(writer, bucket, before)
         .thenCompose(
             page -> {
               Row last = page.one();

@@ -47,7 +47,9 @@ public final class CopyFormat {
 
   private CopyFormat() {}
 
-  /** If two batches of a place have the same key, one of them or both have no copy. */
+  /**
+   * The key of a copy's cell. After a collision, {@link #decode} rejects the other batch's copy.
+   */
   static long key(String persistenceId, long firstSequenceNr) {
     return ((long) persistenceId.hashCode() << Integer.SIZE) + firstSequenceNr;
   }
@@ -87,7 +89,7 @@ public final class CopyFormat {
     return ByteBuffer.allocate(bytes.position()).put(bytes.flip()).flip();
   }
 
-  /** Whether the payloads alone are. */
+  /** Whether the payloads alone exceed the limit, which saves encoding them. */
   private static boolean isTooLarge(Batch<EventRow> batch) {
     long bytes = 0;
     for (EventRow row : batch.rows()) {

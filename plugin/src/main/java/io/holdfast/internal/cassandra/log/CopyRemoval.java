@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the copies of a stream, which it finds by the headers of the stream's rows. Every node
- * does this, whatever its settings and the schema version were at its start: other nodes may make
- * copies. Like {@code EventOutlines}, it reads parts of settled rows.
+ * Removes the copies of a stream before its first deletion, because readers of copies do not check
+ * for deletions. The header of each event names the place of its batch's copy. Every node does
+ * this, whatever its settings and the schema version were at its start: other nodes may make
+ * copies. Like {@code EventOutlines}, it reads only some columns of settled rows.
  *
  * <p>If a header is lost, the writer log usually has the place of the copy, soon after the entry of
  * the batch before. Otherwise all copies are scanned. Thread-safe.
@@ -50,7 +51,7 @@ public final class CopyRemoval {
   private final Statements statements;
   private final Partitions partitions;
   private final EventCopiesTable copies;
-  private final LargestLately pages = new LargestLately();
+  private final LargestLately largestRow = new LargestLately();
 
   public CopyRemoval(
       Requests requests, Statements statements, Partitions partitions, EventCopiesTable copies) {
@@ -61,15 +62,15 @@ public final class CopyRemoval {
   }
 
   public CompletionStage<Void> remove(String persistenceId, long highestSequenceNr, LogReads logs) {
-    Run run =
-        new Run(
+    Removal removal =
+        new Removal(
             persistenceId,
             Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR),
             new LogSearch(logs));
-    return run.byHeaders(0).thenCompose(done -> run.withoutHeaders());
+    return removal.removeByHeaders(0).thenCompose(done -> removal.removeRemaining());
   }
 
-  private final class Run {
+  private final class Removal {
     private final String persistenceId;
     private final long to;
     private final LogSearch logs;
@@ -80,25 +81,25 @@ public final class CopyRemoval {
     /** By the first sequence numbers of their batches. */
     private final NavigableMap<Long, CopyPlace> places = new TreeMap<>();
 
-    Run(String persistenceId, long to, LogSearch logs) {
+    Removal(String persistenceId, long to, LogSearch logs) {
       this.persistenceId = persistenceId;
       this.to = to;
       this.logs = logs;
     }
 
-    CompletionStage<Void> byHeaders(long partitionNr) {
+    CompletionStage<Void> removeByHeaders(long partitionNr) {
       return partitionNr > partitions.highestOf(to)
           ? completedFuture(null)
           : removeAll(
-                  pages,
+                  largestRow,
                   statements
                       .get(EventsTable.SELECT_OUTLINES)
                       .bind(persistenceId, partitionNr, 1L, to),
                   this::batchOf)
-              .thenCompose(removed -> byHeaders(partitionNr + 1));
+              .thenCompose(removed -> removeByHeaders(partitionNr + 1));
     }
 
-    CompletionStage<Void> withoutHeaders() {
+    CompletionStage<Void> removeRemaining() {
       long lost = known.nextClearBit(1);
       if (lost > to) {
         return completedFuture(null);
@@ -107,16 +108,16 @@ public final class CopyRemoval {
           .thenCompose(
               batch -> {
                 if (batch.isEmpty()) {
-                  return byScan(lost);
+                  return removeByScan(lost);
                 }
-                note(batch.get());
+                markKnown(batch.get());
                 return copies
                     .remove(batch.filter(one -> one.copy() != null).stream().toList())
-                    .thenCompose(removed -> withoutHeaders());
+                    .thenCompose(removed -> removeRemaining());
               });
     }
 
-    /** Searches after the previous batch, or for a stream's first ones before the next batch. */
+    /** Searches the log after the previous known batch or, without one, before the next one. */
     private CompletionStage<Optional<LogEntry>> findInLog(long lost) {
       if (places.isEmpty()) {
         return completedFuture(Optional.empty());
@@ -135,7 +136,7 @@ public final class CopyRemoval {
               found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
     }
 
-    private CompletionStage<Void> byScan(long lost) {
+    private CompletionStage<Void> removeByScan(long lost) {
       LOG.warn(
           "Event {} of stream '{}' is missing or changed, so its deletion scans the table 'event_copies'",
           lost,
@@ -152,7 +153,7 @@ public final class CopyRemoval {
 
     private CompletionStage<Void> removeAll(
         LargestLately sizes, BoundStatement select, Function<Row, List<LogEntry>> batches) {
-      return removeAll(
+      return removePages(
           new TableScan<>(
               requests,
               sizes,
@@ -161,18 +162,18 @@ public final class CopyRemoval {
               batches));
     }
 
-    private CompletionStage<Void> removeAll(TableScan<List<LogEntry>> scan) {
+    private CompletionStage<Void> removePages(TableScan<List<LogEntry>> scan) {
       return scan.next()
           .thenCompose(
               page -> {
                 List<LogEntry> batches = page.stream().flatMap(List::stream).distinct().toList();
                 return page.isEmpty()
                     ? completedFuture(null)
-                    : copies.remove(batches).thenCompose(removed -> removeAll(scan));
+                    : copies.remove(batches).thenCompose(removed -> removePages(scan));
               });
     }
 
-    private void note(LogEntry batch) {
+    private void markKnown(LogEntry batch) {
       long last = Math.min(to, batch.lastSequenceNr());
       known.set((int) Math.max(1, Math.min(last, batch.firstSequenceNr())), (int) last + 1);
       if (batch.copy() != null) {
@@ -208,7 +209,7 @@ public final class CopyRemoval {
               header.logPosition() == StoredBatch.UNLOGGED
                   ? null
                   : new CopyPlace(header.writer(), header.logPosition()));
-      note(batch);
+      markKnown(batch);
       return batch.copy() == null ? List.of() : List.of(batch);
     }
   }

@@ -146,11 +146,7 @@ public final class EventCopiesTable {
     }
   }
 
-  /**
-   * Removes the copies of the batches.
-   *
-   * @param batches each with the place of its copy
-   */
+  /** Removes the copies of the batches, each of which must name the place of its copy. */
   public CompletionStage<Void> remove(List<LogEntry> batches) {
     List<BatchCopy> empty =
         batches.stream().map(batch -> new BatchCopy(batch, ByteBuffer.allocate(0))).toList();
@@ -179,8 +175,10 @@ public final class EventCopiesTable {
 
   private CompletionStage<?> send(Write write, long writeTime, String operation) {
     List<BoundStatement> updates = new ArrayList<>();
-    // Other nodes may have written a copy in either form.
+    // A removal sets both maps, because other nodes may have written the copy to either.
     boolean isRemoval = writeTime == REMOVAL_TIME;
+    boolean setsCopies = isRemoval || !writesLanes;
+    boolean setsLaneCopies = isRemoval || writesLanes;
     write.byPosition.forEach(
         (position, copies) ->
             updates.add(
@@ -188,19 +186,16 @@ public final class EventCopiesTable {
                     .get(UPDATE)
                     .boundStatementBuilder()
                     .setLong(0, writeTime)
-                    .set(
-                        1,
-                        isRemoval || !writesLanes ? cells(copies, CopyFormat::key) : Map.of(),
-                        copiesType)
+                    .set(1, setsCopies ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
                     .set(
                         2,
-                        isRemoval || writesLanes ? cells(copies, CopyFormat::laneKey) : Map.of(),
+                        setsLaneCopies ? cells(copies, CopyFormat::laneKey) : Map.of(),
                         copiesType)
                     .setUuid(3, write.partition.writer())
                     .setLong(4, write.partition.bucket())
                     .setLong(5, position)
                     .build()));
-    return requests.write(updates, false, () -> operation);
+    return requests.write(updates, /* partitions= */ false, () -> operation);
   }
 
   private static Map<Long, ByteBuffer> cells(List<BatchCopy> copies, ToLongFunction<LogEntry> key) {
@@ -230,26 +225,21 @@ public final class EventCopiesTable {
                 .forEach(some -> parts.add(Map.entry(partition, some))));
     Map<CopyPlace, StoredCopies> found = new ConcurrentHashMap<>();
     return Stages.atATime(
-            PARALLELISM,
-            parts,
-            part ->
-                requests
-                    .readAll(
-                        SELECT
-                            .bind(
-                                statements,
-                                lanes,
-                                part.getKey().writer(),
-                                part.getKey().bucket(),
-                                part.getValue())
-                            .setPageSize(part.getValue().size() + 1),
-                        () -> "read copies of events")
-                    .thenAccept(
-                        rows ->
-                            rows.stream()
-                                .map(row -> copies(part.getKey().writer(), row))
-                                .forEach(one -> found.put(one.place(), one))))
+            PARALLELISM, parts, part -> readInto(found, part.getKey(), part.getValue(), lanes))
         .thenApply(done -> found);
+  }
+
+  private CompletionStage<Void> readInto(
+      Map<CopyPlace, StoredCopies> found, Partition partition, List<Long> positions, Lanes lanes) {
+    UUID writer = partition.writer();
+    BoundStatement select = SELECT.bind(statements, lanes, writer, partition.bucket(), positions);
+    return requests
+        .readAll(select.setPageSize(positions.size() + 1), () -> "read copies of events")
+        .thenAccept(
+            rows ->
+                rows.stream()
+                    .map(row -> copies(writer, row))
+                    .forEach(one -> found.put(one.place(), one)));
   }
 
   public StoredCopies copies(Row row) {

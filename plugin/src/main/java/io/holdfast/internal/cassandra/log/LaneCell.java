@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/**
- * The bytes of one lane's entries in a log row, as {@code docs/storage-format.md} describes them.
- */
+/** The bytes of one lane's entries in a log row; see {@code docs/storage-format.md}. */
 final class LaneCell {
   /** About how much shorter an entry is here than in {@link LogEntries}. */
   static final int SAVED_BYTES = 50;
@@ -34,6 +32,7 @@ final class LaneCell {
       putTexts(bytes, entry.eventTypes());
       putTexts(bytes, entry.tags());
       CopyPlace copy = entry.copy();
+      // 0 for no copy; otherwise 1 + the distance back to the copy's position.
       put(bytes, copy == null ? 0 : 1 + position - copy.position());
     }
     return bytes.flip();

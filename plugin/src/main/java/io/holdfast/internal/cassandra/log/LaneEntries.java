@@ -17,12 +17,14 @@ import java.util.stream.IntStream;
 /**
  * The entries of a log row, stored by {@linkplain Lanes lane}. An entry whose lane was not read is
  * replaced by one without events, which names that lane. So indexes, and with them offsets, are the
- * same for all readers.
+ * same for all readers. For example, a, b, c in the lanes 3, 7, 3 have the order [3, 7, 3], and the
+ * cells 3: [a, c] and 7: [b]. A reader of lane 3 gets a, a placeholder, c.
  *
  * @param order a byte for each entry: its lane
  * @param cells the entries of each lane, as {@link LaneCell} encodes them
  */
 record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
+  /** The placeholder of each lane. Its last sequence number is -1 - lane. */
   private static final List<LogEntry> UNREAD =
       IntStream.range(0, Lanes.COUNT)
           .mapToObj(lane -> new LogEntry("", 1, -1L - lane, 0, Set.of(), Set.of()))
@@ -49,11 +51,11 @@ record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
 
   /** Whether each selected lane that has entries has its cell. */
   static boolean isComplete(ByteBuffer order, Cells cells, Lanes selected) {
-    int used = 0;
+    int usedLaneBits = 0;
     for (int i = order.position(); i < order.limit(); i++) {
-      used |= 1 << order.get(i);
+      usedLaneBits |= 1 << order.get(i);
     }
-    for (int left = used & selected.bits(); left != 0; left &= left - 1) {
+    for (int left = usedLaneBits & selected.bits(); left != 0; left &= left - 1) { // each set bit
       if (cells.find(Lanes.key(Integer.numberOfTrailingZeros(left), 0)) == null) {
         return false;
       }

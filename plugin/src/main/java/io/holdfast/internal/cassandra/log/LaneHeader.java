@@ -26,10 +26,14 @@ import java.util.UUID;
  */
 record LaneHeader(LogRow row, ByteBuffer order) {
 
-  /** Of two headers of a row, Cassandra keeps the greater one: that with more void entries. */
+  /**
+   * The count of void entries comes first. Of two values with one write time, Cassandra keeps the
+   * greater one, so after {@link CommitLogTable#replace} the header with more void entries wins.
+   */
   static ByteBuffer encode(LogRow row, ByteBuffer order) {
     int voided = row.voided().values().stream().mapToInt(Set::size).sum();
     ByteBuffer adopted = LogEntries.encode(row.adopted());
+    // An upper limit: the fixed fields, two numbers for a void entry, and three for another log.
     int numbers = 6 + 2 * voided + 3 * row.after().size();
     ByteBuffer bytes =
         ByteBuffer.allocate(numbers * Varints.MAX_BYTES + adopted.remaining() + order.remaining());
@@ -91,7 +95,6 @@ record LaneHeader(LogRow row, ByteBuffer order) {
         bytes);
   }
 
-  /** Whether each selected lane that has entries has its cell. */
   boolean isComplete(Cells cells, Lanes selected) {
     return LaneEntries.isComplete(order, cells, selected);
   }

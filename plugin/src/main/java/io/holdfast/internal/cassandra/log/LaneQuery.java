@@ -8,8 +8,9 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import java.util.Collections;
 
 /**
- * A query in three forms: for a whole map, and for few or many ranges of it. Each unused range
- * costs four bytes in each row.
+ * A query for some {@link Lanes} of a map, with one {@code map[?..?]} for each run of neighbouring
+ * lanes. A prepared statement has a fixed number of these ranges, and each unused one costs four
+ * bytes in each row. So there are three statements: for the whole map, for few ranges and for many.
  */
 record LaneQuery(TableStatement whole, TableStatement few, TableStatement many) {
   private static final int FEW_RANGES = 4;

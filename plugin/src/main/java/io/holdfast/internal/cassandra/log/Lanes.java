@@ -24,6 +24,8 @@ public record Lanes(int bits) {
   static final int RANGES = 8;
 
   private static final int SLICES_PER_LANE = 32;
+
+  /** The highest six bits of a key are its lane. */
   private static final int KEY_SHIFT = 58;
 
   /** The lanes that have any of these slices, both inclusive. */
@@ -40,7 +42,7 @@ public record Lanes(int bits) {
     return ((long) lane << KEY_SHIFT) | (number & ((1L << KEY_SHIFT) - 1));
   }
 
-  /** The number of runs of neighbouring lanes. */
+  /** The number of runs of neighbouring lanes: counts the lanes without a lower neighbour. */
   int ranges() {
     return Integer.bitCount(bits & ~(bits << 1));
   }
@@ -67,19 +69,21 @@ public record Lanes(int bits) {
   }
 
   /**
-   * The values of a query that selects this many ranges. If there are too many ranges, the smallest
-   * gaps are selected, too.
+   * The values to bind to a {@link LaneQuery}: the first and last key of each range, then {@code
+   * others}. If the lanes need more ranges, the smallest gaps are selected, too. For example, the
+   * lanes 1, 2, 4, 9 in two ranges are 1–4 and 9–9.
    */
   Object[] values(int ranges, Object... others) {
     // The first lane of each range, and the one after its last.
     List<Integer> edges = new ArrayList<>();
     for (int lane = 0; lane <= COUNT; lane++) {
-      if ((lane < COUNT && has(lane)) != (edges.size() % 2 == 1)) {
+      boolean isRangeOpen = edges.size() % 2 == 1;
+      if ((lane < COUNT && has(lane)) != isRangeOpen) {
         edges.add(lane);
       }
     }
     while (edges.size() > 2 * ranges) {
-      int gap = 1;
+      int gap = 1; // the smallest so far; a gap goes from an odd index to the next one
       for (int i = 3; i < edges.size() - 1; i += 2) {
         gap = edges.get(i + 1) - edges.get(i) < edges.get(gap + 1) - edges.get(gap) ? i : gap;
       }
@@ -87,7 +91,7 @@ public record Lanes(int bits) {
     }
     List<Object> values = new ArrayList<>();
     for (int i = 0; i < 2 * ranges; i += 2) {
-      // No cell has a negative key.
+      // An unused range gets a negative key, which no cell has.
       values.add(i < edges.size() ? key(edges.get(i), 0) : -1L - i);
       values.add(i < edges.size() ? key(edges.get(i + 1) - 1, -1) : -1L - i);
     }

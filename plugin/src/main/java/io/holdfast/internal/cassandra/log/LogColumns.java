@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Decodes a row of {@code commit_log} that was read with all columns, in any of its forms. */
+/**
+ * Decodes a row of {@code commit_log} that was read with all columns. A row has one of three forms:
+ * by lane, with its entries in blobs, or with its entries in the lists of earlier builds.
+ */
 final class LogColumns {
   static final String HEAD_COLUMNS =
       "position, batch_entries, settled_to, voided, after, adopted_entries, deletable_to, logged_at,"
@@ -90,9 +93,7 @@ final class LogColumns {
     return isByLane(row) ? header(writer, row).row().settledTo() : row.getLong(SETTLED_TO);
   }
 
-  /**
-   * The size of a row, with entries counted alike in all forms, since they take the same memory.
-   */
+  /** The bytes of a row. Entries count alike in all forms, since they take the same memory. */
   static int sizeOf(UUID writer, Row row) {
     return isByLane(row) ? sizeOf(row, header(writer, row)) : Columns.sizeOf(row);
   }

@@ -84,16 +84,15 @@ public final class UnloggedBatchesTable {
   }
 
   public CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
-    return read(batch)
-        .thenApply(
-            found ->
-                found
-                    .filter(row -> !row.isNull("adopted_by"))
-                    .map(
-                        row ->
-                            new AdoptionPlace(
-                                requireNonNull(row.getUuid("adopted_by")),
-                                row.getLong("adopted_at"))));
+    return read(batch).thenApply(found -> found.flatMap(UnloggedBatchesTable::adoption));
+  }
+
+  private static Optional<AdoptionPlace> adoption(Row row) {
+    return row.isNull("adopted_by")
+        ? Optional.empty()
+        : Optional.of(
+            new AdoptionPlace(
+                requireNonNull(row.getUuid("adopted_by")), row.getLong("adopted_at")));
   }
 
   public CompletionStage<Boolean> contains(LogEntry batch) {

@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * The table {@code writers}: a list that only grows. Each writer appends itself with a conditional
  * insert, so the numbers have no gaps and no two writers have the same number. All later changes of
  * an entry are plain writes, which do not compete.
+ *
+ * <p>Writers that start together propose themselves as <em>candidates</em> in the first free row,
+ * and one of them enters all with one conditional write. The <em>summary</em> in row 0 names the
+ * entries that still matter, so that a starting node need not read the whole list.
  */
 public final class WritersTable {
 
@@ -113,7 +117,7 @@ public final class WritersTable {
 
   static final long BUCKET_SIZE = 10_000;
 
-  private static final int MAX_NAMED = 1_000;
+  private static final int MAX_NUMBERS_PER_QUERY = 1_000;
 
   /** Builds from this schema version on notice that their logs are closed. */
   private static final int CLOSABLE_VERSION = 9;
@@ -244,10 +248,7 @@ public final class WritersTable {
                     : requireNonNull(entryFound(result), "the writer that is there"));
   }
 
-  /**
-   * The writer whose entry was found by a conditional update that was not applied, if there is an
-   * entry.
-   */
+  /** The writer that has the number already, from the answer to a refused conditional write. */
   private static @Nullable UUID entryFound(AsyncResultSet refused) {
     Row found = requireNonNull(refused.one(), "row");
     return found.getColumnDefinitions().contains("writer_id") ? found.getUuid("writer_id") : null;
@@ -328,8 +329,10 @@ public final class WritersTable {
   }
 
   private static long nextWriteTime(Row row) {
-    long now = 1_000 * Uuids.unixTimestamp(requireNonNull(row.getUuid("cassandra_time"), "now()"));
-    return Math.max(now, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
+    long nowMicros =
+        1_000 * Uuids.unixTimestamp(requireNonNull(row.getUuid("cassandra_time"), "now()"));
+    return Math.max(
+        nowMicros, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
   }
 
   /** In ascending order. A request names one partition, and at most a thousand numbers. */
@@ -346,7 +349,7 @@ public final class WritersTable {
     List<Long> first =
         numbers.stream()
             .takeWhile(number -> number / BUCKET_SIZE == bucket)
-            .limit(Math.min(MAX_NAMED, requests.inLimits().rows()))
+            .limit(Math.min(MAX_NUMBERS_PER_QUERY, requests.inLimits().rows()))
             .toList();
     return requests
         .readAll(
@@ -440,7 +443,7 @@ public final class WritersTable {
   private static RegisteredWriter writer(Row row) {
     Instant started = requireNonNull(row.getInstant("started_at"), "started_at");
     Instant heartbeat = row.getInstant("heartbeat");
-    // An older end is left from an earlier entry.
+    // An end that was written before the writer's id belongs to a deleted entry of this number.
     boolean hasEnded = !row.isNull("log_end") && row.getLong("ended") >= row.getLong("entered");
     return new RegisteredWriter(
         row.getLong("number"),

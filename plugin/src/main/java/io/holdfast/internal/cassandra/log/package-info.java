@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The tables of the writer logs, of the list of writers, and of the copies of batches. */
+/**
+ * The tables of the writer logs, of the list of writers, and of the copies of batches.
+ *
+ * <p>A log row has a <em>position</em>, and an <em>entry</em> for each batch. It is <em>final</em>
+ * once a later row has listed its void entries. A <em>bucket</em> is a partition of consecutive
+ * positions. A <em>copy</em> repeats a small batch's events in the order of the log, so that the
+ * feed need not read each stream; its <em>place</em> is a writer and a position.
+ */
 @NullMarked
 package io.holdfast.internal.cassandra.log;
 

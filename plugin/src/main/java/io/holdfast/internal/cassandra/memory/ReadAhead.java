@@ -102,7 +102,8 @@ public final class ReadAhead<T> implements AutoCloseable {
   public void readAhead() {
     if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
       Request<T> request = cursor.next();
-      Reservation room = keep(budget.open(use, request.operation()));
+      Reservation room = makeClosable(budget.open(use, request.operation()));
+      // With a least size of 0, the reservation takes only spare room, and never waits.
       if (room.resize(new Need(0, request.need().most()))
           && room.bytes() >= request.need().least()) {
         ahead = new Page<>(room, send(request, room));
@@ -114,7 +115,7 @@ public final class ReadAhead<T> implements AutoCloseable {
 
   private Page<T> waitAndRead() {
     Request<T> request = cursor.next();
-    Reservation room = keep(budget.open(use, request.operation()));
+    Reservation room = makeClosable(budget.open(use, request.operation()));
     return new Page<>(
         room, room.reserve(request.need()).thenCompose(admitted -> send(request, room)));
   }
@@ -123,11 +124,11 @@ public final class ReadAhead<T> implements AutoCloseable {
     return closable.remove(room)
         ? completedFuture(room)
             .thenCompose(request.send())
-            .whenComplete((items, failure) -> keep(room))
+            .whenComplete((items, failure) -> makeClosable(room))
         : failedFuture(ReadBudget.ended());
   }
 
-  private Reservation keep(Reservation room) {
+  private Reservation makeClosable(Reservation room) {
     closable.add(room);
     if (closed) {
       free(room);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * other read of its holder has anything.
  */
 public final class ReadBudget {
-  /** Decides how long a page is held. */
+  /** The party that decides how long a page is held. Each has its own queue and share. */
   public enum Holder {
     /**
      * This node, for a row or a batch on which a decision depends. These reads have a separate
@@ -136,7 +136,6 @@ public final class ReadBudget {
     return limits.maxBytes();
   }
 
-  /** The bytes that are held now. */
   public synchronized long heldBytes() {
     return held(Holder.CHECK) + held(Holder.NODE) + held(Holder.CONSUMER);
   }
@@ -190,11 +189,11 @@ public final class ReadBudget {
   }
 
   private long room(Holder holder) {
-    long all = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
+    long sharedRoom = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
     return switch (holder) {
       case CHECK -> maxBytes() / 8 - held(Holder.CHECK);
-      case NODE -> all;
-      case CONSUMER -> Math.min(all, roomOfConsumers());
+      case NODE -> sharedRoom;
+      case CONSUMER -> Math.min(sharedRoom, roomOfConsumers());
     };
   }
 
@@ -212,16 +211,18 @@ public final class ReadBudget {
   private synchronized @Nullable Waiter admitNext() {
     Waiter next = first(Holder.CHECK);
     if (next == null || !fits(next)) {
-      next = earlier(first(Holder.NODE), first(Holder.CONSUMER));
+      next = nextInTurn(first(Holder.NODE), first(Holder.CONSUMER));
     }
     if (next == null || !fits(next)) {
       return null;
     }
     Holder holder = next.reservation().holder;
     queue(holder).remove();
-    // Leaves some room for others.
+    // Beyond its least size, a read gets at most half of the free room, to leave some for others.
     next.reservation()
-        .set(Math.max(next.need().least(), Math.min(next.need().most(), room(holder) / 2)), true);
+        .set(
+            Math.max(next.need().least(), Math.min(next.need().most(), room(holder) / 2)),
+            /* awaitsAnswer= */ true);
     return next;
   }
 
@@ -236,19 +237,19 @@ public final class ReadBudget {
   }
 
   /** A consumer that waits for other consumers does not keep the node's own reads waiting. */
-  private @Nullable Waiter earlier(@Nullable Waiter node, @Nullable Waiter consumer) {
+  private @Nullable Waiter nextInTurn(@Nullable Waiter node, @Nullable Waiter consumer) {
     if (node == null || consumer == null) {
       return node == null ? consumer : node;
     }
-    boolean passes = consumer.need().least() > roomOfConsumers() && !fits(consumer);
-    return passes || node.number() < consumer.number() ? node : consumer;
+    boolean waitsForConsumers = consumer.need().least() > roomOfConsumers() && !fits(consumer);
+    return waitsForConsumers || node.number() < consumer.number() ? node : consumer;
   }
 
   private boolean fits(Waiter waiter) {
     Holder holder = waiter.reservation().holder;
     long least = waiter.need().least();
-    return least <= room(holder)
-        || (held(holder) == 0 && (holder != Holder.CONSUMER || least > maxBytes() / 4));
+    boolean mayExceedAlone = holder != Holder.CONSUMER || least > maxBytes() / 4;
+    return least <= room(holder) || (held(holder) == 0 && mayExceedAlone);
   }
 
   /** The bytes that one page holds. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Limits the memory of all reads of a node: each page is reserved before it is requested. */
+/** Limits the memory of a node's reads: a page reserves its bytes, its <em>room</em>, first. */
 @NullMarked
 package io.holdfast.internal.cassandra.memory;
 

@@ -11,17 +11,18 @@ import java.util.function.BooleanSupplier;
  * request one after the other, and waits for a sync after each. So a group saves CPU time, but on a
  * slow disk it costs much latency.
  *
- * <p>There, groups are only as large as is needed to leave Cassandra some free threads. Load only
- * lengthens requests, so the quickest recent one tells whether the disk is slow. Thread-safe.
+ * <p>On a slow disk, groups are only large enough to keep the requests in flight at {@link
+ * #TARGET_REQUESTS}: 200 writes go in groups of 4. Load can make a quick disk look slow, but not
+ * the reverse. So the disk counts as slow only if no recent request was quick. Thread-safe.
  */
 final class DiskPace {
-  private static final long QUICK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long QUICK_PARTITION_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Half the threads with which Cassandra serves requests by default. */
-  private static final int REQUESTS = 64;
+  private static final int TARGET_REQUESTS = 64;
 
-  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger writesInFlight = new AtomicInteger();
   private final BooleanSupplier waitsForDisk;
 
   /** When the disk was last seen to be quick. */
@@ -34,20 +35,20 @@ final class DiskPace {
 
   /** Counts a write until it is answered. */
   void began(CompletionStage<?> write) {
-    inFlight.incrementAndGet();
-    write.whenComplete((done, failure) -> inFlight.decrementAndGet());
+    writesInFlight.incrementAndGet();
+    write.whenComplete((done, failure) -> writesInFlight.decrementAndGet());
   }
 
   /** Notes a request that has succeeded. */
   void stored(int partitions, long sentNanos, long nowNanos) {
-    if (nowNanos - sentNanos < partitions * QUICK_NANOS) {
+    if (nowNanos - sentNanos < partitions * QUICK_PARTITION_NANOS) {
       lastQuickNanos = nowNanos;
     }
   }
 
   /** The most writes that should share a request. */
   int groupSize(long nowNanos) {
-    return isSlow(nowNanos) ? 1 + (inFlight.get() - 1) / REQUESTS : Integer.MAX_VALUE;
+    return isSlow(nowNanos) ? 1 + (writesInFlight.get() - 1) / TARGET_REQUESTS : Integer.MAX_VALUE;
   }
 
   private boolean isSlow(long nowNanos) {

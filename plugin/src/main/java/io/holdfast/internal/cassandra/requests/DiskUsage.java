@@ -3,9 +3,8 @@ package io.holdfast.internal.cassandra.requests;
 
 import static java.util.Objects.requireNonNull;
 
-import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import java.util.ArrayList;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -32,15 +31,11 @@ public final class DiskUsage {
     return requests
         .readAll(SELECT, () -> "read the disk usage of Cassandra's nodes")
         .thenApply(
-            rows -> {
-              List<String> nodes = new ArrayList<>();
-              for (Row row : rows) {
-                if (HIGH.contains(String.valueOf(row.getString("disk_usage")))) {
-                  nodes.add(
-                      requireNonNull(row.getInetAddress("address"), "address").getHostAddress());
-                }
-              }
-              return nodes;
-            });
+            rows ->
+                rows.stream()
+                    .filter(row -> HIGH.contains(String.valueOf(row.getString("disk_usage"))))
+                    .map(row -> requireNonNull(row.getInetAddress("address"), "address"))
+                    .map(InetAddress::getHostAddress)
+                    .toList());
   }
 }

@@ -43,8 +43,8 @@ public final class GroupedReads {
   public GroupedReads(Requests requests, PreparedStatement select, CassandraSettings settings) {
     this.requests = requests;
     this.select = select;
-    int most = Math.min(settings.maxRequestPartitions(), requests.inLimits().partitions());
-    this.groups = new RequestGroups<>(settings, () -> most, this::send);
+    int maxPartitions = Math.min(settings.maxRequestPartitions(), requests.inLimits().partitions());
+    this.groups = new RequestGroups<>(settings, () -> maxPartitions, this::send);
   }
 
   /** Reads one row. The read begins after this call. */
@@ -54,7 +54,7 @@ public final class GroupedReads {
     if (replicas.isEmpty()) {
       send(List.of(read), () -> {});
     } else {
-      groups.add(replicas, read, 0);
+      groups.add(replicas, read, /* bytes= */ 0);
     }
     return read.row;
   }

@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
  * writes is sent again alone, so that no write is refused because of another one. Thread-safe.
  */
 public final class GroupedWrites {
-  /**
-   * The bytes that Cassandra counts for a cell in addition to its value: timestamp, time to live,
-   * deletion time.
-   */
+  /** Cassandra counts this for each cell's timestamp, time to live and deletion time. */
   private static final int CELL_BYTES = 20;
 
   /** The rows of one stream, all in one partition. */
@@ -92,7 +89,7 @@ public final class GroupedWrites {
     List<BoundStatement> rows = new ArrayList<>();
     writes.forEach(write -> rows.addAll(write.rows));
     requests
-        .write(rows, true, () -> "write to %s streams".formatted(writes.size()))
+        .write(rows, /* partitions= */ true, () -> "write to %s streams".formatted(writes.size()))
         .whenComplete(
             (stored, failure) -> {
               ended.accept(stored, failure);
@@ -100,10 +97,7 @@ public final class GroupedWrites {
             });
   }
 
-  /**
-   * Completes a write. If the request was refused as a whole, each of its writes is sent again
-   * alone.
-   */
+  /** Completes a write, or sends it again alone if its group was refused. */
   private void answer(Write write, @Nullable Throwable failure) {
     if (failure != null && StorageException.hasNoEffect(failure)) {
       sendAlone(write);
@@ -114,7 +108,7 @@ public final class GroupedWrites {
 
   private CompletionStage<Void> sendAlone(Write write) {
     requests
-        .write(write.rows, false, write.operation)
+        .write(write.rows, /* partitions= */ false, write.operation)
         .whenComplete((stored, failure) -> Stages.complete(write.answer, null, failure));
     return write.answer;
   }

@@ -30,11 +30,7 @@ final class RequestGroups<T> {
 
   /** How to send several items in one request. */
   interface Request<T> {
-    /**
-     * Sends the items.
-     *
-     * @param answered must be run once, when the request is answered or has failed
-     */
+    /** Must run {@code answered} once, when the request is answered or has failed. */
     void send(List<T> items, Runnable answered);
   }
 
@@ -50,17 +46,17 @@ final class RequestGroups<T> {
     long gatheringSinceNanos;
 
     @GuardedBy("this")
-    int underWay;
+    int requestsInFlight;
 
     @GuardedBy("this")
-    boolean timed;
+    boolean hasTimer;
 
     @GuardedBy("this")
     List<T> take() {
       List<T> taken = gathering;
       gathering = new ArrayList<>();
       gatheringBytes = 0;
-      underWay++;
+      requestsInFlight++;
       return taken;
     }
   }
@@ -97,55 +93,55 @@ final class RequestGroups<T> {
       }
       queue.gathering.add(item);
       queue.gatheringBytes += bytes;
-      next = due(queue);
+      next = takeIfDue(queue);
     }
     if (full != null) {
       send(queue, full);
     }
-    proceed(queue, next);
+    sendOrWait(queue, next);
   }
 
   /** The items that must be sent now, if there are any. */
-  private @Nullable List<T> due(ReplicaQueue<T> queue) {
+  private @Nullable List<T> takeIfDue(ReplicaQueue<T> queue) {
     synchronized (queue) {
-      boolean go =
+      boolean isDue =
           queue.gathering.size() >= maxItems.getAsInt()
               || queue.gatheringBytes >= settings.maxRequestBytes()
-              || queue.underWay < settings.maxPartialRequests();
-      return go && !queue.gathering.isEmpty() ? queue.take() : null;
+              || queue.requestsInFlight < settings.maxPartialRequests();
+      return isDue && !queue.gathering.isEmpty() ? queue.take() : null;
     }
   }
 
-  private void proceed(ReplicaQueue<T> queue, @Nullable List<T> next) {
+  private void sendOrWait(ReplicaQueue<T> queue, @Nullable List<T> next) {
     if (next != null) {
       send(queue, next);
     } else {
-      time(queue);
+      startTimer(queue);
     }
   }
 
-  private void time(ReplicaQueue<T> queue) {
+  private void startTimer(ReplicaQueue<T> queue) {
     long waitNanos;
     synchronized (queue) {
-      if (queue.timed || queue.gathering.isEmpty()) {
+      if (queue.hasTimer || queue.gathering.isEmpty()) {
         return;
       }
-      queue.timed = true;
+      queue.hasTimer = true;
       waitNanos = queue.gatheringSinceNanos + MAX_WAIT_NANOS - System.nanoTime();
     }
-    Stages.after(Duration.ofNanos(waitNanos), Runnable::run).thenRun(() -> waited(queue));
+    Stages.after(Duration.ofNanos(waitNanos), Runnable::run).thenRun(() -> onTimer(queue));
   }
 
-  private void waited(ReplicaQueue<T> queue) {
+  private void onTimer(ReplicaQueue<T> queue) {
     List<T> late = null;
     synchronized (queue) {
-      queue.timed = false;
+      queue.hasTimer = false;
       if (!queue.gathering.isEmpty()
           && System.nanoTime() - queue.gatheringSinceNanos >= MAX_WAIT_NANOS) {
         late = queue.take();
       }
     }
-    proceed(queue, late);
+    sendOrWait(queue, late);
   }
 
   private void send(ReplicaQueue<T> queue, List<T> items) {
@@ -155,9 +151,9 @@ final class RequestGroups<T> {
   private void answered(ReplicaQueue<T> queue) {
     List<T> next;
     synchronized (queue) {
-      queue.underWay--;
-      next = due(queue);
+      queue.requestsInFlight--;
+      next = takeIfDue(queue);
     }
-    proceed(queue, next);
+    sendOrWait(queue, next);
   }
 }

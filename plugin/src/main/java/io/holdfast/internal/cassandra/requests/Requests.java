@@ -50,7 +50,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
   /** The factor by which the number of rows is reduced after a page was too large. */
-  private static final int SMALLER = 8;
+  private static final int PAGE_DIVISOR = 8;
+
+  private static final boolean ONE_PARTITION = false;
 
   private final CqlSession session;
   private final CassandraSettings settings;
@@ -59,10 +61,7 @@ public final class Requests {
   private final BooleanSupplier waitsForDisk;
   private final InLimits inLimits;
 
-  /**
-   * Whether the driver may send an idempotent statement to a second node while the first one has
-   * not answered.
-   */
+  /** See {@link Sent#speculative}. */
   private final boolean speculates;
 
   /** The timeout of a request. A read that has taken this long is not divided. */
@@ -158,7 +157,6 @@ public final class Requests {
     return waitsForDisk.getAsBoolean();
   }
 
-  /** The version of the protocol, which encodes values. */
   ProtocolVersion protocol() {
     return session.getContext().getProtocolVersion();
   }
@@ -182,8 +180,8 @@ public final class Requests {
   }
 
   public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
-    return send(statement, isConditional(statement) ? SINGLE : REPEATABLE, false, operation)
-        .thenApply(answer -> certain(answer, operation));
+    return send(statement, isConditional(statement) ? SINGLE : REPEATABLE, ONE_PARTITION, operation)
+        .thenApply(answer -> requireCertain(answer, operation));
   }
 
   /**
@@ -192,7 +190,7 @@ public final class Requests {
    */
   public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
-    return send(statement, REPEATABLE, false, operation);
+    return send(statement, REPEATABLE, ONE_PARTITION, operation);
   }
 
   /**
@@ -201,7 +199,7 @@ public final class Requests {
    */
   public CompletionStage<AsyncResultSet> sendDivisible(
       Statement<?> query, Supplier<String> operation) {
-    return send(query, DIVISIBLE, false, operation).thenApply(Answer::result);
+    return send(query, DIVISIBLE, ONE_PARTITION, operation).thenApply(Answer::result);
   }
 
   /**
@@ -242,7 +240,7 @@ public final class Requests {
    * sends the write again, to another node. If the first attempt was agreed on nevertheless, the
    * second attempt finds that its condition does not hold.
    */
-  private static AsyncResultSet certain(Answer answer, Supplier<String> operation) {
+  private static AsyncResultSet requireCertain(Answer answer, Supplier<String> operation) {
     if (answer.mayFollowOwnAttempt() && !answer.result().wasApplied()) {
       throw new StorageException(
           "Cassandra did not apply the request to %s, which an earlier attempt of it may have done: %s"
@@ -276,16 +274,18 @@ public final class Requests {
    */
   private CompletionStage<Answer> execute(Statement<?> statement, Sent sent, RetryRule rule) {
     try {
-      // All attempts of a write must have one write time. A session may leave it to Cassandra.
+      // All attempts of a write must have one write time. If the session leaves the time to
+      // Cassandra, each attempt would get another one, so the write is not retried.
       boolean lacksTime =
           !sent.conditional()
               && !isQuery(statement)
               && statement.getQueryTimestamp() == Statement.NO_DEFAULT_TIMESTAMP;
-      long time = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
-      boolean isSingle = time == Statement.NO_DEFAULT_TIMESTAMP || statement.getTimeout() != null;
+      long writeTime = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
+      boolean isSingle =
+          writeTime == Statement.NO_DEFAULT_TIMESTAMP || statement.getTimeout() != null;
       return attempts
           .send(
-              lacksTime ? statement.setQueryTimestamp(time) : statement,
+              lacksTime ? statement.setQueryTimestamp(writeTime) : statement,
               sent,
               isSingle ? SINGLE : rule)
           .thenCompose(
@@ -362,7 +362,9 @@ public final class Requests {
                 Failures.mayBeTooLarge(failure)
                         && System.nanoTime() - beganNanos < timeout.toNanos()
                     ? readPage(
-                        statement.setPageSize(Math.max(1, rows / SMALLER)), operation, beganNanos)
+                        statement.setPageSize(Math.max(1, rows / PAGE_DIVISOR)),
+                        operation,
+                        beganNanos)
                     : CompletableFuture.failedFuture(Stages.unwrap(failure)));
   }
 }

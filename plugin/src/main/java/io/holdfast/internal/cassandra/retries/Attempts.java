@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The first success counts. A request fails only when no attempt is in flight, and its failure
- * is clean only if all attempts were. Thread-safe.
+ * is <em>clean</em> (proves that nothing was applied) only if that of each attempt was.
+ * Thread-safe.
  */
 public final class Attempts {
   /**
@@ -102,8 +103,6 @@ public final class Attempts {
     private final long beganNanos = clocks.nanoTime().getAsLong();
     private final CompletableFuture<Answer> result = new CompletableFuture<>();
 
-    // Guarded by this object.
-
     /** The coordinator of each attempt. The driver names its own choice only after a failure. */
     @GuardedBy("this")
     private final List<Node> used = new ArrayList<>(0);
@@ -112,14 +111,12 @@ public final class Attempts {
 
     /** The attempts that are in flight or wait for their backoff. */
     @GuardedBy("this")
-    private int open = 1;
+    private int openAttempts = 1;
 
     @GuardedBy("this")
-    private @Nullable Throwable worst;
+    private @Nullable Throwable failureToReport;
 
-    /**
-     * Set before the result completes: no hedge may follow an answer that has counted the copies.
-     */
+    /** Stops hedges before the result completes, or {@link Answer} could overlook an attempt. */
     @GuardedBy("this")
     private boolean isAnswered;
 
@@ -130,7 +127,7 @@ public final class Attempts {
     }
 
     CompletionStage<Answer> begin() {
-      attempt(silent.isEmpty() ? null : next().map(this::use).orElse(null));
+      attempt(silent.isEmpty() ? null : nextCoordinator().map(this::use).orElse(null));
       if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
         budget.countRequest();
         watch(halfHedgeDelay, rule == RetryRule.SINGLE || sent.speculative() ? 0 : MAX_HEDGES);
@@ -139,7 +136,7 @@ public final class Attempts {
     }
 
     /** The least used coordinator that has not refused. A silent one counts only if all are. */
-    private synchronized Optional<Node> next() {
+    private synchronized Optional<Node> nextCoordinator() {
       List<Node> connected =
           driver.plan(statement).stream().filter(node -> node.getOpenConnections() > 0).toList();
       boolean areAllSilent = connected.stream().allMatch(silent::contains);
@@ -157,6 +154,7 @@ public final class Attempts {
       return node;
     }
 
+    /** Sends the request once. Without a coordinator, the driver chooses one. */
     private void attempt(@Nullable Node coordinator) {
       CompletableFuture.completedStage(statement)
           .thenCompose(any -> driver.execute(coordinator == null ? any : any.setNode(coordinator)))
@@ -177,8 +175,8 @@ public final class Attempts {
     private synchronized boolean mayFollowOwnAttempt(AsyncResultSet answer) {
       isAnswered = true;
       return sent.conditional()
-          && (open > 1
-              || (worst != null && !Failures.isClean(worst, sent))
+          && (openAttempts > 1
+              || (failureToReport != null && !Failures.isClean(failureToReport, sent))
               || Failures.mayBeOfEarlierAttempt(answer.getExecutionInfo()));
     }
 
@@ -187,8 +185,10 @@ public final class Attempts {
       Failure failure = Failure.of(error);
       boolean isClean = Failures.isClean(error, sent);
       Throwable reported =
-          worst == null || !isClean || Failures.isClean(worst, sent) ? error : worst;
-      worst = reported;
+          failureToReport == null || !isClean || Failures.isClean(failureToReport, sent)
+              ? error
+              : failureToReport;
+      failureToReport = reported;
       if (coordinator == null) {
         for (Map.Entry<Node, Throwable> each : Failures.byNode(error)) {
           noteRefusal(use(each.getKey()), Failure.of(each.getValue()));
@@ -201,10 +201,10 @@ public final class Attempts {
           !result.isDone()
                   && refusers.size() < RetryRule.MAX_REFUSALS
                   && rule.retries(failure, isClean, hasTime)
-              ? next()
+              ? nextCoordinator()
               : Optional.empty();
       if (next.isEmpty()) {
-        return --open == 0 ? () -> result.completeExceptionally(reported) : () -> {};
+        return --openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
       }
       int uses = uses(next.get());
       Node chosen = use(next.get());
@@ -219,15 +219,16 @@ public final class Attempts {
       }
     }
 
-    /** Looks again after each delay, because no node may answer yet, or the budget may be empty. */
-    private void watch(Duration half, int hedges) {
+    /** Probes after half the delay, and hedges after all of it. Repeats while hedges are left. */
+    private void watch(Duration halfDelay, int hedgesLeft) {
       clocks.onTimeout(
           result,
-          half,
+          halfDelay,
           () -> {
             silent.probe(() -> driver.plan(statement));
-            if (hedges > 0) {
-              clocks.onTimeout(result, half, () -> watch(half, hedge() ? hedges - 1 : hedges));
+            if (hedgesLeft > 0) {
+              clocks.onTimeout(
+                  result, halfDelay, () -> watch(halfDelay, hedge() ? hedgesLeft - 1 : hedgesLeft));
             }
           });
     }
@@ -242,19 +243,22 @@ public final class Attempts {
     }
 
     /**
-     * No attempt may follow the last failure, which may have been reported as clean. Copies of a
+     * Chooses the node for a hedge, and counts the attempt. A request that has failed gets no
+     * hedge, because its caller may have been told that nothing was applied. Copies of a
      * conditional write hinder each other, so one that is merely slow gets none.
      */
     private synchronized Optional<Node> hedgeCoordinator() {
       boolean isAnySilent = !silent.isEmpty();
+      boolean isOver = openAttempts == 0 || isAnswered || result.isDone();
+      if (isOver || (sent.conditional() && !isAnySilent)) {
+        return Optional.empty();
+      }
       Optional<Node> coordinator =
-          open == 0 || isAnswered || result.isDone() || (sent.conditional() && !isAnySilent)
-              ? Optional.empty()
-              : next()
-                  .filter(node -> !silent.contains(node) && (isAnySilent || uses(node) == 0))
-                  .filter(node -> budget.tryHedge(isAnySilent))
-                  .map(this::use);
-      open += coordinator.isPresent() ? 1 : 0;
+          nextCoordinator()
+              .filter(node -> !silent.contains(node) && (isAnySilent || uses(node) == 0))
+              .filter(node -> budget.tryHedge(isAnySilent))
+              .map(this::use);
+      openAttempts += coordinator.isPresent() ? 1 : 0;
       return coordinator;
     }
   }

@@ -95,7 +95,7 @@ public final class Failures {
   static boolean mayBeOfEarlierAttempt(ExecutionInfo answered) {
     return !neverApplied(
         answered.getErrors().stream().map(Map.Entry::getValue).toList(),
-        new Sent(false, true, false));
+        new Sent(/* partitions= */ false, /* conditional= */ true, /* speculative= */ false));
   }
 
   private static boolean neverApplied(List<Throwable> causes, Sent sent) {
@@ -150,11 +150,7 @@ public final class Failures {
         || read.getReasonMap().containsValue(READ_SIZE);
   }
 
-  /**
-   * Whether a read may succeed if it asks for less.
-   *
-   * @param failure after {@linkplain #translate translation}
-   */
+  /** Whether a read with this {@linkplain #translate translated} failure may succeed if smaller. */
   public static boolean mayBeTooLarge(Throwable failure) {
     return RetryRule.Failure.of(Stages.unwrap(failure).getCause()) == RetryRule.Failure.TOO_LARGE;
   }

@@ -119,7 +119,8 @@ final class NodeSearch {
             channel ->
                 query(channel, LOCAL)
                     .thenAcceptBoth(
-                        query(channel, PEERS), (local, peers) -> note(point, local, peers, found))
+                        query(channel, PEERS),
+                        (local, peers) -> collectAddresses(point, local, peers, found))
                     .whenComplete(
                         (done, failure) -> {
                           var unused = channel.forceClose();
@@ -144,7 +145,7 @@ final class NodeSearch {
     return AdminRequestHandler.query(channel, cql, timeout, ONE_PAGE, session.getName()).start();
   }
 
-  private void note(EndPoint point, AdminResult local, AdminResult peers, Found found) {
+  private void collectAddresses(EndPoint point, AdminResult local, AdminResult peers, Found found) {
     Map<UUID, EndPoint> cluster = new HashMap<>();
     for (AdminRow peer : peers) {
       UUID id = peer.getUuid("host_id");
@@ -157,8 +158,8 @@ final class NodeSearch {
                 context.getAddressTranslator().translate(new InetSocketAddress(address, port))));
       }
     }
-    UUID own = requireNonNull(local.iterator().next().getUuid("host_id"), "host_id");
-    cluster.put(own, point);
+    UUID answeringId = requireNonNull(local.iterator().next().getUuid("host_id"), "host_id");
+    cluster.put(answeringId, point);
     if (Collections.disjoint(cluster.keySet(), session.getMetadata().getNodes().keySet())) {
       found
           .failures()
@@ -167,7 +168,7 @@ final class NodeSearch {
                   .formatted(point));
     } else {
       // Peers may still name the former address of a node that has answered.
-      found.nodes().put(own, point);
+      found.nodes().put(answeringId, point);
       cluster.forEach(found.nodes()::putIfAbsent);
     }
   }

@@ -45,11 +45,11 @@ public final class Reconnection {
   private final NodeSearch search;
 
   /** The check since the last loss, which has succeeded or is in flight; null if one is due. */
-  private final AtomicReference<@Nullable CompletableFuture<Void>> check =
+  private final AtomicReference<@Nullable CompletableFuture<Void>> storeCheck =
       new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   /** The failures of the last search. */
-  private volatile List<String> reasons = List.of();
+  private volatile List<String> searchFailures = List.of();
 
   private volatile CompletableFuture<Void> searching = CompletableFuture.completedFuture(null);
 
@@ -98,13 +98,13 @@ public final class Reconnection {
 
   private void noticeLoss() {
     if (isLost()) {
-      check.set(null);
+      storeCheck.set(null);
     }
   }
 
   private void searchIfLost() {
     if (!isLost() || session.isClosed()) {
-      reasons = List.of();
+      searchFailures = List.of();
     } else if (searching.isDone()) {
       searching =
           CompletableFuture.completedFuture(search)
@@ -115,23 +115,24 @@ public final class Reconnection {
   }
 
   private void searched(List<String> failures) {
-    if (!failures.isEmpty() && !failures.equals(reasons)) {
+    if (!failures.isEmpty() && !failures.equals(searchFailures)) {
       LOG.warn("Cannot reconnect to Cassandra; attempts go on: {}", failures);
     }
-    reasons = failures;
+    searchFailures = failures;
   }
 
   /**
-   * Completes when a request may be sent, or fails with a {@link StorageException} without effect.
+   * Completes when a request may be sent. After a loss, the first caller starts the check of the
+   * store, and the others share it. Fails with a {@link StorageException} without effect.
    */
   public CompletionStage<Void> admission() {
     while (true) {
-      CompletableFuture<Void> current = check.get();
+      CompletableFuture<Void> current = storeCheck.get();
       if (current != null) {
         return current;
       }
       CompletableFuture<Void> next = new CompletableFuture<>();
-      if (check.compareAndSet(null, next)) {
+      if (storeCheck.compareAndSet(null, next)) {
         checkStore(next);
         return next;
       }
@@ -149,14 +150,14 @@ public final class Reconnection {
           if (failure == null) {
             result.complete(null);
           } else {
-            check.compareAndSet(result, null);
+            storeCheck.compareAndSet(result, null);
             result.completeExceptionally(refusal(Stages.unwrap(failure)));
           }
         });
   }
 
   private StorageException refusal(Throwable cause) {
-    List<String> known = isLost() ? reasons : List.of();
+    List<String> known = isLost() ? searchFailures : List.of();
     String message =
         "Cassandra never saw the request, because this node has not reconnected: %s%s"
             .formatted(

@@ -33,6 +33,9 @@ final class LimitsCheck {
   /** The most items of a map in the tables: the logs that a row of the writer log names. */
   private static final int MAX_ITEMS = 1_000;
 
+  private static final boolean REFUSAL = true;
+  private static final boolean WARNING = false;
+
   private static final String MAPS =
       "tables of Holdfast have maps that grow with what is written or moves at once";
   private static final String SMALL_TIMES =
@@ -56,7 +59,10 @@ final class LimitsCheck {
       check.findings.replaceAll(
           found ->
               new Finding(
-                  false, found.name(), found.value(), "once requests go there, " + found.advice()));
+                  WARNING,
+                  found.name(),
+                  found.value(),
+                  "once requests go there, " + found.advice()));
     }
     check.limits(server.values());
     return check.findings;
@@ -65,7 +71,7 @@ final class LimitsCheck {
   private void guardrails(Map<String, String> limits) {
     timestamps(limits);
     consistency(limits);
-    needs(
+    refusesBelow(
         limits,
         "items_per_collection_fail_threshold",
         MAX_ITEMS,
@@ -85,23 +91,23 @@ final class LimitsCheck {
   private void timestamps(Map<String, String> limits) {
     if ("false".equals(limits.get("user_timestamps_enabled"))) {
       add(
-          true,
+          REFUSAL,
           limits,
           "user_timestamps_enabled",
           "epochs are write times, so no event could be written. Set it to true");
     }
-    unset(
-        true,
+    expectUnset(
+        REFUSAL,
         limits,
         "minimum_timestamp_fail_threshold",
         SMALL_TIMES + ", so none could be written");
-    unset(
-        false,
+    expectUnset(
+        WARNING,
         limits,
         "minimum_timestamp_warn_threshold",
         SMALL_TIMES + ", so that it would warn of most appends");
-    unset(
-        false,
+    expectUnset(
+        WARNING,
         limits,
         "maximum_timestamp_fail_threshold",
         "a stream whose epoch is further ahead, after a claim by a node whose clock was, could not be written");
@@ -116,18 +122,18 @@ final class LimitsCheck {
       String disallowed = kind + "_consistency_levels_disallowed";
       String warned = kind + "_consistency_levels_warned";
       if (namesAny(limits.getOrDefault(disallowed, ""), used)) {
-        add(true, limits, disallowed, uses + ". Allow them");
+        add(REFUSAL, limits, disallowed, uses + ". Allow them");
       }
       if (namesAny(limits.getOrDefault(warned, ""), used)) {
-        add(false, limits, warned, uses + ", so that it would warn of each request. Remove them");
+        add(WARNING, limits, warned, uses + ", so that it would warn of each request. Remove them");
       }
     }
   }
 
-  /** These apply to all roles. */
+  /** Unlike guardrails, these limits also apply to superusers. */
   private void limits(Map<String, String> limits) {
     String inbox = "fence reads pass a tombstone for each revocation";
-    needs(
+    refusesBelow(
         limits,
         "tombstone_failure_threshold",
         Revocation.MAX_REMOVED,
@@ -168,16 +174,16 @@ final class LimitsCheck {
     warnsBelow(limits, guardrail + "_warn_threshold", least, why);
   }
 
-  private void needs(Map<String, String> limits, String name, long least, String why) {
-    atLeast(true, limits, name, least, why);
+  private void refusesBelow(Map<String, String> limits, String name, long least, String why) {
+    atLeast(REFUSAL, limits, name, least, why);
   }
 
   private void failsBelow(Map<String, String> limits, String name, long least, String why) {
-    atLeast(false, limits, name, least, why + ", so that it would refuse some");
+    atLeast(WARNING, limits, name, least, why + ", so that it would refuse some");
   }
 
   private void warnsBelow(Map<String, String> limits, String name, long least, String why) {
-    atLeast(false, limits, name, least, why + ", so that it would warn of some");
+    atLeast(WARNING, limits, name, least, why + ", so that it would warn of some");
   }
 
   private void atLeast(
@@ -188,7 +194,7 @@ final class LimitsCheck {
     }
   }
 
-  private void unset(boolean refuses, Map<String, String> limits, String name, String why) {
+  private void expectUnset(boolean refuses, Map<String, String> limits, String name, String why) {
     if (!limits.getOrDefault(name, "null").equals("null")) {
       add(refuses, limits, name, why + ". Unset it");
     }

@@ -25,13 +25,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's row in the {@link NodesTable}. Earlier builds have no rows, so the row also
- * names the members of this node's cluster. A failed write does not affect the node. Without a row,
- * it delays a new schema version, and a command locks it out instead of refusing. Thread-safe.
+ * names the members of this node's cluster. A failed write is only logged. While the row is
+ * missing, the node delays a new schema version, and a command that needs the store locks the node
+ * out instead of refusing to run. Thread-safe.
  */
 public final class NodeRecord {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRecord.class);
 
-  private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofMillis(500);
   private static final Duration RENEWAL = NodesTable.TIME_TO_LIVE.dividedBy(3);
 
   private final UUID id = UUID.randomUUID();
@@ -48,7 +49,7 @@ public final class NodeRecord {
   private long writtenNanos;
 
   @GuardedBy("this")
-  private @Nullable Cancellable looks;
+  private @Nullable Cancellable renewals;
 
   @GuardedBy("this")
   private @Nullable CompletionStage<Void> deleted;
@@ -65,11 +66,11 @@ public final class NodeRecord {
   /** Writes the row, and renews it until the {@link #end}. The stage never fails. */
   public synchronized CompletionStage<Void> begin() {
     if (deleted == null) {
-      looks =
+      renewals =
           system
               .scheduler()
               .scheduleWithFixedDelay(
-                  LOOK_INTERVAL, LOOK_INTERVAL, this::renew, system.dispatcher());
+                  MEMBER_CHECK_INTERVAL, MEMBER_CHECK_INTERVAL, this::renew, system.dispatcher());
     }
     return renew();
   }
@@ -89,8 +90,8 @@ public final class NodeRecord {
 
   /** Deletes the row, once. Call it before the session is closed. The stage never fails. */
   public synchronized CompletionStage<Void> end() {
-    if (looks != null) {
-      looks.cancel();
+    if (renewals != null) {
+      renewals.cancel();
     }
     if (deleted == null) {
       deleted = send(NodesTable.DELETE, id);

@@ -72,22 +72,22 @@ public final class ReplicationWatch {
     if (event.changeType == SchemaChangeType.UPDATED) {
       updated(event.newKeyspace, event.oldKeyspace);
     } else {
-      changed(settings(event.oldKeyspace), settings(event.newKeyspace));
+      refuseIfDropped(settingsTableId(event.oldKeyspace), settingsTableId(event.newKeyspace));
     }
   }
 
   void changed(TableChangeEvent event) {
-    changed(settings(event.oldTable), settings(event.newTable));
+    refuseIfDropped(settingsTableId(event.oldTable), settingsTableId(event.newTable));
   }
 
   /**
-   * If the keyspace is dropped and created again, its tables have other ids. The driver may see
-   * only that, or some tables before others.
+   * Compares the ids of the table {@code settings}. If the keyspace is dropped and created again,
+   * the driver may miss the drop, and see only that the id has changed.
    *
    * <p>A table that is back with its former id proves nothing: the {@code schema.cql} of a snapshot
    * creates tables with their former ids, and without rows.
    */
-  private void changed(Optional<UUID> before, Optional<UUID> now) {
+  private void refuseIfDropped(Optional<UUID> before, Optional<UUID> now) {
     if (before.isPresent() && !before.equals(now)) {
       refuse(
           ("Keyspace '%s' was dropped while this node ran, which does nothing more until it is"
@@ -98,13 +98,13 @@ public final class ReplicationWatch {
   }
 
   /** The id of the table {@code settings}, if this is our keyspace. */
-  private Optional<UUID> settings(@Nullable KeyspaceMetadata keyspace) {
+  private Optional<UUID> settingsTableId(@Nullable KeyspaceMetadata keyspace) {
     return keyspace == null
         ? Optional.empty()
-        : keyspace.getTable(SETTINGS).flatMap(this::settings);
+        : keyspace.getTable(SETTINGS).flatMap(this::settingsTableId);
   }
 
-  private Optional<UUID> settings(@Nullable TableMetadata table) {
+  private Optional<UUID> settingsTableId(@Nullable TableMetadata table) {
     return table != null && table.getName().equals(SETTINGS) && isOurs(table.getKeyspace())
         ? table.getId()
         : Optional.empty();
@@ -152,7 +152,7 @@ public final class ReplicationWatch {
                 });
   }
 
-  /** Fails after such a change. */
+  /** Throws once requests are {@linkplain #refuse refused}. */
   public void check() {
     String refused = refusal;
     if (refused != null) {
@@ -167,7 +167,7 @@ public final class ReplicationWatch {
       return;
     }
     SchemaCheck check = new SchemaCheck(settings);
-    check.replication(now, recorded(current).orElse(before), datacenter, 1);
+    check.replication(now, recorded(current).orElse(before), datacenter, /* nodes= */ 1);
     check.warnings().forEach(LOG::warn);
     if (!check.refusals().isEmpty()) {
       refuse(

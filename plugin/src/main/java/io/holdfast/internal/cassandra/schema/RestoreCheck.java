@@ -24,9 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds tables that were not emptied by a complete {@code holdfast prepare-restore}. A truncation
- * is only a warning: it does harm only if a replica had missed a conditional write, which a node
- * cannot see.
+ * Refuses a start after an unfinished {@code holdfast prepare-restore}, and warns of tables that
+ * were emptied by {@code TRUNCATE} instead. That leaves {@code system.paxos}, so an old conditional
+ * write may be applied again, over a restored row. It is only a warning, because this happens only
+ * if a replica had missed the write, which a node cannot see.
  */
 public final class RestoreCheck {
   /** The table that exists while a restore is prepared. */

@@ -108,9 +108,7 @@ public final class Schema {
         .formatted(settings.keyspace(), options);
   }
 
-  /**
-   * The statement that creates each table, by the table's name, in the order in which to run them.
-   */
+  /** The statement that creates each table, by the table's name, in the order of creation. */
   Map<String, String> createTables() {
     Map<String, String> tables = new LinkedHashMap<>();
     TABLES.forEach(
@@ -126,9 +124,7 @@ public final class Schema {
         settings.keyspace(), SCHEMA_VERSION, Integer.toString(from), Integer.toString(VERSION));
   }
 
-  /**
-   * The settings for which the tables were created, by name. They must be the same on all nodes.
-   */
+  /** The settings for which the tables were created, by name. All nodes must have the same. */
   Map<String, String> storedSettings() {
     Map<String, String> stored = new LinkedHashMap<>();
     stored.put(SCHEMA_VERSION, Integer.toString(VERSION));

@@ -34,9 +34,7 @@ public final class SchemaCheck {
    */
   static final int LEAST_GC_GRACE_SECONDS = 86_400;
 
-  /**
-   * The tables in which something would come back if a deletion of rows or of cells were forgotten.
-   */
+  /** The tables in which deleted rows or cells would come back if a tombstone expired early. */
   static final Set<String> DELETED_FROM =
       Set.of("events", "event_copies", "streams", "snapshots", "stream_snapshots", "parked_events");
 

@@ -89,26 +89,25 @@ public final class SchemaSetup {
   public CompletionStage<Found> run(@Nullable UUID heldLock) {
     return completedFuture(new DriverCheck(session, settings))
         .thenApply(DriverCheck::run)
+        .thenCompose(datacenter -> setUp(datacenter, heldLock));
+  }
+
+  private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
+    // The watch begins before the check, so that it notices each change that the check misses.
+    replication.countReplicasIn(datacenter);
+    SchemaCheck check = new SchemaCheck(settings);
+    return check(check, datacenter)
         .thenCompose(
-            datacenter -> {
-              // This is done before the check below, so that no change can occur unnoticed between
-              // the two.
-              replication.countReplicasIn(datacenter);
-              SchemaCheck check = new SchemaCheck(settings);
-              return check(check, datacenter)
-                  .thenCompose(
-                      keyspace -> {
-                        // A node that is refused leaves everything as it was.
-                        report(check);
-                        return complete(keyspace, datacenter);
-                      })
-                  .thenCompose(done -> readLock(heldLock))
-                  .thenCompose(
-                      lock ->
-                          stored
-                              .agree(datacenter)
-                              .thenApply(found -> new Found(adviseToChangeVersion(found), lock)));
-            });
+            keyspace -> {
+              report(check); // throws before anything is created
+              return complete(keyspace, datacenter);
+            })
+        .thenCompose(done -> readLock(heldLock))
+        .thenCompose(
+            lock ->
+                stored
+                    .agree(datacenter)
+                    .thenApply(found -> new Found(adviseToChangeVersion(found), lock)));
   }
 
   /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */
@@ -145,7 +144,7 @@ public final class SchemaSetup {
             existing ->
                 storedIn(existing, datacenter)
                     .thenCompose(
-                        found -> complete(keyspace, existing.keySet(), found, datacenter)));
+                        found -> addMissing(keyspace, existing.keySet(), found, datacenter)));
   }
 
   private CompletionStage<Void> awaitTables(Set<String> names) {
@@ -154,7 +153,7 @@ public final class SchemaSetup {
     return requests.awaitTables(ours);
   }
 
-  private CompletionStage<Void> complete(
+  private CompletionStage<Void> addMissing(
       Keyspace keyspace,
       Set<String> existing,
       Map<String, String> found,
@@ -172,7 +171,7 @@ public final class SchemaSetup {
         settings.keyspace(),
         settings.replication());
     // Otherwise the driver would read the schema again after each statement, and wait a second for
-    // more changes.
+    // more changes. Below, null restores the configured value.
     session.setSchemaMetadataEnabled(false);
     return completedFuture(keyspace)
         .thenCompose(known -> known.exists() ? completedFuture(known) : newKeyspace(datacenter))
@@ -204,9 +203,7 @@ public final class SchemaSetup {
             String.join("; ", missing.stream().map(Addition::statement).toList())));
   }
 
-  /**
-   * The names of the tables, and of their columns as {@code table.column}, with the columns' types.
-   */
+  /** The names of the tables, and of their columns as {@code table.column} with their types. */
   public CompletionStage<Map<String, String>> existing() {
     return requests
         .rows(
@@ -330,12 +327,9 @@ public final class SchemaSetup {
   }
 
   private CompletionStage<Keyspace> checkKeyspace(SchemaCheck check, Optional<String> datacenter) {
-    String select = "SELECT %s FROM system_schema.%s WHERE keyspace_name = '%s'";
-    String keyspace = settings.keyspace();
+    String where = " WHERE keyspace_name = '%s'".formatted(settings.keyspace());
     return requests
-        .rows(
-            String.format(Locale.ROOT, select, "comment", "tables", keyspace)
-                + " AND table_name = 'settings'")
+        .rows("SELECT comment FROM system_schema.tables" + where + " AND table_name = 'settings'")
         .thenApply(
             tables ->
                 tables.stream()
@@ -344,21 +338,15 @@ public final class SchemaSetup {
         .thenCompose(
             recorded ->
                 requests
-                    .rows(
-                        String.format(
-                            Locale.ROOT,
-                            select,
-                            "replication, durable_writes",
-                            "keyspaces",
-                            keyspace))
+                    .rows("SELECT replication, durable_writes FROM system_schema.keyspaces" + where)
                     .thenApply(
                         rows ->
                             rows.isEmpty()
                                 ? new Keyspace(false, schema.newReplication())
-                                : checkKeyspace(check, rows.get(0), recorded, datacenter)));
+                                : checkOptions(check, rows.get(0), recorded, datacenter)));
   }
 
-  private Keyspace checkKeyspace(
+  private Keyspace checkOptions(
       SchemaCheck check,
       Row keyspace,
       Optional<Replication> recorded,

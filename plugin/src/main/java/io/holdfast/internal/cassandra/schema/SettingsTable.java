@@ -32,7 +32,7 @@ public final class SettingsTable {
           WITH read_repair = 'BLOCKING'\
           """);
 
-  /** The alias distinguishes it from that of earlier builds, which a migration looks for. */
+  /** Keep the alias: the tool's {@code FormerProbe} finds earlier builds by the text without it. */
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
@@ -70,9 +70,7 @@ public final class SettingsTable {
     return readVersion(null).thenApply(SettingsTable::versionOf);
   }
 
-  /**
-   * The version that was read last. A journal {@linkplain #probe reads it} a few times a minute.
-   */
+  /** The version that was read last. A journal {@linkplain #probe probes} a few times a minute. */
   public SchemaVersion lastVersion() {
     return lastVersion;
   }
@@ -137,7 +135,7 @@ public final class SettingsTable {
   /**
    * The statement that records the replication that all stored rows have. After a change of the
    * replication, only an operator knows whether the rows were repaired. The record is in the
-   * schema, which every Cassandra node has. A row would be on exactly the replicas in question.
+   * schema, which every Cassandra node has. A quorum of new replicas might miss a row.
    */
   static String recordReplication(String keyspace, Replication replication) {
     return "ALTER TABLE %s.settings WITH %s".formatted(keyspace, comment(replication));

@@ -118,7 +118,7 @@ public final class StoreLockTable implements NodeAdmission.Storage {
             > 1;
   }
 
-  /** Deletes this node's registrations, when it sends no more requests. They do no harm if not. */
+  /** Deletes this node's registrations, after its last request. A failure does no harm. */
   public CompletionStage<Void> leave() {
     return hasRegistered
         ? requests

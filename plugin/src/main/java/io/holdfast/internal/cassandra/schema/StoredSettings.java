@@ -99,11 +99,11 @@ public final class StoredSettings {
   private void check(Map<String, String> stored, Optional<String> datacenter) {
     checkVersion(stored);
     checkPartitionSize(stored);
-    agree(stored, Schema.FEED, settings.path("journal.feed"), "");
-    agree(stored, Schema.CONSISTENCY, settings.path("cassandra.consistency"), REPAIR);
+    requireSame(stored, Schema.FEED, settings.path("journal.feed"), "");
+    requireSame(stored, Schema.CONSISTENCY, settings.path("cassandra.consistency"), REPAIR);
     datacenter.ifPresent(
         name ->
-            agree(
+            requireSame(
                 stored,
                 Schema.LOCAL_DATACENTER,
                 name,
@@ -141,20 +141,20 @@ public final class StoredSettings {
     }
   }
 
-  private void agree(Map<String, String> stored, String name, String path, String before) {
-    agree(stored, name, String.valueOf(schema.storedSettings().get(name)), path, before);
+  private void requireSame(Map<String, String> stored, String name, String path, String extraStep) {
+    requireSame(stored, name, String.valueOf(schema.storedSettings().get(name)), path, extraStep);
   }
 
-  private void agree(
-      Map<String, String> stored, String name, String here, String path, String before) {
-    String there = String.valueOf(stored.get(name));
-    if (!there.equals(here)) {
+  private void requireSame(
+      Map<String, String> stored, String name, String ownValue, String path, String extraStep) {
+    String storedValue = String.valueOf(stored.get(name));
+    if (!storedValue.equals(ownValue)) {
       String change =
           name.equals(Schema.LOCAL_DATACENTER)
               ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/recovery.md, \"Data centres\""
-                  .formatted(there)
+                  .formatted(storedValue)
               : ", with CONSISTENCY QUORUM: "
-                  + SettingsTable.change(settings.keyspace(), name, there, here);
+                  + SettingsTable.change(settings.keyspace(), name, storedValue, ownValue);
       throw new IllegalStateException(
           ("keyspace '%s' is used with %s = %s, but %s is %s here, and all nodes must have the"
                   + " same: set it to %s. To change it for all on purpose, stop all nodes of"
@@ -162,11 +162,11 @@ public final class StoredSettings {
               .formatted(
                   settings.keyspace(),
                   name,
-                  there,
+                  storedValue,
                   path,
-                  here,
-                  there,
-                  String.format(Locale.ROOT, before, settings.keyspace()),
+                  ownValue,
+                  storedValue,
+                  String.format(Locale.ROOT, extraStep, settings.keyspace()),
                   change));
     }
   }

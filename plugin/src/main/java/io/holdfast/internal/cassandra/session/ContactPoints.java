@@ -28,21 +28,21 @@ public final class ContactPoints {
 
   private static final int MAX_PORT = 65_535;
 
-  private static final int TRIED = 3;
+  private static final int MAX_PROBED_POINTS = 3;
   private static final int CONNECT_MILLIS = 500;
 
   private final List<String> points;
-  private final boolean resolved;
+  private final boolean resolvesNames;
 
   public ContactPoints(Config driver) {
     List<String> configured = driver.hasPath(PATH) ? list(driver) : List.of();
     this.points = configured.isEmpty() ? List.of("127.0.0.1:9042") : configured;
-    this.resolved = driver.getBoolean("advanced.resolve-contact-points");
+    this.resolvesNames = driver.getBoolean("advanced.resolve-contact-points");
   }
 
   private ContactPoints(List<String> points) {
     this.points = points;
-    this.resolved = false;
+    this.resolvesNames = false;
   }
 
   /** The nodes to which an open session is connected. */
@@ -73,7 +73,7 @@ public final class ContactPoints {
    */
   public void check() {
     UnknownHostException unknown = null;
-    boolean found = !resolved;
+    boolean found = !resolvesNames;
     for (String point : points) {
       Optional<InetSocketAddress> address = parse(point);
       if (address.isEmpty()) {
@@ -81,7 +81,7 @@ public final class ContactPoints {
             "datastax-java-driver.%s has '%s': must be a host and a port, as in '%s:9042'"
                 .formatted(PATH, point, point.replaceAll(":.*", "")));
       }
-      if (resolved) {
+      if (resolvesNames) {
         try {
           InetAddress.getAllByName(address.get().getHostString());
           found = true;
@@ -103,7 +103,7 @@ public final class ContactPoints {
   public String explain(Throwable failure) {
     List<String> unreachable = new ArrayList<>();
     if (failure instanceof AllNodesFailedException) {
-      points.stream().limit(TRIED).forEach(point -> connect(point, unreachable));
+      points.stream().limit(MAX_PROBED_POINTS).forEach(point -> connect(point, unreachable));
     }
     return unreachable.isEmpty() ? failure.toString() : unreachable + ", " + failure;
   }

@@ -25,11 +25,7 @@ public final class DriverDefaults {
 
   private DriverDefaults() {}
 
-  /**
-   * The driver's section with Holdfast's defaults.
-   *
-   * @param driver the driver's section
-   */
+  /** The driver's section with Holdfast's defaults. */
   public static Config in(Config driver, CassandraSettings settings) {
     Map<String, Object> ours = new HashMap<>();
     // Holdfast retries by itself. The driver would retry forever without reporting

@@ -32,12 +32,7 @@ public record Replication(TreeMap<String, String> options) {
     OTHER
   }
 
-  /**
-   * Parses the options of a keyspace.
-   *
-   * @param options the options in the form of {@code system_schema.keyspaces} or {@code
-   *     schema.replication}
-   */
+  /** Parses the options of {@code system_schema.keyspaces} or of {@code schema.replication}. */
   public static Replication of(Map<String, String> options) {
     TreeMap<String, String> sorted = new TreeMap<>(options);
     sorted.computeIfPresent(CLASS, (key, name) -> name.substring(name.lastIndexOf('.') + 1));
@@ -94,7 +89,7 @@ public record Replication(TreeMap<String, String> options) {
         .collect(Collectors.joining(", ", "{", "}"));
   }
 
-  /** Whether some of the replicas are transient: they do not keep rows that have been repaired. */
+  /** Whether some replicas are transient, as in "3/1": they drop rows that have been repaired. */
   public boolean isTransient() {
     return options.values().stream().anyMatch(value -> value.indexOf('/') >= 0);
   }

@@ -15,8 +15,8 @@ final class RequestLimit {
   private static final String CLOSED = "the session is shutting down";
 
   private final Turns<Throttled> turns;
-  private final long room;
-  private final String full;
+  private final long maxRequests;
+  private final String fullMessage;
 
   @GuardedBy("this")
   private boolean isClosed;
@@ -25,9 +25,10 @@ final class RequestLimit {
    * @param path the section with the two limits, for messages
    */
   RequestLimit(int maxInFlight, int maxWaiting, String path) {
-    this.turns = new Turns<>(maxInFlight, request -> request.onThrottleReady(true));
-    this.room = (long) maxInFlight + maxWaiting;
-    this.full =
+    this.turns =
+        new Turns<>(maxInFlight, request -> request.onThrottleReady(/* wasDelayed= */ true));
+    this.maxRequests = (long) maxInFlight + maxWaiting;
+    this.fullMessage =
         String.format(
             Locale.ROOT,
             "%,d requests are in flight and %,d wait for their turn; raise %s.max-concurrent-requests or max-queued-requests, or send less",
@@ -41,11 +42,11 @@ final class RequestLimit {
     String refusal;
     boolean starts;
     synchronized (this) {
-      refusal = isClosed ? CLOSED : turns.size() >= room ? full : null;
+      refusal = isClosed ? CLOSED : turns.size() >= maxRequests ? fullMessage : null;
       starts = refusal == null && turns.add(request);
     }
     if (starts) {
-      request.onThrottleReady(false);
+      request.onThrottleReady(/* wasDelayed= */ false);
     } else if (refusal != null) {
       request.onThrottleFailure(new RequestThrottlingException(refusal));
     }

@@ -109,23 +109,18 @@ public final class SnapshotChunksTable {
                 return completedFuture(Optional.empty());
               }
               long bytes = COPIES * chunks * found[0].remaining();
+              IntFunction<CompletionStage<Void>> readIfMissing =
+                  i ->
+                      found[i] == null
+                          ? readInto(found, persistenceId, id, i)
+                          : completedFuture(null);
               return grow(room, found, bytes)
-                  .thenCompose(
-                      granted ->
-                          forEach(
-                              chunks,
-                              i ->
-                                  found[i] == null
-                                      ? readInto(found, persistenceId, id, i)
-                                      : completedFuture(null)))
+                  .thenCompose(granted -> forEach(chunks, readIfMissing))
                   .thenApply(done -> join(found));
             });
   }
 
-  /**
-   * A load holds nothing while it waits for room, so the first chunk must be read again in that
-   * case.
-   */
+  /** A load must hold nothing while it waits for room, so it then drops the first chunk. */
   private static CompletionStage<Void> grow(
       Reservation room, @Nullable ByteBuffer[] found, long bytes) {
     if (room.resize(Need.of(bytes))) {

@@ -51,19 +51,17 @@ public final class SnapshotLoads {
     this.budget = budget;
   }
 
-  /**
-   * Loads the snapshot with the highest sequence number that matches, and passes it to {@code use}.
-   */
+  /** Loads the matching snapshot with the highest sequence number, and passes it to {@code use}. */
   public <T> CompletionStage<T> load(
       String persistenceId,
       SnapshotCriteria criteria,
-      Duration patience,
+      Duration roomTimeout,
       Function<Optional<SnapshotRow>, CompletionStage<T>> use) {
     return budget.with(
-        Use.byNode(patience),
+        Use.byNode(roomTimeout),
         "load a snapshot of '%s'".formatted(persistenceId),
         oneRow(),
-        room -> load(persistenceId, criteria, null, room).thenCompose(use));
+        room -> load(persistenceId, criteria, /* incomplete= */ null, room).thenCompose(use));
   }
 
   private Need oneRow() {
@@ -95,9 +93,10 @@ public final class SnapshotLoads {
                             + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
                         .formatted(persistenceId, key.sequenceNr(), key.chunks()));
               }
-              long held = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
-              if (key.chunks() <= 0 && !room.resize(held)) {
-                return room.reserve(Need.of(held))
+              long heldBytes = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
+              if (key.chunks() <= 0 && !room.resize(heldBytes)) {
+                // The row is larger than its room. Drop it, wait for more room, and read it again.
+                return room.reserve(Need.of(heldBytes))
                     .thenCompose(admitted -> load(persistenceId, criteria, incomplete, room));
               }
               return snapshot(persistenceId, row, room)
@@ -172,9 +171,8 @@ public final class SnapshotLoads {
                                 : snapshot(persistenceId, found.get(0), room)))
         .thenApply(
             found ->
-                found
-                    .filter(one -> ChecksumIds.isSnapshotChanged(key.id(), one.checksum()))
-                    .isPresent());
+                found.isPresent()
+                    && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
   }
 
   /**

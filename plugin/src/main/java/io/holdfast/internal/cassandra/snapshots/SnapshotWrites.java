@@ -23,25 +23,20 @@ import java.util.concurrent.CompletionStage;
  * same sequence number, the highest id counts. The chunks of a large snapshot are stored before its
  * row and deleted after it, so the row decides whether the snapshot exists.
  *
- * <p>Nothing depends on a clock: write times are fixed, or grow with the deleted range. Snapshots
- * are deleted in ranges, and each deletion of a range replaces the tombstones that it covers. Such
- * a deletion also hides, forever, every snapshot that is saved in the range later with the usual
- * write time. So a save checks whether its snapshot is visible. If it is not, the save is retried
- * with a write time above those of all ranges. A range ends below the highest snapshot that is to
- * be deleted, and that snapshot is deleted by its id. The actor is at that sequence number or
- * beyond, so only an actor that went back to an old state needs the second attempt.
+ * <p>Snapshots are deleted in ranges, because row tombstones would add up until Cassandra refuses
+ * reads. To delete those at 20 and 30 but keep that at 10, the range 11–29 is deleted, and 30 by
+ * its id. An actor that is still at 30 can then save there again.
+ *
+ * <p>Nothing depends on a clock. The write times, in ascending order, are those of a row, of its
+ * deletion by id, of ranges, of a row that is saved again, and of that row's deletion by id. So a
+ * range also hides a later save, if the actor has gone back to an old state. Therefore each save
+ * checks that its row is visible, and otherwise saves it again.
  */
 public final class SnapshotWrites {
-  /**
-   * The usual write time of a row. Its deletion by id has a write time that is one higher. Ranges
-   * have still higher ones.
-   */
+  /** The usual write time of a row. */
   private static final long FIRST_WRITE_TIME = 1;
 
-  /**
-   * The write time of a row that the deletion of a range would have hidden. Its deletion by id has
-   * a write time that is one higher.
-   */
+  /** The write time of a row that is saved again, because a range has hidden it. */
   private static final long SECOND_WRITE_TIME = 1_000_000_000_000_001L;
 
   private static final long LOWEST_OF_RANGES = FIRST_WRITE_TIME + 2;
@@ -57,9 +52,9 @@ public final class SnapshotWrites {
   }
 
   /** Saves a snapshot. Its bytes count like those of a snapshot that is loaded. */
-  public CompletionStage<Void> save(SnapshotRow snapshot, int chunkSize, Duration patience) {
+  public CompletionStage<Void> save(SnapshotRow snapshot, int chunkSize, Duration roomTimeout) {
     return budget.with(
-        Use.byNode(patience),
+        Use.byNode(roomTimeout),
         "save a snapshot of '%s'".formatted(snapshot.persistenceId()),
         Need.of(snapshot.snapshot().bytes().size()),
         room -> saveAll(snapshot, chunkSize));
@@ -131,8 +126,8 @@ public final class SnapshotWrites {
       return completedFuture(null);
     }
     long sequenceNr = hidden.get(0).key().sequenceNr();
-    return rows.deleteBefore(persistenceId, sequenceNr, id, ofRange(Uuids.unixTimestamp(id)))
-        .thenCompose(done -> deleteLeft(persistenceId, hidden, -1, Long.MAX_VALUE))
+    return rows.deleteBefore(persistenceId, sequenceNr, id, rangeWriteTime(Uuids.unixTimestamp(id)))
+        .thenCompose(done -> deleteRemains(persistenceId, hidden, /* after= */ -1, Long.MAX_VALUE))
         .exceptionally(failure -> null);
   }
 
@@ -160,7 +155,8 @@ public final class SnapshotWrites {
               return last.isEmpty()
                   ? deleted
                   : deleted
-                      .thenCompose(done -> below(persistenceId, criteria.minSequenceNr()))
+                      .thenCompose(
+                          done -> nextLowerSnapshot(persistenceId, criteria.minSequenceNr()))
                       .thenCompose(kept -> deleteRun(persistenceId, kept, last));
             });
   }
@@ -171,7 +167,7 @@ public final class SnapshotWrites {
   }
 
   /** The next lower sequence number that has a snapshot; -1 if there is none. */
-  private CompletionStage<Long> below(String persistenceId, long sequenceNr) {
+  private CompletionStage<Long> nextLowerSnapshot(String persistenceId, long sequenceNr) {
     return sequenceNr <= 0
         ? completedFuture(-1L)
         : rows.find(persistenceId, SnapshotCriteria.between(0, sequenceNr - 1), 1)
@@ -186,8 +182,8 @@ public final class SnapshotWrites {
    */
   private CompletionStage<Void> deleteRun(String persistenceId, long kept, List<Found> run) {
     long highest = run.get(0).key().sequenceNr();
-    return rows.deleteBetween(persistenceId, kept, highest, ofRange(highest))
-        .thenCompose(done -> deleteLeft(persistenceId, run, kept, highest));
+    return rows.deleteBetween(persistenceId, kept, highest, rangeWriteTime(highest))
+        .thenCompose(done -> deleteRemains(persistenceId, run, kept, highest));
   }
 
   /**
@@ -195,7 +191,7 @@ public final class SnapshotWrites {
    * has the later write time. Otherwise Cassandra would keep the additional part of the larger
    * range as a separate tombstone.
    */
-  private static long ofRange(long end) {
+  private static long rangeWriteTime(long end) {
     return LOWEST_OF_RANGES + Math.min(end, SECOND_WRITE_TIME - LOWEST_OF_RANGES - 1);
   }
 
@@ -204,7 +200,7 @@ public final class SnapshotWrites {
    * snapshots. The deletion of the range covered all rows with the first write time between two
    * sequence numbers, both exclusive.
    */
-  private CompletionStage<Void> deleteLeft(
+  private CompletionStage<Void> deleteRemains(
       String persistenceId, List<Found> all, long after, long before) {
     return SnapshotChunksTable.forEach(
         all.size(),

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -101,7 +102,6 @@ public final class SnapshotsTable {
           "DELETE FROM %s.snapshots USING TIMESTAMP ?"
               + " WHERE persistence_id = ? AND seq_nr = ? AND snapshot_id < ?");
 
-  /** The number of keys in a page. This page is small. */
   private static final int KEYS_TO_A_PAGE = 20;
 
   /** A row that was found, without its content. */
@@ -150,7 +150,7 @@ public final class SnapshotsTable {
     return SnapshotSlices.read(
         Math.max(0, criteria.minSequenceNr()),
         criteria.maxSequenceNr(),
-        1,
+        /* limit= */ 1,
         (from, to) ->
             slice(
                     "load a snapshot of",
@@ -229,9 +229,7 @@ public final class SnapshotsTable {
     return find(persistenceId, criteria, limit, Set.of());
   }
 
-  /**
-   * The first snapshots that match, the latest first, without those that have one of the given ids.
-   */
+  /** The same without the snapshots that have one of the given ids. */
   CompletionStage<List<Found>> find(
       String persistenceId, SnapshotCriteria criteria, int limit, Set<UUID> passedOver) {
     return SnapshotSlices.read(
@@ -249,10 +247,11 @@ public final class SnapshotsTable {
                     from < to)
                 .thenCompose(
                     page ->
-                        find(persistenceId, criteria, limit, passedOver, page, new ArrayList<>())));
+                        collect(
+                            persistenceId, criteria, limit, passedOver, page, new ArrayList<>())));
   }
 
-  private CompletionStage<List<Found>> find(
+  private CompletionStage<List<Found>> collect(
       String persistenceId,
       SnapshotCriteria criteria,
       int limit,
@@ -271,7 +270,7 @@ public final class SnapshotsTable {
     return page.hasMorePages()
         ? requests
             .nextPage(page, "find snapshots of '%s'", persistenceId)
-            .thenCompose(next -> find(persistenceId, criteria, limit, passedOver, next, found))
+            .thenCompose(next -> collect(persistenceId, criteria, limit, passedOver, next, found))
         : completedFuture(found);
   }
 
@@ -322,25 +321,21 @@ public final class SnapshotsTable {
                       ? completedFuture(upper)
                       : read(from, middle - 1, limit - upper.size(), read)
                           .thenApply(
-                              lower -> {
-                                List<T> both = new ArrayList<>(upper);
-                                both.addAll(lower);
-                                return both;
-                              }));
+                              lower -> Stream.concat(upper.stream(), lower.stream()).toList()));
     }
 
     /**
-     * A number above {@code from}, up to {@code to}, at which to split the range. If the ends of
-     * the range differ in length, the number has the middle length. A range without an upper limit
-     * ends at the highest of all numbers, far above those in use.
+     * A number above {@code from}, up to {@code to}, at which to split the range. An open range
+     * ends at {@code Long.MAX_VALUE}, far above the numbers in use. So a wide range is split at the
+     * middle bit length: 0 to 2^63 at 2^30.
      */
     private static long middle(long from, long to) {
-      int low = length(from);
-      int high = length(to);
+      int low = bitLength(from);
+      int high = bitLength(to);
       return high - low > 1 ? 1L << ((low + high) / 2 - 1) : from + (to - from + 1) / 2;
     }
 
-    private static int length(long number) {
+    private static int bitLength(long number) {
       return Long.SIZE - Long.numberOfLeadingZeros(number);
     }
   }

@@ -127,7 +127,7 @@ public final class StreamSnapshotsTable {
         .thenApply(done -> null);
   }
 
-  /** A stored snapshot. */
+  /** A stored snapshot, which is <em>changed</em> if it does not match its checksum. */
   private record Found(SerializedSnapshot snapshot, long writeTime, boolean isChanged) {}
 
   /**
@@ -167,7 +167,7 @@ public final class StreamSnapshotsTable {
             .setString("stream", key.streamId())
             .setLong("first", key.firstVersion())
             .setString("name", key.name())
-            .setInt("lowest", isChecked ? ~key.schemaVersion() : Integer.MIN_VALUE)
+            .setInt("lowest", isChecked ? checksumRow(key) : Integer.MIN_VALUE)
             .setInt("own", key.schemaVersion())
             .setLong("version", snapshot.version())
             .setString("type", snapshot.type())
@@ -179,6 +179,10 @@ public final class StreamSnapshotsTable {
             "save a snapshot of stream '%s'",
             key.streamId())
         .thenApply(saved -> null);
+  }
+
+  private static int checksumRow(SerializedSnapshot.Key key) {
+    return -key.schemaVersion() - 1;
   }
 
   private static ByteBuffer checksum(SerializedSnapshot snapshot) {
@@ -197,7 +201,7 @@ public final class StreamSnapshotsTable {
     return find(key)
         .thenApply(
             found -> {
-              if (found.filter(Found::isChanged).isEmpty()) {
+              if (found.isEmpty() || !found.get().isChanged()) {
                 return found.map(Found::snapshot);
               }
               // No static field: PrintSchema loads this class, and must not start the logging.
@@ -212,7 +216,7 @@ public final class StreamSnapshotsTable {
 
   /** The key of a snapshot, if a row of {@link #SCAN} has its checksum. */
   public static Optional<SerializedSnapshot.Key> checkedKey(Row row) {
-    int schemaVersion = ~row.getInt("schema_version");
+    int schemaVersion = -row.getInt("schema_version") - 1;
     return schemaVersion < 0
         ? Optional.empty()
         : Optional.of(
@@ -242,7 +246,7 @@ public final class StreamSnapshotsTable {
                             key.firstVersion(),
                             key.name(),
                             key.schemaVersion(),
-                            Math.min(key.schemaVersion(), ~key.schemaVersion())),
+                            Math.min(key.schemaVersion(), checksumRow(key))),
                     () -> "read a snapshot of stream '%s'".formatted(key.streamId()))
                 .thenApply(rows -> snapshot(key, rows)));
   }

@@ -52,7 +52,7 @@ public final class CommitLogSyncCheck {
    * {@link IllegalStateException} if the start is refused.
    */
   public CompletionStage<Void> atStart(CqlSession session) {
-    CompletionStage<CommitLogSyncModes> read = look(session);
+    CompletionStage<CommitLogSyncModes> read = askNodes(session);
     return settings.requireCommitLogSync() ? read.thenAccept(this::require) : completedFuture(null);
   }
 
@@ -68,10 +68,10 @@ public final class CommitLogSyncCheck {
   public Cancellable watch(CqlSession session) {
     return system
         .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, () -> look(session), system.dispatcher());
+        .scheduleWithFixedDelay(INTERVAL, INTERVAL, () -> askNodes(session), system.dispatcher());
   }
 
-  private CompletionStage<CommitLogSyncModes> look(CqlSession session) {
+  private CompletionStage<CommitLogSyncModes> askNodes(CqlSession session) {
     return CommitLogSyncModes.read(session, settings).thenApply(this::report);
   }
 

@@ -36,7 +36,7 @@ public final class NodeQuery {
       Function<String, @Nullable String> strings,
       Function<String, @Nullable InetAddress> addresses,
       Function<String, @Nullable Map<String, String>> maps) {
-    /** {@code null} as a string if the cell is empty. */
+    /** The string "null" if the cell is empty. */
     public String string(String column) {
       return String.valueOf(strings.apply(column));
     }
@@ -57,9 +57,7 @@ public final class NodeQuery {
 
   private NodeQuery() {}
 
-  /**
-   * Fails with the driver's exceptions, or with a {@link java.util.concurrent.TimeoutException}.
-   */
+  /** Fails with the driver's exceptions, or with a {@code TimeoutException}. */
   public static CompletionStage<List<Cells>> ask(
       CqlSession session, Node node, SimpleStatement select, Duration timeout) {
     CompletableFuture<List<Cells>> rows =

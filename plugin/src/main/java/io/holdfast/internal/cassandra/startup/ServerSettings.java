@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.startup;
 
+import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.CqlSession;
@@ -23,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * The settings of one Cassandra node, from its table {@code system_views.settings}.
  *
  * <p>A node tells only its own settings. So each of the {@link QuorumNodes} is asked, all at the
- * same time.
+ * same time. {@link #describeKeyspace} uses the same form for each node's view of the schema.
  *
  * @param address the node's own address, since several nodes may be behind one proxy
  * @param coordinates whether the driver sends requests to it
- * @param values by name; {@code null} as a string if unset, and missing if this version of
- *     Cassandra has no such setting
+ * @param values by name; the string "null" if unset, and missing if this version of Cassandra has
+ *     no such setting
  * @param failure why the node could not be asked; then there are no values
  */
 public record ServerSettings(
@@ -38,6 +39,8 @@ public record ServerSettings(
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
   private static final Pattern LIMIT = Pattern.compile("([0-9]+)(B|KiB|MiB|GiB)?");
+  private static final Map<String, Long> UNIT_BYTES =
+      Map.of("KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
 
   /**
    * Reads all settings, since a list of names could itself exceed a guardrail. If no node answers,
@@ -68,7 +71,7 @@ public record ServerSettings(
 
   private static CompletionStage<List<ServerSettings>> read(
       CqlSession session, CassandraSettings settings, String cql, String column, Duration timeout) {
-    // For each page, Cassandra would make all of its several hundred rows.
+    // One page, because Cassandra builds all the several hundred rows again for each page.
     SimpleStatement select =
         SimpleStatement.newInstance(cql)
             .setConsistencyLevel(settings.consistency().level)
@@ -121,14 +124,13 @@ public record ServerSettings(
         : values;
   }
 
-  /** A count, or a size in bytes. Any other value, such as -1, is no limit. */
+  /** Parses a count, or "16MiB" as bytes. Any other value, such as -1, means no limit. */
   public static long parseLimit(@Nullable String value) {
-    Matcher matcher = LIMIT.matcher(String.valueOf(value));
+    Matcher matcher = LIMIT.matcher(requireNonNullElse(value, ""));
     if (!matcher.matches()) {
       return Long.MAX_VALUE;
     }
-    String unit = String.valueOf(matcher.group(2));
-    int shift = "BKMG".indexOf(unit.charAt(0));
-    return Long.parseLong(matcher.group(1)) << (10 * Math.max(0, shift));
+    String unit = requireNonNullElse(matcher.group(2), "");
+    return Long.parseLong(matcher.group(1)) * UNIT_BYTES.getOrDefault(unit, 1L);
   }
 }

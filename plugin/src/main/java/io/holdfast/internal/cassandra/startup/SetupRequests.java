@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends the statements that are needed at start, at the same consistency as all others. */
 public final class SetupRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final int MAX_WRITES = 20;
+  private static final int MAX_WRITE_ATTEMPTS = 20;
   private static final Duration AGREEMENT_INTERVAL = Duration.ofMillis(200);
 
   /** Below the default timeouts of calls, so that callers learn the cause. */
@@ -78,7 +78,9 @@ public final class SetupRequests {
         done = done.thenCompose(before -> awaitTables(Set.of()));
       }
       areTablesKnown = isWrite;
-      done = done.thenCompose(before -> isWrite ? writeIf(cql, MAX_WRITES) : changeSchema(cql));
+      done =
+          done.thenCompose(
+              before -> isWrite ? writeConditionally(cql, MAX_WRITE_ATTEMPTS) : changeSchema(cql));
     }
     return done.thenApply(last -> null);
   }
@@ -125,12 +127,12 @@ public final class SetupRequests {
    * If other nodes write the row at the same moment, Cassandra may time out or not know the
    * outcome. Then this runs the statement again.
    */
-  private CompletionStage<AsyncResultSet> writeIf(String cql, int attempts) {
+  private CompletionStage<AsyncResultSet> writeConditionally(String cql, int attempts) {
     return execute(cql)
         .exceptionallyCompose(
             failure ->
                 attempts > 1 && isContended(Stages.unwrap(failure))
-                    ? writeIf(cql, attempts - 1)
+                    ? writeConditionally(cql, attempts - 1)
                     : failedFuture(failure));
   }
 
@@ -144,9 +146,7 @@ public final class SetupRequests {
     return send(cql, node).exceptionallyCompose(failure -> failedFuture(explained(cql, failure)));
   }
 
-  /**
-   * The Cassandra node with the lowest id, of those that are up. Null lets the driver choose one.
-   */
+  /** The local Cassandra node with the lowest id that is up. Null lets the driver choose. */
   private @Nullable Node schemaNode() {
     return session.getMetadata().getNodes().values().stream()
         .filter(node -> node.getState() == NodeState.UP)

@@ -83,31 +83,32 @@ public final class DurableStateWrite {
 
   /** See {@code DurableStateStorage.write}. To be called once. */
   public CompletionStage<OptionalLong> run(WriteLog log) {
-    return run(log, 1);
+    return logAndStore(log, /* attempts= */ 1);
   }
 
-  private CompletionStage<OptionalLong> run(WriteLog log, int attempts) {
-    // Set when the write begins, or when it is given up. After that, it cannot begin.
-    AtomicBoolean isDecided = new AtomicBoolean();
+  private CompletionStage<OptionalLong> logAndStore(WriteLog log, int attempts) {
+    // The start of the write or the failure of the log sets this flag, whichever comes first. So
+    // a write never begins after its caller was told that nothing is stored.
+    AtomicBoolean isBegunOrGivenUp = new AtomicBoolean();
     return log.log(
             logEntry(),
             () ->
-                isDecided.compareAndSet(false, true)
-                    ? run(false, 1)
+                isBegunOrGivenUp.compareAndSet(false, true)
+                    ? store(/* inDoubt= */ false, /* attempts= */ 1)
                     : failedFuture(new StorageException("the write was given up", Effect.NONE)))
         .exceptionallyCompose(
             failure ->
-                isDecided.compareAndSet(false, true)
+                isBegunOrGivenUp.compareAndSet(false, true)
                     ? logAgain(log, Stages.unwrap(failure), attempts)
                     : failedFuture(Stages.unwrap(failure)));
   }
 
   /** Nothing is stored yet. If Cassandra gave no answer to the log, it is asked again. */
   private CompletionStage<OptionalLong> logAgain(WriteLog log, Throwable failure, int attempts) {
-    Duration jittered = Backoff.OF_WRITES.jittered(attempts);
-    return isRefused(failure) || isOver(jittered)
+    Duration backoff = Backoff.OF_WRITES.jittered(attempts);
+    return isRefused(failure) || isOver(backoff)
         ? failedFuture(StorageException.withoutEffect(failure))
-        : clocks.pause(jittered).thenCompose(passed -> run(log, attempts + 1));
+        : clocks.pause(backoff).thenCompose(passed -> logAndStore(log, attempts + 1));
   }
 
   /** Whether the first one of the failures that led to this one says that nothing was written. */
@@ -126,17 +127,18 @@ public final class DurableStateWrite {
   /**
    * @param inDoubt whether an earlier attempt may have been stored, or may still be stored
    */
-  private CompletionStage<OptionalLong> run(boolean inDoubt, int attempts) {
+  private CompletionStage<OptionalLong> store(boolean inDoubt, int attempts) {
     return attempt
         .apply(id)
         .handle(
             (stored, failure) ->
                 failure == null
                     ? outcome(stored, inDoubt || stored.wasRepeated())
-                    : repeat(Stages.unwrap(failure), inDoubt, attempts))
+                    : retry(Stages.unwrap(failure), inDoubt, attempts))
         .thenCompose(outcome -> outcome);
   }
 
+  /** Empty if this write is stored; otherwise the stored revision with which it conflicts. */
   private CompletionStage<OptionalLong> outcome(Stored stored, boolean inDoubt) {
     if (id.equals(stored.writeId())) {
       return completedFuture(OptionalLong.empty());
@@ -156,15 +158,15 @@ public final class DurableStateWrite {
     return completedFuture(OptionalLong.of(stored.revision()));
   }
 
-  private CompletionStage<OptionalLong> repeat(Throwable failure, boolean inDoubt, int attempts) {
+  private CompletionStage<OptionalLong> retry(Throwable failure, boolean inDoubt, int attempts) {
     if (!(failure instanceof StorageException known)
         || (known.effect() == Effect.NONE && !inDoubt)) {
       return failedFuture(failure);
     }
-    Duration jittered = Backoff.OF_WRITES.jittered(attempts);
-    return isOver(jittered)
+    Duration backoff = Backoff.OF_WRITES.jittered(attempts);
+    return isOver(backoff)
         ? failedFuture(unknown(String.valueOf(known.getMessage()), known))
-        : clocks.pause(jittered).thenCompose(passed -> run(true, attempts + 1));
+        : clocks.pause(backoff).thenCompose(passed -> store(/* inDoubt= */ true, attempts + 1));
   }
 
   private StorageException unknown(String reason, @Nullable Throwable cause) {

@@ -85,8 +85,8 @@ public final class DurableStatesTable {
               + " WHERE token(persistence_id) >= token(?)");
 
   /**
-   * The second condition holds whenever the first one does. It is there because the answer has the
-   * columns of the conditions.
+   * The condition on {@code write_id} only makes Cassandra return that column if the write is not
+   * applied. A retry recognizes its own earlier attempt by it.
    */
   private static final TableStatement UPDATE =
       DEFINITION.statement(
@@ -242,7 +242,7 @@ public final class DurableStatesTable {
                     : stored(answer));
   }
 
-  /** Null if there is none, as in the table. */
+  /** The previous revision as the table has it: null before the first. */
   private static @Nullable Long before(long revision) {
     return revision == 1 ? null : revision - 1;
   }
@@ -279,7 +279,7 @@ public final class DurableStatesTable {
             statements
                 .get(REFUSE)
                 .bind(
-                    write.epoch(),
+                    write.epoch(), // a state's entry has the write's number here
                     latest.state() == null,
                     write.persistenceId(),
                     before(latest.revision() + 1)),

@@ -107,6 +107,7 @@ public final class SubjectKeysTable {
                 result.wasApplied() ? key : key(requireNonNull(result.one(), "the stored key")));
   }
 
+  /** Returns whether the subject ever had a key. */
   public CompletionStage<Boolean> erase(String subject) {
     return write("erase", ERASE, subject, Instant.now(), subject)
         .thenCompose(

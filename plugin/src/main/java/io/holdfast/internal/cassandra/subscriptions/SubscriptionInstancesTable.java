@@ -27,8 +27,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code subscription_instances}. Only conditional statements write it, apart from the
- * rows of pulses.
+ * The table {@code subscription_instances}: the owner and the progress of each instance.
+ *
+ * <p>The idle instances of a node do not each report that they are alive. They name one
+ * <em>pulse</em>, a row in which the node regularly writes the time: a <em>beat</em>. Beats are the
+ * only writes without a condition.
  */
 public final class SubscriptionInstancesTable {
   public static final TableDefinition DEFINITION =
@@ -87,10 +90,10 @@ public final class SubscriptionInstancesTable {
           "SELECT name, owner, generation, feed_offset, state, attempts, error, reported_at, pulse"
               + " FROM %s.subscription_instances WHERE name IN ? AND instance = ?");
 
-  /** The number of the row of a pulse, whose id is the name. */
+  /** The {@code instance} of a pulse's row. Its {@code name} is the pulse's id. */
   private static final int PULSE = -2;
 
-  /** The number of the row whose owner may replay parked events. */
+  /** The {@code instance} of the row whose owner may replay parked events. */
   private static final int REPLAYS = -1;
 
   private record BeatRead(String pulse, CompletableFuture<Optional<Instant>> beat) {}
@@ -179,9 +182,10 @@ public final class SubscriptionInstancesTable {
             "read the instances of subscriptions",
             row -> {
               UUID owner = row.getUuid("owner");
-              return owner != null
-                  && name.equals(row.getString("name"))
-                  && owners.put(row.getInt("instance"), owner) == null;
+              if (owner != null && name.equals(row.getString("name"))) {
+                owners.put(row.getInt("instance"), owner);
+              }
+              return true; // the scan's own result is not used
             })
         .all()
         .thenApply(all -> owners);

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.subscriptions;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table {@code subscriptions}, which only conditional statements write. If a change gets no
  * certain answer, its result is read. If the change is not visible then, the operation fails, and
- * the change may still take effect.
+ * the change may still take effect. A <em>generation</em> lasts until the next reset or rescaling.
  */
 public final class SubscriptionsTable {
   public static final TableDefinition DEFINITION =
@@ -215,9 +215,7 @@ public final class SubscriptionsTable {
         .thenApply(now -> now.filter(row -> row.generation().equals(generation)).isPresent());
   }
 
-  /**
-   * Replaces the next number of instances, where 0 is none. Returns false if the row has changed.
-   */
+  /** Replaces the next number of instances; 0 is none. Returns false if the row has changed. */
   public CompletionStage<Boolean> setNextInstances(
       String name, UUID generation, int before, int next) {
     return applied(send("rescale", name, SET_NEXT, orNull(next), name, generation, orNull(before)));
@@ -265,6 +263,7 @@ public final class SubscriptionsTable {
     return answer.thenApply(AsyncResultSet::wasApplied);
   }
 
+  /** Makes a change. If it fails, it still counts as applied if a read shows its effect. */
   private static CompletionStage<Boolean> confirmed(
       Supplier<CompletionStage<Boolean>> change, Supplier<CompletionStage<Boolean>> isDone) {
     return change
@@ -273,11 +272,7 @@ public final class SubscriptionsTable {
             failure ->
                 isDone
                     .get()
-                    .thenCompose(
-                        done ->
-                            done
-                                ? completedFuture(true)
-                                : CompletableFuture.failedFuture(failure)));
+                    .thenCompose(done -> done ? completedFuture(true) : failedFuture(failure)));
   }
 
   private CompletionStage<AsyncResultSet> send(

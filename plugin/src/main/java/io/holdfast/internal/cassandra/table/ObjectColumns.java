@@ -40,11 +40,7 @@ public final class ObjectColumns {
     return requireNonNullElse(row.getString(column), "");
   }
 
-  /**
-   * The bytes of a column.
-   *
-   * @param value the value of a column; null if the column is unset
-   */
+  /** The bytes of a column's value; empty if the column is unset. */
   public static ByteString bytes(@Nullable ByteBuffer value) {
     return value == null ? ByteString.emptyByteString() : ByteString.fromByteBuffer(value);
   }

@@ -31,7 +31,8 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
   private static final int ROW_OVERHEAD = 512;
 
   /**
-   * Sizes a page.
+   * Sizes a page from three row sizes in bytes. The first page of a reader is small; later ones
+   * have as many of its rows as fit into {@link #BYTES}.
    *
    * @param largest the largest possible row, unless larger ones were read
    * @param lately the largest row that any reader has met recently; 0 for none
@@ -64,10 +65,10 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return (int) Math.max(few, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / lately));
   }
 
-  /** An unknown row counts as the largest one, or as half of it if recent rows were small. */
+  /** The room for a requested row: the recent size with growth, within 50–100% of the largest. */
   static long inFlight(long largest, long recent) {
-    long unknown = Math.max(largest, recent);
-    return recent == 0 ? unknown : Math.min(unknown, Math.max(GROWTH * recent, unknown / 2));
+    long worstCase = Math.max(largest, recent);
+    return recent == 0 ? worstCase : Math.min(worstCase, Math.max(GROWTH * recent, worstCase / 2));
   }
 
   /** Rows that have arrived count twice: their bytes, and the objects that are made of them. */
@@ -80,11 +81,12 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
     return held(rows, bytes) <= room && (rows == 1 || bytes <= BYTES);
   }
 
-  /** The room to ask for. On a busy node, a long read waits for a sixteenth of the budget. */
+  /** The room to ask for. A large page may begin, with fewer rows, at 1/16 of the budget. */
   public Need need(long budgetBytes) {
-    long all = rows * rowBytes;
+    long pageBytes = rows * rowBytes;
     return new Need(
-        Math.max(rowBytes, Math.min(all, budgetBytes / 16)), Math.max(all, largestBytes));
+        Math.max(rowBytes, Math.min(pageBytes, budgetBytes / 16)),
+        Math.max(pageBytes, largestBytes));
   }
 
   /** How many rows to request with this much room; at least 1. */

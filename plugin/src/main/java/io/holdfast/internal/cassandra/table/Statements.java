@@ -21,14 +21,10 @@ public final class Statements {
 
   public static CompletionStage<Statements> prepare(
       CqlSession session, CassandraSettings settings, List<TableDefinition> tables) {
-    return prepare(session, settings, tables, false);
+    return prepare(session, settings, tables, /* scans= */ false);
   }
 
-  /**
-   * Prepares the statements of the tables.
-   *
-   * @param scans whether to prepare the statements of {@code KeyspaceReader} as well
-   */
+  /** With {@code scans}, also prepares the statements of {@code KeyspaceReader}. */
   public static CompletionStage<Statements> prepare(
       CqlSession session, CassandraSettings settings, List<TableDefinition> tables, boolean scans) {
     Map<TableStatement, PreparedStatement> prepared = new HashMap<>();
