@@ -171,6 +171,34 @@ final class BrowserTab {
             .formatted(quote("#" + fragment)));
   }
 
+  /**
+   * Runs an action while the browser holds some requests back, and sends them afterwards.
+   *
+   * @param pattern of their URLs; {@code *} stands for any characters
+   */
+  void whileHolding(String pattern, Runnable action) {
+    call("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
+    try {
+      action.run();
+    } finally {
+      call("Fetch.disable", Map.of());
+    }
+  }
+
+  /** The texts of the view's buttons that cannot be clicked now. */
+  List<String> disabledButtons() {
+    return texts("main button:disabled");
+  }
+
+  /** The text of each element that matches. */
+  List<String> texts(String selector) {
+    List<String> texts = new ArrayList<>();
+    evaluate(
+            "[...document.querySelectorAll(%s)].map(e => e.textContent)".formatted(quote(selector)))
+        .forEach(text -> texts.add(text.asText()));
+    return texts;
+  }
+
   void moveMouseAway() {
     call("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
   }
