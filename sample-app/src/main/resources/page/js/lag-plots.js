@@ -29,7 +29,7 @@ export function lagPlots(name, signal) {
     const now = { at: new Date().toISOString(), events: instances.map(({ lag }) => lag.events), millis: instances.map(({ lag }) => lag.millis) };
     const series = (valueOf) =>
       instances.map(({ instance }, at) => ({
-        name: `instance ${instance}:`,
+        name: `instance ${instance}`,
         className: `node${(at % 6) + 1}`,
         // A node could not read the lag where there is none.
         points: [...points, now].map((point) => [Date.parse(point.at), point.events.length > at ? valueOf(point, at) : null]),

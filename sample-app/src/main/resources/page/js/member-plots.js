@@ -9,9 +9,12 @@ const EVERY_MILLIS = 2000;
 
 /** Plots with a line for each member; `look(members)` brings them up to date, if it is time to. */
 export function memberPlots(signal) {
-  const throughput = plot("Appends by node", "per second");
-  const median = plot("Latency, p50", "ms");
-  const latency = plot("Latency, p99", "ms");
+  const throughput = plot("Appends by node", "per second", {
+    suffix: "/s",
+    note: "Successful appends that each node received over HTTP, whichever node owns the stream. A batch or transaction counts once. Imports are included; commands to orders are not.",
+  });
+  const median = plot("Latency, p50", "ms", { suffix: " ms" });
+  const latency = plot("Latency, p99", "ms", { suffix: " ms" });
   let next = 0;
   const all = [throughput, median, latency];
   signal.addEventListener("abort", () => all.forEach((one) => one.close()));

@@ -15,7 +15,7 @@ export function remember(members) {
     const isItsOwn = httpAddress && addresses.indexOf(httpAddress) === addresses.lastIndexOf(httpAddress);
     if (isItsOwn) names.set(address, short(httpAddress));
   }
-  others = members.filter((member) => !member.self && member.status === "Up").map((member) => ({ name: nodeName(member.address), page: pageOf(member) }));
+  others = sortedByName(members).filter((member) => !member.self && member.status === "Up").map((member) => ({ name: nodeName(member.address), page: pageOf(member) }));
   heard();
 }
 
@@ -36,6 +36,9 @@ export function nodeClass(address) {
 
 /** A node is named by its HTTP address, which the terminal prints; by its cluster address until that is known. */
 export const nodeName = (address) => names.get(address) ?? short(address);
+
+/** The members in the order of the names that the page shows. */
+export const sortedByName = (members) => members.toSorted((a, b) => nodeName(a.address).localeCompare(nodeName(b.address), undefined, { numeric: true }));
 
 /** An address without what all have in common. */
 export const short = (address) => String(address).replace(/^.*@/, "").replace(/^https?:\/\//, "").replace(/\/$/, "");

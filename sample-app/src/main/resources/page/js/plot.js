@@ -15,7 +15,10 @@ function ceiling(value) {
   return power * [1, 2, 2.5, 5, 10].find((step) => step * power >= value);
 }
 
-const told = (value) => (value === null ? "–" : fine(value));
+const told = (value, suffix = "") => (value === null ? "–" : fine(value) + suffix);
+
+/** The value is set apart, because the name of a node ends with digits, too. */
+export const legendEntry = (name, value, className) => h("span", { class: className }, `${name}: `, h("b", {}, value));
 
 /** The points between the gaps. */
 function parts(points) {
@@ -27,12 +30,15 @@ function parts(points) {
   return all.filter((part) => part.length > 0);
 }
 
-/** A figure titled `title`; `update(series)` takes `[{name, className, points: [[millis, value or null for a gap]…]}]`. */
-export function plot(title, unit) {
+/**
+ * A figure titled `title`; `update(series)` takes `[{name, className, points: [[millis, value or null for a gap]…]}]`.
+ * `suffix` follows each value in the legend, and `note` says what is measured.
+ */
+export function plot(title, unit, { suffix, note } = {}) {
   const now = h("span", { class: "now" });
   const place = h("div", {});
   const legend = h("div", { class: "legend" });
-  const element = h("figure", { class: "card" }, h("figcaption", { class: "plot-head" }, h("h2", {}, title), now), place, legend);
+  const element = h("figure", { class: "card" }, h("figcaption", { class: "plot-head" }, h("h2", {}, title), now), place, legend, note && h("p", { class: "hint" }, note));
   let drawn = [];
   let pointed = null;
   place.addEventListener("pointermove", (event) => {
@@ -75,11 +81,11 @@ export function plot(title, unit) {
       }
       const nearest = points.reduce((best, point) => (Math.abs(point[0] - at) < Math.abs(best[0] - at) ? point : best));
       if (nearest[1] !== null) content.push(svg("circle", { class: `dot ${className}`, cx: x(nearest[0]), cy: y(nearest[1]), r: 3 }));
-      shown.push({ className, value: told(nearest[1]), text: `${name} ${told(nearest[1])}` });
+      shown.push({ name, className, value: nearest[1] });
     }
-    now.textContent = shown.length === 1 ? `${shown[0].value} ${unit}` : unit;
-    show(legend, shown.length > 1 && shown.map(({ className, text }) => h("span", { class: className }, text)));
-    const label = `${title}, ${unit}: ${shown.map(({ text }) => text).join(", ")}`;
+    now.textContent = shown.length === 1 ? `${told(shown[0].value)} ${unit}` : unit;
+    show(legend, shown.length > 1 && shown.map(({ name, className, value }) => legendEntry(name, told(value, suffix), className)));
+    const label = `${title}, ${unit}: ${shown.map(({ name, value }) => `${name}: ${told(value)}`).join(", ")}`;
     show(place, svg("svg", { class: "plot", viewBox: `0 0 ${width} ${HEIGHT}`, role: "img", "aria-label": label }, content));
   }
 

@@ -7,7 +7,8 @@ import { followersCard } from "../followers-card.js";
 import { showHealth } from "../health.js";
 import { memberCard } from "../member-card.js";
 import { memberPlots } from "../member-plots.js";
-import { nodeClass, nodeName } from "../nodes.js";
+import { nodeClass, nodeName, sortedByName } from "../nodes.js";
+import { legendEntry } from "../plot.js";
 import { storyCard } from "../story-card.js";
 import { watched } from "../watch.js";
 
@@ -67,7 +68,7 @@ export function clusterView(root, { query, signal }) {
   }
 
   function showCluster({ members: found, shards: { total, stale }, demoMode }) {
-    nodes = found.sort((a, b) => a.address.localeCompare(b.address, undefined, { numeric: true }));
+    nodes = sortedByName(found);
     const up = nodes.filter((node) => node.status === "Up" && node.reachable);
     state.textContent = `${plural(up.length, "node")} up · ${plural(nodes.reduce((sum, node) => sum + (node.shards ?? 0), 0), "shard")} of ${number(total)} active${stale ? " as last known; a node does not answer" : ""}`;
     showCards(demoMode);
@@ -100,7 +101,12 @@ export function clusterView(root, { query, signal }) {
       shards,
       h("h2", {}, "Shards"),
       bar,
-      h("div", { class: "legend" }, nodes.map((node) => h("span", { class: nodeClass(node.address) }, `${nodeName(node.address)} ${node.shards}`)), idle > 0 && h("span", {}, `not active ${idle}`)),
+      h(
+        "div",
+        { class: "legend" },
+        nodes.map((node) => legendEntry(nodeName(node.address), plural(node.shards ?? 0, "shard"), nodeClass(node.address))),
+        idle > 0 && legendEntry("not active", plural(idle, "shard")),
+      ),
     );
   }
 }

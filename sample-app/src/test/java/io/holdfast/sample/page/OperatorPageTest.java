@@ -2,6 +2,7 @@
 package io.holdfast.sample.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.sample.http.ApiCluster;
 import java.util.Locale;
@@ -154,6 +155,37 @@ class OperatorPageTest extends PageFixture {
     tab.untilText("main", "owned-1shard ");
     tab.until(
         "[...document.querySelectorAll('main .member')].some(member => member.ariaLabel === document.querySelector('main .log code').textContent)");
+  }
+
+  /** The page names nodes by their HTTP addresses, whose order is here the opposite one. */
+  @Test
+  void sortsNodesByNameAndExplainsTheirFigures() {
+    show("/transfer");
+    tab.untilText("main h1", "Import");
+    alterPage(
+        """
+        { const send = fetch;
+          fetch = async (path, options) => {
+            const answer = await send(path, options);
+            if (path !== '/api/cluster' || !answer.ok) return answer;
+            const cluster = await answer.json();
+            cluster.members
+              .sort((a, b) => a.address.localeCompare(b.address, undefined, {numeric: true}))
+              .forEach((member, at) => (member.httpAddress = `http://127.0.0.1:${10000 - at}`));
+            return Response.json(cluster);
+          }; } 0\
+        """);
+    tab.changeFragment("/cluster");
+
+    untilTextsMatch("main .member .name > :first-child", ".+:9999,.+:10000");
+    untilTextsMatch("main .shards + .legend > [class]", ".+:9999: .+ shards?,.+:10000: .+ shards?");
+    untilTextsMatch("main figure:first-child .legend > *", ".+:9999: .+/s,.+:10000: .+/s");
+    assertThat(tab.text("main figure")).contains("that each node received over HTTP");
+    picture("cluster-figures", 900);
+  }
+
+  private static void untilTextsMatch(String selector, String pattern) {
+    await().untilAsserted(() -> assertThat(String.join(",", tab.texts(selector))).matches(pattern));
   }
 
   @Test
