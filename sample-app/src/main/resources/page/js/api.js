@@ -3,13 +3,18 @@
 
 import { parseExactly } from "./json.js";
 
+const TITLES = new Map([
+  ["urn:holdfast:problem:damaged-data", "Damaged data"],
+  ["urn:holdfast:problem:unreadable-event", "Unreadable event"],
+]);
+
 /** An answer that says no: an RFC 9457 problem, or what is known where no answer came. */
 export class ApiError extends Error {
   constructor(status, problem, title) {
     super(problem.detail ?? title);
     this.status = status;
     this.problem = problem;
-    this.title = problem.type === "urn:holdfast:problem:damaged-data" ? "Damaged data" : (problem.title ?? title);
+    this.title = TITLES.get(problem.type) ?? problem.title ?? title;
   }
 }
 

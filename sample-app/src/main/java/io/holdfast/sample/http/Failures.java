@@ -33,7 +33,8 @@ final class Failures {
   private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
   private static final Pattern CAUSE =
-      Pattern.compile("(cannot be (?:read|stored|serialized)(?: as JSON)?): .*", Pattern.DOTALL);
+      Pattern.compile(
+          "(cannot be (?:read|stored|serialized)(?: as JSON)?)(?: as \\S+)?: .*", Pattern.DOTALL);
 
   private Failures() {}
 

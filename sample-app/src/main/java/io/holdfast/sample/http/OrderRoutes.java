@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.sample.orders.OrderCommand;
 import io.holdfast.sample.orders.OrderExpiry;
@@ -255,10 +256,30 @@ final class OrderRoutes extends Responder {
       return Problem.rejected(422, "order-refused", String.valueOf(refused.getMessage()));
     } else if (failure instanceof ClassCastException) {
       return Problem.rejected(422, "no-order", "the stream has an event that no order has");
+    } else if (failure instanceof UnreadableEventException event) {
+      return unreadable(event);
     } else if (failure instanceof RejectedException
         && failure.getCause() instanceof SerializationException unreadable) {
       return Failures.unreadable(unreadable);
     }
     return Failures.problem(failure);
+  }
+
+  /** Names the event and its field. The serializer's message is about this program's classes. */
+  private static Problem unreadable(UnreadableEventException event) {
+    String detail =
+        "event %s (type '%s') cannot be read as an event of an order%s"
+            .formatted(event.version(), event.type(), wrongField(event));
+    return Problem.rejected(422, "unreadable-event", detail).with("version", event.version());
+  }
+
+  private static String wrongField(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()) {
+        return ": field '%s' is missing, unknown, or of a wrong type"
+            .formatted(OrderJson.path(mapping));
+      }
+    }
+    return "";
   }
 }

@@ -364,6 +364,25 @@ class PageTest extends PageFixture {
   }
 
   @Test
+  void saysWhichEventOfAnOrderCannotBeRead() {
+    // The list of orders ignores both types, so it parks nothing that other tests would see.
+    append("order-unreadable", "PaymentTerm", "{}");
+    append("order-foreign", "Noted", "{}");
+
+    show("/orders/order-unreadable");
+    tab.untilText("main .failure", "rejected");
+    assertThat(tab.text("main .failure p"))
+        .matches(
+            "event 1 \\(type 'PaymentTerm'\\) cannot be read as an event of an order: field '\\w+' is missing, unknown, or of a wrong type");
+    assertThat(tab.text("main .failure h2")).startsWith("Unreadable event");
+    picture("order-unreadable", 400);
+
+    show("/orders/order-foreign");
+    tab.untilText("main .failure", "rejected");
+    assertThat(tab.text("main .failure p")).isEqualTo("the stream has an event that no order has");
+  }
+
+  @Test
   void showsAnUnpaidOrderCancelledWithoutAReload() {
     show("/orders");
     tab.until("document.querySelector('main .empty, main table')");
@@ -403,6 +422,7 @@ class PageTest extends PageFixture {
         .isEqualTo("read 300 appended 300 there already 0 failed 0");
     tab.clickButton("Import");
     tab.untilText("main .counts", "there already300");
+    tab.untilText("main", "Done");
     tab.fill("main [name=prefix]", "imported-");
     tab.clickButton("Export");
     tab.untilText("main", "300 events, ");
