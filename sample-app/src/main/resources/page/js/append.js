@@ -6,6 +6,7 @@ import { dialog } from "./dialog.js";
 import { h, show, toast } from "./dom.js";
 import { number, plural } from "./format.js";
 import { eventRow } from "./event-row.js";
+import { parseTags, tagsInput } from "./tags.js";
 
 /** Asks for an event and appends it; `version` is the one that the reader has seen. */
 export function appendDialog({ streamId = "", version = 0, onAppended, onReload }) {
@@ -14,6 +15,7 @@ export function appendDialog({ streamId = "", version = 0, onAppended, onReload 
   const shown = stream.value;
   const target = () => (stream.value === shown ? streamId : stream.value);
   const type = h("input", { name: "type", required: true, placeholder: "NoteAdded", spellcheck: "false", autocapitalize: "off" });
+  const tags = tagsInput({ placeholder: "none, or customer:c3, urgent" });
   const data = jsonField("data", '{\n  "text": ""\n}');
   const metadata = jsonField("metadata", "{}");
   metadata.input.style.minHeight = "60px";
@@ -39,6 +41,7 @@ export function appendDialog({ streamId = "", version = 0, onAppended, onReload 
     content: [
       h("label", {}, h("span", {}, "Stream"), stream),
       h("label", {}, h("span", {}, "Type"), type),
+      h("label", {}, h("span", {}, "Tags, separated by commas"), tags),
       h("label", {}, h("span", {}, "Payload, JSON"), data.input, data.hint),
       h("details", {}, h("summary", { class: "hint" }, "Metadata"), metadata.input, metadata.hint),
       h("div", {}, h("span", { class: "label" }, "Expected version"), h("div", { class: "row" }, h("div", { class: "grow" }, kind), exactField)),
@@ -62,13 +65,13 @@ export function appendDialog({ streamId = "", version = 0, onAppended, onReload 
   async function submit() {
     if (!data.check() || !metadata.check()) return false;
     // The texts as they were typed: no number loses a digit on the way.
-    const event = `"type":${JSON.stringify(type.value)},"data":${data.input.value},"metadata":${metadata.input.value}}`;
+    const event = `"type":${JSON.stringify(type.value)},"tags":${JSON.stringify(parseTags(tags.value))},"data":${data.input.value},"metadata":${metadata.input.value}}`;
     if (sent !== target() + event) id = newId();
     sent = target() + event;
     try {
       const result = await post(streamPath(target()), `{"id":"${id}",${event}`, { headers: precondition() });
       toast(`${result.repeated ? "Already stored as" : "Appended as"} version ${number(result.currentVersion)}`);
-      onAppended?.(target());
+      onAppended?.(target(), result.currentVersion);
       return true;
     } catch (error) {
       if (error.problem?.outcome !== "conflict") throw error;

@@ -8,6 +8,8 @@ import { eventHref, eventRow, streamHref } from "../event-row.js";
 import { DAY_MILLIS, number, plural } from "../format.js";
 import { membersKnown, nodeName } from "../nodes.js";
 import { follow } from "../sse.js";
+import { streamFilter } from "../stream-filter.js";
+import { parseTags, tagsInput } from "../tags.js";
 
 const PAGE = 50;
 
@@ -15,7 +17,9 @@ const PAGE = 50;
 export function streamView(root, { id, query, signal }) {
   let reverse = !query.has("oldest");
   let version = 0;
+  let unlisted = 0; // a version that the reader knows without the list, such as that of their own append
   let info = null;
+  let filter;
   let following = null;
   let came = null; // the events that came while a page is read; they belong behind it
   let load = new AbortController();
@@ -29,11 +33,12 @@ export function streamView(root, { id, query, signal }) {
   const order = h("button", { onclick: turn });
   const live = h("button", { "data-key": "f", "aria-pressed": "false", disabled: true, onclick: toggleLive }, "Follow");
   const appending = h("button", { class: "main", "data-key": "n", onclick: append }, "Append");
-  const changing = h("button", { disabled: true, onclick: () => changeDialog(info, { onChange: restart }) }, "Delete, limit, close …");
+  const changing = h("button", { onclick: change }, "Delete, limit, close …");
   const begin = h("input", { type: "number", name: "at", min: "1", step: "1", value: query.get("at") ?? "", placeholder: "any" });
   const at = h("input", { type: "datetime-local", name: "time", step: "1" });
   const types = h("datalist", { id: "types" });
   const type = h("input", { type: "search", name: "type", value: query.get("type") ?? "", placeholder: "all", list: "types", spellcheck: "false", autocapitalize: "off" });
+  const tags = tagsInput({ type: "search", value: query.get("tags") ?? "", placeholder: "any, or a, b" });
   const list = h("div", { class: "events" });
   const more = h("div", { class: "more" });
   const place = h("div", {}, list, more);
@@ -57,9 +62,10 @@ export function streamView(root, { id, query, signal }) {
     h(
       "form",
       { class: "controls", onsubmit: (event) => (event.preventDefault(), jump()) },
-      h("label", { class: "grow" }, h("span", {}, "From version"), begin),
+      h("label", { class: "grow short" }, h("span", {}, "From version"), begin),
       h("label", { class: "grow" }, h("span", {}, "or recorded at"), at),
       h("label", { class: "grow" }, h("span", {}, "Event type"), type, types),
+      h("label", { class: "grow" }, h("span", {}, "With all these tags"), tags),
       h("button", { type: "submit" }, "Show"),
       h("button", { type: "button", onclick: openEvent }, "Open event"),
     ),
@@ -73,10 +79,14 @@ export function streamView(root, { id, query, signal }) {
     if (begin.value && following) toggleLive();
     load.abort();
     load = new AbortController();
+    // Both send the version as a condition, and it is not known until the stream has loaded.
+    appending.disabled = true;
+    changing.disabled = true;
+    filter = streamFilter(type.value, parseTags(tags.value));
     order.textContent = reverse ? "Oldest first" : "Newest first";
-    history.replaceState(null, "", withQuery(streamHref(id), { at: begin.value, type: type.value, oldest: !reverse }));
+    history.replaceState(null, "", withQuery(streamHref(id), { at: begin.value, type: type.value, tags: tags.value, oldest: !reverse }));
     show(place, loading());
-    page(begin.value || undefined, true);
+    return page(begin.value || undefined, true);
   }
 
   async function jump() {
@@ -91,8 +101,9 @@ export function streamView(root, { id, query, signal }) {
 
   /** The version of the first event at a time or later. It is found by halves. */
   async function versionAt(millis) {
-    let first = info?.firstVersion ?? 1;
-    let last = version + 1;
+    const stream = await readInfo(signal);
+    let first = stream.firstVersion;
+    let last = stream.version + 1;
     while (first < last) {
       const middle = Math.floor((first + last) / 2);
       const { events } = await get(withQuery(streamPath(id), { fromVersion: middle, limit: 1 }), { signal });
@@ -108,8 +119,8 @@ export function streamView(root, { id, query, signal }) {
     came ??= [];
     show(more);
     try {
-      const reading = getExactly(withQuery(streamPath(id), { ...range, reverse, type: type.value, limit: PAGE }), { signal: loadSignal });
-      const [read] = await Promise.all([reading, isFirst && loadInfo(loadSignal)]);
+      const reading = getExactly(withQuery(streamPath(id), { ...range, reverse, ...filter.parameters, limit: PAGE }), { signal: loadSignal });
+      const read = await (isFirst ? withInfo(reading, loadSignal) : reading);
       if (loadSignal.aborted) return;
       if (isFirst) show(list);
       // With the newest first, a later page does not have the events that came since the first one.
@@ -127,11 +138,20 @@ export function streamView(root, { id, query, signal }) {
   }
 
   /** Whether it is closed, and what it keeps. */
-  async function loadInfo(loadSignal) {
-    info = await get(`${streamPath(id)}/info`, { signal: loadSignal });
+  function readInfo(own) {
+    return get(`${streamPath(id)}/info`, { signal: own });
+  }
+
+  /** Waits for the first page and the info, and then allows changes, even if the events cannot be read. */
+  async function withInfo(reading, loadSignal) {
+    const [stream, isRead] = await Promise.all([readInfo(loadSignal), reading.then(() => true, () => false)]);
+    loadSignal.throwIfAborted();
+    info = stream;
+    if (!isRead) unlisted = info.version;
     changing.disabled = false;
     appending.disabled = info.closed;
     appending.title = info.closed ? "The stream is closed" : "";
+    return reading;
   }
 
   function showPage({ events, continueFrom }) {
@@ -148,18 +168,18 @@ export function streamView(root, { id, query, signal }) {
     const shown = list.children.length;
     if (continueFrom != null) {
       // Something rare: the server has gone through many versions, and goes on where it stopped.
-      if (type.value && events.length === 0) {
+      if (filter.isSet && events.length === 0) {
         const rest = page(continueFrom);
         show(more, `Searching from version ${number(continueFrom)} …`);
         return rest;
       }
-      const count = type.value || begin.value ? plural(shown, "event") : `${number(shown)} of ${number(version)}`;
+      const count = filter.isSet || begin.value ? plural(shown, "event") : `${number(shown)} of ${number(version)}`;
       show(more, count, h("button", { onclick: () => page(continueFrom) }, "More events"));
     } else if (shown === 0) show(place, nothing());
   }
 
   function nothing() {
-    if (type.value) return empty("No such event", `None of the events from there on is of type “${type.value}”. The filter is case-sensitive.`);
+    if (filter.isSet) return empty("No such event", `None of the events from there on ${filter.description}. The filter is case-sensitive.`);
     if (Number(begin.value) > version) return empty("No events yet", `The stream is at version ${number(version)}.`);
     if (info.closed) return empty("No events", "They were deleted, and the stream is closed: it can never have an event again.");
     return empty("No events", `They were deleted; the next event has version ${number(version + 1)}.`);
@@ -240,7 +260,7 @@ export function streamView(root, { id, query, signal }) {
   function arrived(event) {
     if (came) return came.push(event);
     if (event.version <= version) return;
-    const isShown = !type.value || event.type === type.value;
+    const isShown = filter.matches(event);
     if (version === 0 || (isShown && !list.isConnected)) show(place, list, more);
     version = event.version;
     showState();
@@ -253,6 +273,24 @@ export function streamView(root, { id, query, signal }) {
   }
 
   function append() {
-    appendDialog({ streamId: id, version, onAppended: () => (following ? null : restart()), onReload: restart });
+    appendDialog({ streamId: id, version: Math.max(version, unlisted), onAppended, onReload: restart });
+  }
+
+  function onAppended(streamId, currentVersion) {
+    if (streamId === id) unlisted = currentVersion;
+    if (!following) restartAfterDialog(appending);
+  }
+
+  /** Events may have come since the info was read, and a limit may then have deleted others. */
+  function change() {
+    const latest = Math.max(info.version, version, unlisted);
+    const firstVersion = Math.max(info.firstVersion, latest - (info.maxCount ?? Infinity) + 1);
+    changeDialog({ ...info, version: latest, firstVersion }, { onChange: () => restartAfterDialog(changing) });
+  }
+
+  /** A dialog cannot return the focus to its button while that is disabled. */
+  async function restartAfterDialog(button) {
+    await restart();
+    if (document.activeElement === document.body) button.focus({ preventScroll: true });
   }
 }
