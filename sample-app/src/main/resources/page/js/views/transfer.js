@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 import { getToken, open, problem, withQuery } from "../api.js";
-import { busy, failure, h, show } from "../dom.js";
+import { h, show } from "../dom.js";
 import { bytes, duration, number, plural } from "../format.js";
+import { transferCard } from "../transfer-card.js";
 
 const NEW_LINE = 10;
 /** An export has such a line for each stream that it could not read. */
 const PROBLEM_LINE = '\n{"problem":';
+
+const importCard = transferCard("Import", importer);
+const exportCard = transferCard("Export", exporter);
 
 /** Import and export of CloudEvents in JSON. */
 export function transferView(root, { signal }) {
   show(
     root,
     h("div", { class: "head" }, h("div", {}, h("h1", {}, "Import and export"), h("p", {}, "CloudEvents as JSON lines, an array or single objects, plain or gzip: the subject of an event is its stream."))),
-    h("div", { class: "two" }, importer(signal), exporter(signal)),
+    h("div", { class: "two" }, importCard(signal), exportCard(signal)),
   );
 }
 
-function importer(signal) {
+function importer(run) {
   const file = h("input", { type: "file", name: "file", required: true, accept: ".ndjson,.jsonl,.json,.gz,.gzip,.txt,.log", "aria-label": "File" });
   const result = h("div", { "aria-live": "polite" });
   const start = h("button", { class: "main", type: "submit" }, "Import");
@@ -35,7 +39,7 @@ function importer(signal) {
         onsubmit: (event) => {
           event.preventDefault();
           const dryRun = event.submitter === check;
-          busy(dryRun ? check : start, () => upload(file.files[0], { dryRun, strict: strict.checked, defaultStream: defaultStream.value }, signal, result)).catch((error) => show(result, failure(error)));
+          run(dryRun ? check : start, result, () => upload(file.files[0], { dryRun, strict: strict.checked, defaultStream: defaultStream.value }, result));
         },
       },
       h("div", { class: "row" }, h("div", { class: "grow" }, file), start, check),
@@ -47,11 +51,12 @@ function importer(signal) {
 }
 
 /** Sends the file and shows the lines of progress. XMLHttpRequest tells how much was sent, which fetch does not. */
-function upload(file, query, signal, place) {
+function upload(file, query, place) {
   const { dryRun } = query;
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
-    const bar = h("progress", { max: file.size || 1, value: 0, "aria-label": "Sent" });
+    // It has no value until the node has counted the events of the whole log.
+    const bar = h("progress", { "aria-label": dryRun ? "Events compared" : "Events stored" });
     const text = h("p", { class: "hint" }, "Sending …");
     const counts = h("dl", { class: "counts" });
     const failures = h("div", {});
@@ -69,27 +74,35 @@ function upload(file, query, signal, place) {
       if (last.skipped > 0) shown.push(["left out", last.skipped]);
       show(counts, shown.map(([name, count]) => h("div", {}, h("dt", {}, name), h("dd", {}, number(count ?? 0)))));
       if (last.read === 0 && !last.done) text.textContent = `Checked ${plural(last.checked, "event")}`;
-      else if (last.elapsedMillis > 0) text.textContent = `${duration(last.elapsedMillis)} · ${plural(Math.round((last.read * 1000) / last.elapsedMillis), "event")} a second`;
+      else showStored(last);
+    }
+
+    /** The count `read` is no measure: a strict import reads all events before it stores any. */
+    function showStored({ checked, appended, repeated, elapsedMillis }) {
+      const stored = appended + repeated;
+      bar.max = checked || 1;
+      bar.value = stored;
+      const pace = elapsedMillis > 0 ? ` · ${duration(elapsedMillis)} · ${plural(Math.round((stored * 1000) / elapsedMillis), "event")} a second` : "";
+      text.textContent = `${number(stored)} of ${plural(checked, "event")}${pace}`;
     }
 
     request.upload.addEventListener("progress", ({ loaded }) => {
-      bar.value = loaded;
-      text.textContent = loaded < file.size ? `Sent ${bytes(loaded)} of ${bytes(file.size)}` : `Sent ${bytes(loaded)}; the cluster is ${dryRun ? "checking" : "storing"} it`;
+      text.textContent = loaded < file.size ? `Sent ${bytes(loaded)} of ${bytes(file.size)}` : `Sent ${bytes(loaded)}; the node is checking it`;
     });
     request.addEventListener("progress", () => request.status === 200 && progress());
     request.addEventListener("load", () => {
       if (request.status !== 200) return reject(problem(request.status, request.statusText, request.responseText));
       progress();
-      bar.value = bar.max;
+      bar.hidden = !bar.hasAttribute("value");
       if (!last.done) text.textContent = "The import broke off: retry it, nothing is stored twice.";
       else if (last.read < last.checked) text.textContent = "The import ended early.";
       else text.textContent = `${dryRun ? "Checked, and nothing stored" : "Done"}${last.failed > 0 ? `, with ${plural(last.failed, "failure")}` : ""}. ${text.textContent}`;
       if (last.failures?.length > 0) show(failures, h("div", { class: "note bad" }, h("ul", {}, last.failures.slice(0, 20).map((line) => h("li", {}, typeof line === "string" ? line : JSON.stringify(line))))));
-      resolve();
+      resolve(text.textContent);
     });
-    request.addEventListener("error", () => reject(problem(0, "", JSON.stringify({ title: "The connection broke", outcome: "unknown", detail: "Some of the events may be stored. Import the file again: none is stored twice." }))));
-    request.addEventListener("abort", resolve);
-    signal.addEventListener("abort", () => request.abort());
+    const broke = () => reject(problem(0, "", JSON.stringify({ title: "The connection broke", outcome: "unknown", detail: "Some of the events may be stored. Import the file again: none is stored twice." })));
+    request.addEventListener("error", broke);
+    request.addEventListener("abort", broke);
     request.open("POST", withQuery("/api/import", query));
     request.setRequestHeader("Content-Type", "application/x-ndjson");
     if (getToken()) request.setRequestHeader("Authorization", `Bearer ${getToken()}`);
@@ -97,7 +110,7 @@ function upload(file, query, signal, place) {
   });
 }
 
-function exporter(signal) {
+function exporter(run, discarded) {
   const prefix = h("input", { name: "prefix", placeholder: "all, or order-", "aria-label": "Streams whose id begins with", spellcheck: "false", autocapitalize: "off" });
   const result = h("p", { class: "hint", "aria-live": "polite" });
   const start = h("button", { type: "submit" }, "Export");
@@ -112,7 +125,7 @@ function exporter(signal) {
         class: "stack",
         onsubmit: (event) => {
           event.preventDefault();
-          busy(start, () => download(prefix.value, signal, result)).catch((error) => show(result, failure(error)));
+          run(start, result, () => download(prefix.value, discarded, result));
         },
       },
       h("div", { class: "row" }, h("div", { class: "grow" }, prefix), start),
@@ -121,8 +134,8 @@ function exporter(signal) {
   );
 }
 
-async function download(prefix, signal, place) {
-  const response = await open(withQuery("/api/export", { prefix }), { signal, headers: { Accept: "application/x-ndjson" } });
+async function download(prefix, discarded, place) {
+  const response = await open(withQuery("/api/export", { prefix }), { headers: { Accept: "application/x-ndjson" } });
   const parts = [];
   let size = 0;
   let lines = 0;
@@ -147,12 +160,13 @@ async function download(prefix, signal, place) {
   }
   if (lines === 0) {
     place.textContent = "No stream begins so.";
-    return;
+    return place.textContent;
   }
   const url = URL.createObjectURL(new Blob(parts, { type: "application/x-ndjson" }));
   const link = h("a", { href: url, download: `holdfast${prefix ? `-${prefix.replace(/[^\w-]+/g, "_")}` : ""}.ndjson` }, "Save again");
   link.click();
   const incomplete = problems > 0 && h("p", { class: "note bad" }, `Incomplete: ${plural(problems, "stream")} could not be read. The file names each in a line “problem”.`);
   show(place, `${plural(lines - problems, "event")}, ${bytes(size)}. `, link, incomplete);
-  signal.addEventListener("abort", () => URL.revokeObjectURL(url));
+  discarded.addEventListener("abort", () => URL.revokeObjectURL(url));
+  return incomplete ? incomplete.textContent : "Done.";
 }

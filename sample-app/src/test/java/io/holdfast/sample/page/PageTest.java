@@ -426,6 +426,7 @@ class PageTest extends PageFixture {
     tab.fill("main [name=prefix]", "imported-");
     tab.clickButton("Export");
     tab.untilText("main", "300 events, ");
+    tab.untilText("main", "Save again");
   }
 
   @Test
