@@ -48,7 +48,7 @@ jobs:
             **/target/surefire-reports/
             **/target/released-suites/*/*.log
 
-  # Versions that the build does not test: see docs/upgrading.md.
+  # Versions that the build does not test: see docs/operations/upgrading.md.
   versions:
     strategy:
       fail-fast: false

@@ -54,13 +54,13 @@
       <artifactId>pekko-management_${scala.binary.version}</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What users come from: see docs/moving-in.md. -->
+    <!-- What users come from: see docs/guide/moving-in.md. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-cassandra_${scala.binary.version}</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What users keep read models with: see docs/pekko.md. -->
+    <!-- What users keep read models with: see docs/guide/pekko.md. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
@@ -136,7 +136,7 @@
       <artifactId>spring-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The example for JPA in docs/read-models.md is compiled. The tests of the starter run it. -->
+    <!-- The example for JPA in docs/guide/read-models.md is compiled. The tests of the starter run it. -->
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-commons</artifactId>
@@ -147,7 +147,7 @@
       <artifactId>jakarta.persistence-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The application of docs/spring-boot.md is compiled and runs, with its tests. -->
+    <!-- The application of docs/guide/spring-boot.md is compiled and runs, with its tests. -->
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-spring-boot-starter</artifactId>
@@ -191,13 +191,13 @@
       <type>pom</type>
       <scope>test</scope>
     </dependency>
-    <!-- TypedStreamsTest tries what docs/event-store.md says about Reactor. -->
+    <!-- TypedStreamsTest tries what docs/guide/event-store.md says about Reactor. -->
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The examples of docs/serialization.md are compiled. -->
+    <!-- The examples of docs/guide/serialization.md are compiled. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alerts for Prometheus. docs/monitoring.md says what to do about each. They expect the nodes under job="holdfast".
+# Alerts for Prometheus. docs/operations/monitoring.md says what to do about each. They expect the nodes under job="holdfast".
 groups:
   - name: holdfast-cluster
     rules:
@@ -28,7 +28,7 @@ groups:
         annotations:
           summary: Nodes disagree on how many members the cluster has
 
-  # Why something fails: docs/monitoring.md, "What is wrong".
+  # Why something fails: docs/operations/monitoring.md, "What is wrong".
   - name: holdfast-problems
     rules:
       - alert: HoldfastCassandraSilent

@@ -5,7 +5,7 @@
     </encoder>
   </appender>
   <logger name="io.holdfast" level="INFO"/>
-  <logger name="com.example" level="INFO"/> <!-- docs/spring-boot.md -->
+  <logger name="com.example" level="INFO"/> <!-- docs/guide/spring-boot.md -->
   <logger name="com.datastax" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="STDOUT"/>

@@ -30,7 +30,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/serialization.md}, and keys that the application keeps. */
+/** The examples of {@code docs/guide/serialization.md}, and keys that the application keeps. */
 class TypesAndEvolutionTest {
   sealed interface OrderEvent {}
 
@@ -198,7 +198,7 @@ class TypesAndEvolutionTest {
 
   @Test
   void standsInTheGuide() throws Exception {
-    String guide = Files.readString(Path.of("../docs/serialization.md"));
+    String guide = Files.readString(Path.of("../docs/guide/serialization.md"));
 
     String here =
         bare(Files.readString(Path.of("src/test/java/io/holdfast/TypesAndEvolutionTest.java")));

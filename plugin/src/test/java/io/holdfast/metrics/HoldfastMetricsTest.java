@@ -131,7 +131,7 @@ class HoldfastMetricsTest {
 
   @Test
   void everyProblemIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+    String page = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"));
     HoldfastMetrics.get(system).bindTo(registry);
     assertThat(registry.get("holdfast.problems").counters())
         .hasSameSizeAs(Problem.values())
@@ -146,7 +146,7 @@ class HoldfastMetricsTest {
 
   @Test
   void everyAlertIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+    String page = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"));
     assertThat(Files.readAllLines(Path.of("../sample-app/deploy/prometheus/holdfast-alerts.yml")))
         .filteredOn(line -> line.contains("- alert: "))
         .isNotEmpty()
@@ -156,7 +156,7 @@ class HoldfastMetricsTest {
 
   @Test
   void everyMeterIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+    String page = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"));
     HoldfastMetrics.get(system).bindTo(registry);
     measurements.subscription("holdfast", "orders");
     assertThat(registry.getMeters()).isNotEmpty();

@@ -151,7 +151,7 @@ class DocumentationTest {
             pages()
                 .filter(page -> !page.text().startsWith("# Moved\n"))
                 .map(Page::toString)
-                .filter(page -> page.matches("docs/[^/]+"))
+                .filter(page -> page.matches("docs/(?!decisions/\\d).+"))
                 .toList());
   }
 
@@ -159,7 +159,7 @@ class DocumentationTest {
   void findsWhatIsWrong() {
     Page page =
         new Page(
-            Path.of("../../docs/event-store.md").toAbsolutePath().normalize(),
+            Path.of("../../docs/guide/event-store.md").toAbsolutePath().normalize(),
             """
             # One `head|ing`, of [two](feed.md)
 
@@ -167,7 +167,7 @@ class DocumentationTest {
 
             ## Twice
 
-            [a](#one-heading-of-two) [b](#twice-1) [c](feed.md#offsets) [d](../pom.xml) `[e](none)`
+            [a](#one-heading-of-two) [b](#twice-1) [c](feed.md#offsets) [d](../../pom.xml) `[e](none)`
             [f](none.md) [g](#none) [h](feed.md#none) [i] [j] [k](https://example.com)
 
             [i]: ../none
@@ -178,10 +178,10 @@ class DocumentationTest {
             """);
     assertThat(page.localLinks().stream().flatMap(link -> page.faults(link).stream()))
         .containsExactlyInAnyOrder(
-            "docs/event-store.md: no such file: none.md",
-            "docs/event-store.md: no such file: ../none",
-            "docs/event-store.md: no such heading: #none",
-            "docs/event-store.md: no such heading: feed.md#none");
+            "docs/guide/event-store.md: no such file: none.md",
+            "docs/guide/event-store.md: no such file: ../none",
+            "docs/guide/event-store.md: no such heading: #none",
+            "docs/guide/event-store.md: no such heading: feed.md#none");
     assertThat(page.undefinedLabels()).containsExactly("j");
     assertThat(page.blocks()).containsExactly(new Page.Block("java", 12, "class A {}\n"));
   }

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Restores a backup into the keyspace that it came from, as {@code docs/recovery.md} describes it,
- * after one of three replicas has missed deletions and take-overs. A second keyspace has the same
- * history, and is emptied with {@code TRUNCATE}.
+ * Restores a backup into the keyspace that it came from, as {@code docs/operations/recovery.md}
+ * describes it, after one of three replicas has missed deletions and take-overs. A second keyspace
+ * has the same history, and is emptied with {@code TRUNCATE}.
  */
 @Tag("exhaustive")
 @Tag("alone")

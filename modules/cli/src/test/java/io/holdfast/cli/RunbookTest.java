@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Five first starts at once, and the restore of a backup that was made while nodes ran, as {@code
- * docs/recovery.md} describes it. On three Cassandra nodes of this test's own. The commands and
- * their output are in {@code target/runbook.txt}.
+ * docs/operations/recovery.md} describes it. On three Cassandra nodes of this test's own. The
+ * commands and their output are in {@code target/runbook.txt}.
  *
  * <p>Needs 2.5 GB of memory, and some five minutes.
  */

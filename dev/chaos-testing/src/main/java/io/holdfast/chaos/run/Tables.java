@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads Holdfast's tables as {@code docs/storage-format.md} describes them, for facts that no
- * client can see. Methods fail with a {@link DriverException}. Not thread-safe.
+ * Reads Holdfast's tables as {@code docs/internals/storage-format.md} describes them, for facts
+ * that no client can see. Methods fail with a {@link DriverException}. Not thread-safe.
  */
 final class Tables implements AutoCloseable {
   private static final int BUCKET_ROWS = 10_000;

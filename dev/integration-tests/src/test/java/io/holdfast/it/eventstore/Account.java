@@ -6,7 +6,10 @@ import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
 import java.util.List;
 
-/** An account that never goes below zero: the example of docs/modelling.md, as it stands there. */
+/**
+ * An account that never goes below zero: the example of docs/guide/modelling.md, as it stands
+ * there.
+ */
 class Account implements Decider<Account.Post, Long, Account.Event> {
   record Post(long amount) {}
 

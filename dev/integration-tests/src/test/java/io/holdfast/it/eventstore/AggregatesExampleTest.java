@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of docs/modelling.md and docs/testing.md. */
+/** The examples of docs/guide/modelling.md and docs/guide/testing.md. */
 class AggregatesExampleTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

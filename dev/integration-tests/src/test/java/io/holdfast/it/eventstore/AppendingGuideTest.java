@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of {@code docs/event-store.md}, and what the page says beside them. */
+/** The examples of {@code docs/guide/event-store.md}, and what the page says beside them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AppendingGuideTest {
   sealed interface OrderEvent {}
@@ -267,6 +267,6 @@ class AppendingGuideTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("event-store.md", Again.class);
+    Guide.assertStandsIn("guide/event-store.md", Again.class);
   }
 }

@@ -320,6 +320,6 @@ class CourseSubscriptionsTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("modelling.md", Vouchers.class);
+    Guide.assertStandsIn("guide/modelling.md", Vouchers.class);
   }
 }

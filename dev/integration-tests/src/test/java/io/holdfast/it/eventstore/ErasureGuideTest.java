@@ -64,8 +64,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
- * The examples of docs/erasure.md, with default settings. Another store erases, so the one under
- * test still has the key.
+ * The examples of docs/guide/erasure.md, with default settings. Another store erases, so the one
+ * under test still has the key.
  */
 class ErasureGuideTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -162,7 +162,7 @@ class ErasureGuideTest {
 
   @Test
   void standsOnThePage() {
-    Guide.assertStandsIn("erasure.md", Guests.class, GuestList.class);
+    Guide.assertStandsIn("guide/erasure.md", Guests.class, GuestList.class);
   }
 
   @Test

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of {@code docs/event-store.md}, and what the page says beside them. */
+/** The examples of {@code docs/guide/event-store.md}, and what the page says beside them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadingGuideTest {
   static class Pages {
@@ -350,7 +350,7 @@ class ReadingGuideTest {
 
   @Test
   void standsInTheGuides() {
-    Guide.assertStandsIn("event-store.md", Meter.class, Subscriber.class);
-    Guide.assertStandsIn("feed.md", Follower.class);
+    Guide.assertStandsIn("guide/event-store.md", Meter.class, Subscriber.class);
+    Guide.assertStandsIn("guide/feed.md", Follower.class);
   }
 }

@@ -28,8 +28,9 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs the tests of {@code docs/spring-boot.md} and of {@code sample-app/example/} with Spring Boot
- * 3, as their readers do. {@code ./release} runs those of the example with Spring Boot 4.
+ * Runs the tests of {@code docs/guide/spring-boot.md} and of {@code sample-app/example/} with
+ * Spring Boot 3, as their readers do. {@code ./release} runs those of the example with Spring Boot
+ * 4.
  */
 @Tag("slow")
 class SpringBootGuideTest {
@@ -141,7 +142,7 @@ class SpringBootGuideTest {
 
   /** Runs classes of a further source file, with one test each. */
   private void runPage(String source, String... classes) throws Exception {
-    Page page = Page.ofDocs("spring-boot.md");
+    Page page = Page.ofDocs("guide/spring-boot.md");
     PageCompiler.compile(page, folder, source);
     List<Page.Block> properties = page.blocks("properties");
     configure(properties.get(0).code(), properties.get(1).code());

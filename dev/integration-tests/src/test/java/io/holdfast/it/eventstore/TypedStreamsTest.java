@@ -63,8 +63,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Typed streams over the store in memory, with the examples of {@code docs/event-store.md}. The
- * example of the README uses them with the real store.
+ * Typed streams over the store in memory, with the examples of {@code docs/guide/event-store.md}.
+ * The example of {@code ClusterExampleTest} uses them with the real store.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TypedStreamsTest {
@@ -452,6 +452,6 @@ class TypedStreamsTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("event-store.md", Orders.class);
+    Guide.assertStandsIn("guide/event-store.md", Orders.class);
   }
 }

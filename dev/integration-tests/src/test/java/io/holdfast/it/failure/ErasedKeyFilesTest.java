@@ -43,8 +43,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of docs/erasure.md on three replicas, and searches all their files for the
- * encrypted keys of erased subjects.
+ * Runs the commands of docs/operations/keys.md on three replicas, and searches all their files for
+ * the encrypted keys of erased subjects.
  */
 @Tag("exhaustive")
 @Tag("alone")
@@ -124,9 +124,9 @@ class ErasedKeyFilesTest {
         assertThat(places(nodes, "eve")).contains("0 subject_keys");
       }
 
-      execute(cassandra, Page.ofDocs("erasure.md").blocks("sql").get(0).code());
+      execute(cassandra, Page.ofDocs("operations/keys.md").blocks("sql").get(0).code());
 
-      for (Page.Block block : Page.ofDocs("erasure.md").blocks("sh")) {
+      for (Page.Block block : Page.ofDocs("operations/keys.md").blocks("sh")) {
         if (block.code().startsWith("nodetool ")) {
           for (EmbeddedCassandra node : nodes) {
             for (String line : block.code().lines().toList()) {

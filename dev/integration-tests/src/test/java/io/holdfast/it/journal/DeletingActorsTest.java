@@ -179,7 +179,7 @@ class DeletingActorsTest {
     assertThat(inFeed(node, "old")).isEqualTo("abcd");
     get(cleanup.eraseDeletedEvents("old"));
     assertThat(inFeed(node, "old")).isEqualTo("cd");
-    Guide.assertStandsIn("pekko.md", Housekeeping.class);
+    Guide.assertStandsIn("guide/pekko.md", Housekeeping.class);
   }
 
   @Test

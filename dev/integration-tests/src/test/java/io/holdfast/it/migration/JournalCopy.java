@@ -3,7 +3,7 @@ package io.holdfast.it.migration;
 
 /**
  * Use the command {@code holdfast import pekko-cassandra} instead of this class: see
- * docs/moving-in.md.
+ * docs/guide/moving-in.md.
  */
 public final class JournalCopy {
   private JournalCopy() {}

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the programs of {@code docs/getting-started.md} as processes. */
+/** Runs the programs of {@code docs/guide/getting-started.md} as processes. */
 @Tag("slow")
 class GettingStartedTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -55,7 +55,7 @@ class GettingStartedTest {
 
   @Test
   void theShopEndsAfterEachRunAndTheReadModelOutlivesARestart() throws IOException {
-    Page page = Page.ofDocs("getting-started.md");
+    Page page = Page.ofDocs("guide/getting-started.md");
     assertThat(Page.ofDocs("../README.md").text()).contains(page.blocks("java").get(0).code());
     String keyspace = CASSANDRA.newKeyspaceName();
     String address =

@@ -50,8 +50,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Stops the application of {@code docs/spring-boot.md} under load, in a process of its own. It
- * forms a cluster with a node of this test, so half of the orders are in streams of the other node.
+ * Stops the application of {@code docs/guide/spring-boot.md} under load, in a process of its own.
+ * It forms a cluster with a node of this test, so half of the orders are in streams of the other
+ * node.
  *
  * <p>The application has the class path of this test: Spring Boot 3, or with the Maven profile
  * {@code spring-boot-4}, Spring Boot 4.
@@ -111,7 +112,7 @@ class SpringBootShutdownTest {
   private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
 
   private Process start(ActorSystem<Void> seed) throws IOException {
-    Page page = Page.ofDocs("spring-boot.md");
+    Page page = Page.ofDocs("guide/spring-boot.md");
     PageCompiler.compile(page, folder, MAIN);
     Files.writeString(
         folder.resolve("application.properties"), page.blocks("properties").get(0).code());

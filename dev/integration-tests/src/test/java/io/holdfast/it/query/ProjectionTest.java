@@ -674,6 +674,6 @@ class ProjectionTest {
   @Test
   void standsInTheGuide() {
     Guide.assertStandsIn(
-        "pekko.md", RunningOrders.class, TypedOrders.class, RetryingSessionProvider.class);
+        "guide/pekko.md", RunningOrders.class, TypedOrders.class, RetryingSessionProvider.class);
   }
 }

@@ -279,7 +279,7 @@ class PostgresReadModelTest extends ReadModelContract {
             .formatted(name));
     return new PgBouncer(
         postgres,
-        Page.ofDocs("read-models.md").blocks("properties").get(0).code()
+        Page.ofDocs("operations/sql-databases.md").blocks("properties").get(0).code()
             + "\ndefault_pool_size = 2\nserver_round_robin = 1");
   }
 
@@ -371,7 +371,7 @@ class PostgresReadModelTest extends ReadModelContract {
     get(model.rebuild(FeedOffset.streamsFirst(), EffectLog::clear));
     assertThat(awaitError(model, "duplicate key"))
         .contains("no common order", "without UNIQUE", "docs/read-models.md, \"Unique values\"");
-    log.execute(Page.ofDocs("read-models.md").blocks("sql").get(2).code());
+    log.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(2).code());
     assertComplete(model);
     assertThat(log.count("users WHERE email = 'address2' AND id LIKE '%|a'")).isEqualTo(1);
     assertThat(log.count("users WHERE email = 'address1' AND id LIKE '%|b'")).isEqualTo(1);
@@ -407,7 +407,7 @@ class PostgresReadModelTest extends ReadModelContract {
   /** Each upgrade stands for an order, which is appended after the booking of its customer. */
   @Test
   void theRecipeForForeignKeysGetsThroughARebuildFromTheStreams() {
-    log.execute(Page.ofDocs("read-models.md").blocks("sql").get(1).code());
+    log.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(1).code());
     AtomicBoolean followsRecipe = new AtomicBoolean();
     then =
         (connection, event) -> {

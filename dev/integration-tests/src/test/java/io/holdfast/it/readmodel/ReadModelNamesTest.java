@@ -126,7 +126,7 @@ class ReadModelNamesTest {
     }
   }
 
-  /** The grants are those of {@code docs/read-models.md}. */
+  /** The grants are those of {@code docs/operations/sql-databases.md}. */
   @Test
   @Tag("slow")
   @EnabledIf("io.holdfast.test.Postgres#canTest")

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The examples of {@code docs/read-models.md}. */
+/** The examples of {@code docs/guide/read-models.md}. */
 class ReadModelsGuideTest {
   record OrderPaid(String customer, long cents) {}
 
@@ -125,10 +125,10 @@ class ReadModelsGuideTest {
 
   @Test
   void readsItsWriteAndRebuilds() {
-    Guide.assertStandsIn("read-models.md", Payments.class, Checkout.class, Maintenance.class);
+    Guide.assertStandsIn("guide/read-models.md", Payments.class, Checkout.class, Maintenance.class);
     DataSource database = new DriverManagerDataSource("jdbc:h2:mem:payments;DB_CLOSE_DELAY=-1");
     JdbcTemplate jdbc = new JdbcTemplate(database);
-    jdbc.execute(Page.ofDocs("read-models.md").blocks("sql").get(0).code());
+    jdbc.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(0).code());
     JdbcReadModel payments = Payments.start(system, database, orders);
     get(Checkout.pay(orders, payments, Patience.LIMIT));
     assertThat(jdbc.update("UPDATE payments SET cents = 0")).isEqualTo(1);
@@ -140,11 +140,11 @@ class ReadModelsGuideTest {
 
   @Test
   void aPlaceholderLetsAnOrderComeBeforeItsCustomer() {
-    Guide.assertStandsIn("read-models.md", Invoices.class);
+    Guide.assertStandsIn("guide/read-models.md", Invoices.class);
     DataSource database =
         new DriverManagerDataSource("jdbc:h2:mem:invoices;MODE=PostgreSQL;DB_CLOSE_DELAY=-1");
     JdbcTemplate jdbc = new JdbcTemplate(database);
-    jdbc.execute(Page.ofDocs("read-models.md").blocks("sql").get(1).code());
+    jdbc.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(1).code());
     get(orders.append("17", new OrderPaid("7", 1200)));
     get(
         store

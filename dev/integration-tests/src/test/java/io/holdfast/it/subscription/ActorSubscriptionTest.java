@@ -382,7 +382,7 @@ class ActorSubscriptionTest {
   @Test
   @Tag("slow")
   void keepsAndRebuildsAReadModel() {
-    Guide.assertStandsIn("pekko.md", CartItems.class);
+    Guide.assertStandsIn("guide/pekko.md", CartItems.class);
     JdbcTemplate jdbc = database();
     String odd = "ä |" + "x".repeat(300);
     Cart.store(system, "Cart|1", new ItemAdded("a"), new ItemAdded("b"), new CheckedOut());

@@ -79,7 +79,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Durable subscriptions on two nodes, and the example of {@code docs/feed.md}. */
+/** Durable subscriptions on two nodes, and the example of {@code docs/guide/feed.md}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class DurableSubscriptionTest
@@ -792,6 +792,6 @@ class DurableSubscriptionTest
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("feed.md", OrderList.class);
+    Guide.assertStandsIn("guide/feed.md", OrderList.class);
   }
 }

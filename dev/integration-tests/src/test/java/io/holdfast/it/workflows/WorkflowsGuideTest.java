@@ -37,7 +37,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/workflows.md}. */
+/** The examples of {@code docs/guide/workflows.md}. */
 class WorkflowsGuideTest {
   sealed interface BookingCommand {}
 
@@ -155,7 +155,7 @@ class WorkflowsGuideTest {
   @Test
   void standInThePage() {
     Guide.assertStandsIn(
-        "workflows.md", Expiry.class, Stays.class, Registration.class, StaysTest.class);
+        "guide/workflows.md", Expiry.class, Stays.class, Registration.class, StaysTest.class);
   }
 
   @Test

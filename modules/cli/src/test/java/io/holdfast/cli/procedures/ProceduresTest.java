@@ -56,16 +56,16 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The procedures of {@code docs/recovery.md} and {@code docs/upgrading.md}, with the commands of
- * these pages and only the grants that the manual lists. The tests share two {@link Datacenters},
- * and each has a new keyspace. The last one loses a data centre.
+ * The procedures of {@code docs/operations/recovery.md} and {@code docs/operations/upgrading.md},
+ * with the commands of these pages and only the grants that the manual lists. The tests share two
+ * {@link Datacenters}, and each has a new keyspace. The last one loses a data centre.
  */
 @Tag("exhaustive")
 @Tag("alone")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProceduresTest {
-  private static final String RECOVERY = "recovery.md";
+  private static final String RECOVERY = "operations/recovery.md";
   private static final String SWITCH = "./holdfast switch-datacenter --config east.conf";
 
   private final Datacenters datacenters = new Datacenters();
@@ -99,14 +99,14 @@ class ProceduresTest {
   @Test
   @Order(1)
   void upgradesARelease() throws Exception {
-    String migrate = new Steps("upgrading.md", "# Upgrading").last();
+    String migrate = new Steps("operations/upgrading.md", "# Upgrading").last();
     try (Deployment nodes = new Deployment(west.contactPoint(), folder);
         CqlSession unrelated = datacenters.connect(west, ADMINISTRATOR, PASSWORD)) {
       Node old = nodes.start(new Release("1908ca47"), Datacenters.config(west, ADMINISTRATOR));
       old.run("ready", "subscribe", "append Order|1 Counted", "append Order|2 Counted");
       grantAndRepair();
       datacenters.cql(
-          new Steps("early-builds.md", "### Raising the schema version")
+          new Steps("operations/early-builds.md", "### Raising the schema version")
               .last()
               .replace("TO holdfast", "TO " + OPERATOR));
       List<String> before = feed(old);
@@ -416,7 +416,7 @@ class ProceduresTest {
   /** "east" misses rows that arrive before it knows their table. */
   private void grantAndRepair() throws Exception {
     datacenters.awaitOneSchema();
-    datacenters.cql(new Steps("deploying.md", "## Security").last());
+    datacenters.cql(new Steps("operations/deploying.md", "## Security").last());
     datacenters.nodetool.repair(west, "shop");
   }
 

@@ -74,6 +74,7 @@ class ReportTest {
   @ParameterizedTest
   @EnumSource
   void hasOnlyDocumentedKinds(FindingKind kind) throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/command-line.md"))).contains("`" + kind + "`");
+    assertThat(Files.readString(Path.of("../../docs/operations/command-line.md")))
+        .contains("`" + kind + "`");
   }
 }

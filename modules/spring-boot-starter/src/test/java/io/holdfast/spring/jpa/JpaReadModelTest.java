@@ -39,7 +39,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Runs the example for JPA in {@code docs/read-models.md}. */
+/** Runs the example for JPA in {@code docs/guide/read-models.md}. */
 @Tag("slow")
 class JpaReadModelTest {
   @AutoConfigurationPackage
@@ -109,7 +109,7 @@ class JpaReadModelTest {
 
   @Test
   void theManualShowsTheExample() throws IOException {
-    String page = Files.readString(Path.of("../../docs/read-models.md"));
+    String page = Files.readString(Path.of("../../docs/guide/read-models.md"));
     for (Class<?> type : List.of(JpaReadModels.class, Receipts.class, Receipt.class)) {
       String file = "src/test/java/" + type.getName().replace('.', '/') + ".java";
       String source = Files.readString(Path.of(file));

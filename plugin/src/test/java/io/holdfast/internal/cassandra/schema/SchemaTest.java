@@ -88,7 +88,7 @@ class SchemaTest {
 
   @Test
   void everyTableAndColumnIsExplained() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "storage-format.md"));
+    String page = Files.readString(Path.of("..", "docs", "internals", "storage-format.md"));
     Set<String> explained =
         found(CODE, page)
             .flatMap(code -> Stream.of(code.split("\\W+", -1)))

@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The example of the README. */
-class ReadmeExampleTest {
+/** The example for a cluster in {@code docs/guide/getting-started.md}. */
+class ClusterExampleTest {
   sealed interface OrderEvent {}
 
   record OrderPlaced(String item, int quantity) implements OrderEvent {}
@@ -56,7 +56,7 @@ class ReadmeExampleTest {
   }
 
   @Test
-  void standsInTheReadme() {
-    Guide.assertStandsIn("../README.md", Orders.class);
+  void standsInTheGuide() {
+    Guide.assertStandsIn("guide/getting-started.md", Orders.class);
   }
 }
