@@ -146,6 +146,15 @@ public final class JsonEventSerializer implements EventSerializer {
   /**
    * Converts the payload to JSON that can be read again.
    *
+   * <p>The check reads a copy from the JSON, and writes that copy again. It skips the second step
+   * if an event with the same type and JSON structure has passed before, unless the class has
+   * polymorphic types that are not sealed, custom string forms or factory methods.
+   *
+   * <p>The serializer also rejects invalid raw JSON, duplicate names, a {@code NaN} that would
+   * become a string, {@code Duration.ofSeconds(Long.MIN_VALUE)}, and a registered class under
+   * another type name, unless an upcaster converts that type. If you append a map or tree under a
+   * registered name, it must be readable as that name's class.
+   *
    * @throws SerializationException if Jackson cannot write the payload, could not read the JSON, or
    *     would read it as something else; if a string is not valid Unicode; or if the payload's
    *     class and the type do not belong together
@@ -304,6 +313,10 @@ public final class JsonEventSerializer implements EventSerializer {
      * the field is transient or ignored. {@link #lossless} includes this. Without this option, such
      * a loss is rejected only if Jackson reads the field or if it has a public accessor. Other
      * losses are logged once for each class.
+     *
+     * <p>Snapshots are always checked in this way. A field with a public accessor counts as kept if
+     * the accessor returns the same value; the check calls no other method. With Jackson 3, fields
+     * are compared only in snapshots, and in classes whose {@code equals} cannot compare copies.
      */
     public Builder strict() {
       if (level == LossCheck.Level.LENIENT) {
@@ -443,6 +456,17 @@ public final class JsonEventSerializer implements EventSerializer {
      * Registers an upcaster for the events of one type that are stored with one schema version. The
      * type does not need to have a class any more.
      *
+     * <p>This upcaster may return any type, so each filter, query and condition on types must
+     * convert its events:
+     *
+     * <ul>
+     *   <li>If one of these events is unreadable, readers fail, and appends with such a condition
+     *       are rejected.
+     *   <li>If one is erased, readers skip it, and appends with a condition on types are rejected.
+     *   <li>If one is appended while a condition is checked, the check begins again. After at most
+     *       100 checks, the append fails as unavailable.
+     * </ul>
+     *
      * @throws IllegalArgumentException if the type and version already have an upcaster
      */
     public Builder upcaster(String type, int schemaVersion, Upcaster upcaster) {
@@ -482,6 +506,10 @@ public final class JsonEventSerializer implements EventSerializer {
     /**
      * Creates the serializer. If a class can be read but would lose values when it is written, this
      * logs a warning, and the serializer refuses to write its objects.
+     *
+     * <p>Such a class has a constructor parameter without a getter, a component whose class is
+     * concrete and sealed but lacks {@code @JsonTypeInfo}, or a map key whose class has neither
+     * {@code @JsonValue} nor its own {@code toString()}.
      *
      * @throws IllegalArgumentException if a type has a schema version above 1, and an earlier
      *     version has no upcaster; or if the mapper can write a class but could not read it. The

@@ -19,6 +19,12 @@ import java.util.concurrent.CompletionStage;
  * DurableSubscription#interrupt interrupt}, until its method has returned. The replay of a parked
  * event takes its turn with the instance that has the event's stream. Its batch names no instance,
  * so give replays a connection of their own if there are several instances.
+ *
+ * <p>A transaction that exceeds the timeout parks nothing. It is retried with half as many events.
+ *
+ * <p>To rebuild, pause the subscription, wait until all instances are {@code PAUSED}, delete data
+ * and offsets in one transaction, and resume. If retention has deleted rows of the log, set each
+ * offset to the result of {@code store.findOffset(FeedOffset.streamsFirst())} instead.
  */
 public interface TransactionalFeedHandler {
   /**
@@ -26,6 +32,10 @@ public interface TransactionalFeedHandler {
    * asks before it begins to read the feed, also after a pause or a failure. To notice a restored
    * database, it asks again in each poll interval. {@code status} and the waits of the subscription
    * ask, too.
+   *
+   * <p>After a restore, the subscription repeats the lost events. Rebuild instead if the restored
+   * state is from before a rescale, or from a time when an event was parked or set aside that has
+   * been handled since.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the
@@ -62,6 +72,9 @@ public interface TransactionalFeedHandler {
    * has a connection of its own. Reads of the offset and replays then do not wait for a
    * transaction, and no call waits for one that ignores its timeout. The subscription asks once,
    * when it starts.
+   *
+   * <p>Without overlapping calls, {@code status} waits for one poll interval, and then uses the
+   * offset that the instance has last reported.
    */
   default boolean allowsOverlappingCalls() {
     return false;
@@ -71,6 +84,10 @@ public interface TransactionalFeedHandler {
    * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset, like
    * all others; by default they have none. Return true unless the handler tells replays by that.
    * The offset then records the replay, so that a crash after its commit does not repeat the event.
+   *
+   * <p>If the event's instance is busy on another node, such a replay may lose the race for the
+   * offset, and count as failed: pause the subscription, and replay again. The retries of {@code
+   * parkStream()} always have an offset.
    */
   default boolean allowsOffsetsInReplays() {
     return false;
