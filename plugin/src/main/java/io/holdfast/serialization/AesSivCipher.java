@@ -10,7 +10,7 @@ import java.security.GeneralSecurityException;
 
 /**
  * Deterministic authenticated encryption: AES-SIV (RFC 5297), as Tink implements it. The library is
- * optional; only this class uses it.
+ * optional.
  *
  * <p>The 64 bytes of the AES-SIV key are derived from the data key by HKDF-SHA-256 (RFC 5869),
  * without a salt and with the info {@code holdfast aes-siv}. The output is the synthetic IV of 16

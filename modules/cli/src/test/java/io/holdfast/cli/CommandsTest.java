@@ -129,7 +129,7 @@ class CommandsTest {
     assertThat(tool.run("stream", "show", "Moved|1").out())
         .containsPattern("Version +360")
         .containsPattern("Keeps +the last 1,000 events")
-        .containsPattern("Owner +writer 1 at pekko://test@");
+        .containsPattern("\\bOwner +writer 1 at pekko://test@");
   }
 
   @Test

@@ -87,7 +87,7 @@ class UndecidedRowsTest implements LogCursor.Host, EntryFilter {
     return id;
   }
 
-  /** LogCache a row that settles no other. */
+  /** Logs a row that decides no other. */
   private void log(UUID writer, long position, String stream) {
     List<LogEntry> entries = List.of(new LogEntry(stream, 1, 1, 1, Set.of(), Set.of()));
     keyspace.insertLogRow(

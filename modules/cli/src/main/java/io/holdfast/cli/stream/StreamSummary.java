@@ -99,7 +99,7 @@ record StreamSummary(
         .row("Closed", closed ? "yes" : "no")
         .row("Keeps", kept())
         .row("Partitions", partitions)
-        .row("ShownOwner", owner.name())
+        .row("Owner", owner.name())
         .row("  since", owner.since())
         .row("Last event", lastEvent == null ? null : lastEvent.type())
         .row("  recorded", lastEvent == null ? null : lastEvent.recordedAt())
