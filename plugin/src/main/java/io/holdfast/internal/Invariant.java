@@ -2,7 +2,8 @@
 package io.holdfast.internal;
 
 /**
- * The invariants that the protocols keep; {@code docs/fencing.md} says which rule serves which.
+ * The invariants that the protocols keep; {@code docs/internals/fencing.md} says which rule serves
+ * which.
  *
  * <p>Code states them where its state changes, in one of two ways. A cheap check whose violation
  * could store wrong data always runs, and fails the operation:

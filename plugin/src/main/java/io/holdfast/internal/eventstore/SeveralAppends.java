@@ -37,7 +37,7 @@ record SeveralAppends(StreamAppends appends) {
     return appends.withKeys(
         ALL_STREAMS,
         input.batches().stream().<NewEvent<?>>flatMap(batch -> batch.events().stream()).toList(),
-        ready -> new SeveralAppends(ready).append(input, began),
+        appendsWithKeys -> new SeveralAppends(appendsWithKeys).append(input, began),
         refused -> unsent(withStreamId(input, refused), began));
   }
 
@@ -93,15 +93,12 @@ record SeveralAppends(StreamAppends appends) {
             appends.attempts())
         .thenApply(
             answer -> {
-              Try ended = requireNonNull(lastTry.get());
+              Try last = requireNonNull(lastTry.get());
               boolean hasOnlySummary =
-                  answer.reply() instanceof StreamReply.Unknown || ended.equals(notTried);
+                  answer.reply() instanceof StreamReply.Unknown || last.equals(notTried);
               Map<String, StreamReply.ToAppend> replies =
-                  hasOnlySummary
-                      ? Map.of(parts.get(0).streamId(), answer.reply())
-                      : ended.replies();
-              return ended(
-                  outcome(input, parts, ended.transaction(), generatedIds, replies), began);
+                  hasOnlySummary ? Map.of(parts.get(0).streamId(), answer.reply()) : last.replies();
+              return ended(outcome(input, parts, last.transaction(), generatedIds, replies), began);
             });
   }
 

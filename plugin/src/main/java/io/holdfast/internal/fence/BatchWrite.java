@@ -121,8 +121,8 @@ final class BatchWrite<R> {
     if (gap >= maxBatchSize && stream.highestSequenceNr() == stream.deletedTo()) {
       return StorageException.withoutEffect(
               change
-                  .erase(stream)
-                  .thenCompose(erased -> change.skipTo(stream, batch.firstSequenceNr() - 1)))
+                  .purge(stream)
+                  .thenCompose(purged -> change.skipTo(stream, batch.firstSequenceNr() - 1)))
           .thenCompose(skipped -> run(skipped, batch, acknowledgement));
     }
     if (gap > MAX_GAP) {

@@ -95,7 +95,7 @@ final class CachedStream {
   /** Storage shows that this writer still owns the stream, which it had forgotten. */
   CachedStream foundOwned(Tenure found, StreamContent stored) {
     ONE_OWNER.require(!isInDoubt(), "no read ends a doubt", this);
-    return know(found, isErased() ? stored : stored.withErasedTo(content.erasedTo()));
+    return know(found, isPurged() ? stored : stored.withPurgedTo(content.purgedTo()));
   }
 
   /** The next operation must read the stream. A doubt stays. */
@@ -148,8 +148,8 @@ final class CachedStream {
   }
 
   /** Records that the rows of all deleted events are removed. */
-  CachedStream erased() {
-    content = content.withErasedTo(content.deletedTo());
+  CachedStream purged() {
+    content = content.withPurgedTo(content.deletedTo());
     return this;
   }
 
@@ -229,7 +229,7 @@ final class CachedStream {
    * the owner again, and a claim trusts no memory.
    */
   boolean mustBeRemembered() {
-    return !isErased() || (isInDoubt() && !isTakenByOther());
+    return !isPurged() || (isInDoubt() && !isTakenByOther());
   }
 
   private boolean isTakenByOther() {
@@ -257,8 +257,8 @@ final class CachedStream {
     return status == Status.IN_DOUBT;
   }
 
-  boolean isErased() {
-    return content.erasedTo() == content.deletedTo();
+  boolean isPurged() {
+    return content.purgedTo() == content.deletedTo();
   }
 
   Tenure tenure() {
@@ -305,6 +305,6 @@ final class CachedStream {
         + (isInDoubt() ? ", replaced " + replacedEpoch : "")
         + (isTakenByOther() ? ", another's" : "")
         + (", at " + highestSequenceNr() + ", deleted to " + deletedTo())
-        + (isErased() ? "" : ", erased to " + content.erasedTo());
+        + (isPurged() ? "" : ", purged to " + content.purgedTo());
   }
 }

@@ -310,7 +310,7 @@ final class Claim {
     return storage
         .clearAfter(stream.persistenceId, head, epoch - 1)
         .thenCompose(cleared -> endDeletion(stream.persistenceId, previous, epoch))
-        .thenCompose(erased -> log.adopt(proved.unproved()))
+        .thenCompose(purged -> log.adopt(proved.unproved()))
         .thenApply(
             adopted -> stream.endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head)));
   }

@@ -101,7 +101,7 @@ final class ColdStreams {
       CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
     String id = stream.persistenceId;
     return isSettledIfUnchanged(id, row, tail, seal != null)
-        .thenCompose(settled -> settled ? isErased(id, row) : completedFuture(false))
+        .thenCompose(settled -> settled ? isPurged(id, row) : completedFuture(false))
         .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
         .thenApply(
             now -> {
@@ -144,7 +144,7 @@ final class ColdStreams {
   }
 
   /** A claim must complete an interrupted deletion, because no write may ever follow it. */
-  private CompletionStage<Boolean> isErased(String id, StreamOwnership row) {
+  private CompletionStage<Boolean> isPurged(String id, StreamOwnership row) {
     return row.deletedTo() == 0
         ? completedFuture(true)
         : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);

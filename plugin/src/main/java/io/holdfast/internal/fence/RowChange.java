@@ -54,7 +54,7 @@ final class RowChange {
    */
   CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment since) {
     return deleteTo <= stream.deletedTo()
-        ? eraseAfterChange(stream)
+        ? purgeAfterChange(stream)
         : run(stream, deleteTo, Optional.empty(), since);
   }
 
@@ -80,7 +80,7 @@ final class RowChange {
                             stream.highestSequenceNr(),
                             to,
                             properties.orElse(stream.content().properties())));
-    return recorded.thenCompose(this::eraseAfterChange);
+    return recorded.thenCompose(this::purgeAfterChange);
   }
 
   /**
@@ -102,15 +102,15 @@ final class RowChange {
   }
 
   /** Once recorded, a change has taken place. A later failure does not undo it. */
-  private CompletionStage<CachedStream> eraseAfterChange(CachedStream stream) {
-    return StorageException.ofUnknownEffect(erase(stream)).thenApply(erased -> stream);
+  private CompletionStage<CachedStream> purgeAfterChange(CachedStream stream) {
+    return StorageException.ofUnknownEffect(purge(stream)).thenApply(purged -> stream);
   }
 
   /** Lets a stream that has no events go on after a later sequence number. */
   CompletionStage<CachedStream> skipTo(CachedStream stream, long sequenceNr) {
     if (stream.highestSequenceNr() > stream.deletedTo()
         || stream.highestSequenceNr() > sequenceNr
-        || !stream.isErased()) {
+        || !stream.isPurged()) {
       return failedFuture(
           new StorageException(
               "stream '%s' cannot go on after %s, since it has events up to %s"
@@ -119,7 +119,7 @@ final class RowChange {
     }
     return record(stream, sequenceNr, sequenceNr, stream.content().properties())
         // There are no rows to delete.
-        .thenApply(CachedStream::erased);
+        .thenApply(CachedStream::purged);
   }
 
   /**
@@ -158,7 +158,7 @@ final class RowChange {
       CachedStream stream, long newHighest, long deleteTo, @Nullable String properties) {
     stream.beginWrite();
     StreamContent changed =
-        new StreamContent(newHighest, deleteTo, stream.content().erasedTo(), properties);
+        new StreamContent(newHighest, deleteTo, stream.content().purgedTo(), properties);
     return bidding.createIfNew(stream).thenCompose(tenure -> recordAs(tenure, stream, changed));
   }
 
@@ -222,12 +222,12 @@ final class RowChange {
    * Deletes from storage the events that are recorded as deleted. After a failure it is tried
    * again: by the next change, by {@link Writer#maintain} or by the next claim of the stream.
    */
-  CompletionStage<Void> erase(CachedStream stream) {
+  CompletionStage<Void> purge(CachedStream stream) {
     long to = stream.deletedTo();
-    return stream.isErased()
+    return stream.isPurged()
         ? completedFuture(null)
         : storage
-            .deleteEvents(stream.persistenceId, stream.content().erasedTo(), to, stream.epoch())
-            .thenRun(stream::erased);
+            .deleteEvents(stream.persistenceId, stream.content().purgedTo(), to, stream.epoch())
+            .thenRun(stream::purged);
   }
 }

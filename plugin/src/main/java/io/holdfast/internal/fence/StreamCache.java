@@ -90,7 +90,7 @@ final class StreamCache {
   /** The streams with an incomplete deletion. */
   synchronized List<String> halfDeleted() {
     return pinned.values().stream()
-        .filter(stream -> !stream.isErased())
+        .filter(stream -> !stream.isPurged())
         .map(stream -> stream.persistenceId)
         .toList();
   }

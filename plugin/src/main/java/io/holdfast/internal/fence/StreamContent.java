@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * The extent of a stream and its properties, as its owner knows them.
  *
  * @param deletedTo events up to here are recorded as deleted
- * @param erasedTo their rows are removed up to here; below {@code deletedTo} while a deletion is
+ * @param purgedTo their rows are removed up to here; below {@code deletedTo} while a deletion is
  *     incomplete
  * @param properties the data that the stream's actor keeps with the stream
  */
 record StreamContent(
-    long highestSequenceNr, long deletedTo, long erasedTo, @Nullable String properties) {
+    long highestSequenceNr, long deletedTo, long purgedTo, @Nullable String properties) {
   static final StreamContent EMPTY = new StreamContent(0, 0, 0, null);
 
   StreamContent {
-    assert erasedTo <= deletedTo && deletedTo <= highestSequenceNr
+    assert purgedTo <= deletedTo && deletedTo <= highestSequenceNr
         : NOTHING_LOST.violated(
-            "erasedTo <= deletedTo <= highestSequenceNr",
-            List.of(erasedTo, deletedTo, highestSequenceNr));
+            "purgedTo <= deletedTo <= highestSequenceNr",
+            List.of(purgedTo, deletedTo, highestSequenceNr));
   }
 
   /** The content of a stream whose last deletion is complete. */
@@ -31,10 +31,10 @@ record StreamContent(
   }
 
   StreamContent withHighest(long sequenceNr) {
-    return new StreamContent(sequenceNr, deletedTo, erasedTo, properties);
+    return new StreamContent(sequenceNr, deletedTo, purgedTo, properties);
   }
 
-  StreamContent withErasedTo(long sequenceNr) {
+  StreamContent withPurgedTo(long sequenceNr) {
     return new StreamContent(highestSequenceNr, deletedTo, sequenceNr, properties);
   }
 }

@@ -16,8 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a {@link Writer}'s memory of a stream up to date, in the cheapest way that an operation
- * allows: with a fence read, by reading the stream, or by a {@link Claim}. Methods that get a
- * stream must be called in that stream's queue. Thread-safe.
+ * allows. Methods that get a stream must be called in that stream's queue. Thread-safe.
+ *
+ * <ul>
+ *   <li>A recovery calls {@link #own}. A fence read confirms the memory; otherwise a {@link Claim}
+ *       follows.
+ *   <li>A query calls {@link #read}. It does the same, but leaves another writer's settled stream
+ *       with that writer.
+ *   <li>A write calls {@link #loaded}, which trusts the memory, because the write's own fence read
+ *       follows. It takes no stream from another node: the actor has decided on its own state, and
+ *       must recover first.
+ * </ul>
  */
 final class StreamLoader {
   private final FenceStorage<?> storage;
@@ -49,7 +58,7 @@ final class StreamLoader {
     this.listener = listener;
     this.predecessor = predecessor;
     if (predecessor != null) {
-      predecessor.predecessor = null;
+      predecessor.predecessor = null; // Otherwise all former writers would stay in memory.
     }
   }
 
@@ -66,7 +75,7 @@ final class StreamLoader {
   /** Makes this writer the stream's owner. */
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
-        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, /* mayClaim= */ true));
+        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, /* isRecovery= */ true));
   }
 
   /** See {@link Writer#read}. */
@@ -101,7 +110,7 @@ final class StreamLoader {
         state ->
             state.isPresent()
                 ? completedFuture(new FoundStream(state.get(), false))
-                : load(stream, row, /* mayClaim= */ true).thenApply(StreamLoader::asRecovered));
+                : load(stream, row, /* isRecovery= */ true).thenApply(StreamLoader::asRecovered));
   }
 
   private static FoundStream asRecovered(CachedStream stream) {
@@ -120,18 +129,18 @@ final class StreamLoader {
     if (mustBeClaimed(stream)) {
       return refuse(stream);
     }
-    return stream.isKnown() ? completedFuture(stream) : load(stream, /* mayClaim= */ false);
+    return stream.isKnown() ? completedFuture(stream) : load(stream, /* isRecovery= */ false);
   }
 
   /**
-   * Like {@link #loaded}, but reads a stream again that was new. No revocation says that another
-   * writer has created it. A doubt stays: the row of a stream that this writer has begun to create
-   * may be stored later.
+   * Like {@link #loaded}, but reads a stream again that was new. Another writer may have created it
+   * since, which causes no revocation. A doubt stays: the row of a stream that this writer has
+   * begun to create may be stored later.
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
         stream.epoch() == 0 && !stream.isInDoubt()
-            ? load(stream, /* mayClaim= */ false)
+            ? load(stream, /* isRecovery= */ false)
             : loaded(stream));
   }
 
@@ -143,22 +152,22 @@ final class StreamLoader {
     return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
 
-  private CompletionStage<CachedStream> load(CachedStream stream, boolean mayClaim) {
+  private CompletionStage<CachedStream> load(CachedStream stream, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(row -> load(stream, row, mayClaim));
+        .thenCompose(row -> load(stream, row, isRecovery));
   }
 
   private CompletionStage<CachedStream> load(
-      CachedStream stream, Optional<StreamOwnership> row, boolean mayClaim) {
+      CachedStream stream, Optional<StreamOwnership> row, boolean isRecovery) {
     if (row.isEmpty()) {
       return completedFuture(stream.foundNew());
     }
     StreamOwnership current = row.get();
     if (current.isOwnedBy(id) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
-      return resumeEpoch(stream, current, mayClaim);
+      return resumeEpoch(stream, current, isRecovery);
     }
-    return mayClaim ? claim.run(stream, current) : takeFromPredecessor(stream, current);
+    return isRecovery ? claim.run(stream, current) : takeFromPredecessor(stream, current);
   }
 
   /**
@@ -229,27 +238,27 @@ final class StreamLoader {
    * claim.
    */
   private CompletionStage<CachedStream> resumeEpoch(
-      CachedStream stream, StreamOwnership current, boolean mayClaim) {
+      CachedStream stream, StreamOwnership current, boolean isRecovery) {
     if (stream.isKnown() && stream.epoch() == current.epoch()) {
       return completedFuture(stream);
     }
     return stream
         .readTail(storage, current)
-        .thenCompose(tail -> resumeIfUnchanged(tail, stream, current, mayClaim));
+        .thenCompose(tail -> resumeIfUnchanged(tail, stream, current, isRecovery));
   }
 
   private CompletionStage<CachedStream> resumeIfUnchanged(
-      Tail tail, CachedStream stream, StreamOwnership current, boolean mayClaim) {
+      Tail tail, CachedStream stream, StreamOwnership current, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(
             still -> {
               if (!still.equals(Optional.of(current))) {
-                return load(stream, mayClaim);
+                return load(stream, isRecovery);
               }
               if (tail.hasHeaderlessRows()) {
                 // The next batch would merge with them in this epoch.
-                return mayClaim ? claim.run(stream, current) : refuse(stream);
+                return isRecovery ? claim.run(stream, current) : refuse(stream);
               }
               long highest = Math.max(tail.sequenceNr(), current.settledTo());
               return completedFuture(

@@ -355,7 +355,7 @@ public final class Writer<R> {
     return fence
         .maintain()
         .thenCompose(done -> log.maintain())
-        .thenCompose(done -> eraseHalfDeleted());
+        .thenCompose(done -> purgeHalfDeleted());
   }
 
   /**
@@ -447,9 +447,9 @@ public final class Writer<R> {
     return fence.openRevocations();
   }
 
-  private CompletionStage<Void> eraseHalfDeleted() {
+  private CompletionStage<Void> purgeHalfDeleted() {
     return Stages.oneByOne(
-        cache.halfDeleted(), id -> inOrder(id, streamChange::erase).exceptionally(later -> null));
+        cache.halfDeleted(), id -> inOrder(id, streamChange::purge).exceptionally(later -> null));
   }
 
   private <T> CompletionStage<T> inOrder(

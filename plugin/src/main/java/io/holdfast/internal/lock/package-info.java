@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The lock of a whole store, for commands that are safe only while no node runs. {@code
- * docs/fencing.md} explains it under "Locking the store".
+ * docs/internals/fencing.md} explains it under "Locking the store".
  *
  * <p>A command changes the {@link LockState} and then reads the registered writers ({@link
  * StoreLock}). A writer registers and then reads the state ({@link NodeAdmission}). So one of the

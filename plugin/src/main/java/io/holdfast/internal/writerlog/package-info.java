@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The writer log: every writer records its batches in order, and the feed reads these records. The
- * guarantees for readers are in {@code docs/feed.md}.
+ * guarantees for readers are in {@code docs/guide/feed.md}.
  *
  * <p><em>Writing.</em> A writer has one {@link CommitLog}, in rows ({@link LogRow}) of entries
  * ({@link LogEntry}). Every batch is logged before it is acknowledged. The writer also has an entry

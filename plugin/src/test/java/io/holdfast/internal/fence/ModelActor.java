@@ -396,7 +396,7 @@ final class ModelActor {
       if (stream.isKnown()) {
         stream
             .foundOwned(stream.tenure(), new StreamContent(highest, highest, highest, null))
-            .erased();
+            .purged();
       }
     }
     write(List.of(ModelEvents.FILLER), 1);
@@ -563,7 +563,7 @@ final class ModelActor {
   private void skipDeletionIfPlanted() {
     CachedStream stream = writer.cache().find(World.STREAM);
     if (fault == Fault.REPEATED_DELETION_SKIPPED && stream != null) {
-      stream.erased();
+      stream.purged();
     }
   }
 

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The part of a row of {@code events} that people need not read. It is one column, because each
  * column costs Cassandra more than a microsecond for each event that is written.
  *
- * <p>The format is described in {@code docs/storage-format.md}. Numbers are big-endian. A length is
- * a number in base 128, lowest digit first, with the high bit set in all bytes except the last. A
- * string is its length in bytes, followed by its UTF-8 bytes. Additional bytes at the end are
- * ignored.
+ * <p>The format is described in {@code docs/internals/storage-format.md}. Numbers are big-endian. A
+ * length is a number in base 128, lowest digit first, with the high bit set in all bytes except the
+ * last. A string is its length in bytes, followed by its UTF-8 bytes. Additional bytes at the end
+ * are ignored.
  *
  * <p>Before schema version 3, a header did not say where its batch ends and which columns its row
  * has. Later builds appended the transaction, the checksums and the sizes, so a header may end

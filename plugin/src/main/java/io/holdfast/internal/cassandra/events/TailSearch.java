@@ -31,6 +31,8 @@ final class TailSearch {
       return gallop(partitions.after(head), Tail.NONE, 0);
     }
     // The batch that holds the row after the deleted ones may begin in the partition before.
+    // With partitions of 100 and deletedTo = 104, row 105 is in 0 if its batch began at 98, else in
+    // 1.
     long low = Math.max(partitions.after(head), partitions.lowestOf(deletedTo + 1));
     return gallop(low, Tail.NONE, 0)
         .thenCompose(
@@ -52,7 +54,7 @@ final class TailSearch {
               if (tail.sequenceNr() == 0) {
                 return bisect(partition - step, partition, best);
               }
-              if (partitions.after(tail.sequenceNr()) <= partition) {
+              if (hasRoom(partition, tail)) {
                 return completedFuture(tail);
               }
               long next = step == 0 ? 1 : step * 2;
@@ -73,9 +75,12 @@ final class TailSearch {
               if (tail.sequenceNr() == 0) {
                 return bisect(full, middle, best);
               }
-              return partitions.after(tail.sequenceNr()) <= middle
-                  ? completedFuture(tail)
-                  : bisect(middle, empty, tail);
+              return hasRoom(middle, tail) ? completedFuture(tail) : bisect(middle, empty, tail);
             });
+  }
+
+  /** Whether a batch after the last one of a partition would begin in that partition, too. */
+  private boolean hasRoom(long partition, Tail last) {
+    return partitions.after(last.sequenceNr()) <= partition;
   }
 }

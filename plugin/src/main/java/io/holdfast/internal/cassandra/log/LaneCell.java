@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** The bytes of one lane's entries in a log row; see {@code docs/storage-format.md}. */
+/** The bytes of one lane's entries in a log row; see {@code docs/internals/storage-format.md}. */
 final class LaneCell {
   /** About how much shorter an entry is here than in {@link LogEntries}. */
   static final int SAVED_BYTES = 50;

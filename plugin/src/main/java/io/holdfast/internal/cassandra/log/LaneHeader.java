@@ -19,7 +19,8 @@ import java.util.UUID;
 
 /**
  * All of a log row that is stored by {@linkplain Lanes lane}, except its entries. Each node reads
- * each header, so it is one short value. {@code docs/storage-format.md} describes the bytes.
+ * each header, so it is one short value. {@code docs/internals/storage-format.md} describes the
+ * bytes.
  *
  * @param row the row without its entries
  * @param order a byte for each entry: its lane

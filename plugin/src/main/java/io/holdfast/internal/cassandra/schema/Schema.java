@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 
 /**
  * The CQL that creates the keyspace and its tables. Each table's class defines its table. {@code
- * docs/storage-format.md} explains each column.
+ * docs/internals/storage-format.md} explains each column.
  */
 public final class Schema {
   /** All tables, in the order in which they are created. */

@@ -8,9 +8,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The CRC-32C of a series of values, as {@code docs/storage-format.md} defines it. A number counts
- * as eight bytes. Any other value counts as its length, or -1 if it is unset, and its bytes. Stored
- * rows depend on this, so it never changes. Not thread-safe.
+ * The CRC-32C of a series of values, as {@code docs/internals/storage-format.md} defines it. A
+ * number counts as eight bytes. Any other value counts as its length, or -1 if it is unset, and its
+ * bytes. Stored rows depend on this, so it never changes. Not thread-safe.
  */
 public final class Checksum {
   private static final long UNSET = -1;

@@ -6,7 +6,10 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The string of {@link LogPositions} within an offset; see {@code docs/storage-format.md}. */
+/**
+ * The string of {@link LogPositions} within an offset; see {@code
+ * docs/internals/storage-format.md}.
+ */
 final class LogPositionsText {
 
   private static final String AWAITED = "@w";

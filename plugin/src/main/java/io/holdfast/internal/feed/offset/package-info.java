@@ -17,7 +17,7 @@
  * <p>So a {@link UsedPart} is a part of a <em>row</em>, while upcasters and adapters split an
  * <em>event</em> into parts. A reader that scans all streams before the logs has a {@link
  * StreamPlace} instead of a used part. A <em>merged</em> offset ({@link SliceOffsets}) has a whole
- * offset for each range of slices. {@code docs/storage-format.md} has the full syntax.
+ * offset for each range of slices. {@code docs/internals/storage-format.md} has the full syntax.
  */
 @NullMarked
 package io.holdfast.internal.feed.offset;

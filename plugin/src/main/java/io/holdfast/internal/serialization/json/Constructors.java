@@ -38,6 +38,7 @@ public final class Constructors {
 
   private static boolean needsNames(Executable creator) {
     Class<?> type = creator.getDeclaringClass();
+    // Jackson or the module of Kotlin or Scala has rules of its own for these.
     if (type.isRecord()
         || type.isEnum()
         || type.isLocalClass()
@@ -53,6 +54,8 @@ public final class Constructors {
           && type.getDeclaredConstructors().length == 1
           && !hasScalarFactory(creator);
     }
+    // With a single parameter, Jackson may pass the whole JSON value to it. A name could change
+    // that.
     return declared.mode() == JsonCreator.Mode.PROPERTIES
         || (declared.mode() == JsonCreator.Mode.DEFAULT && jsonParameters(creator).count() > 1);
   }

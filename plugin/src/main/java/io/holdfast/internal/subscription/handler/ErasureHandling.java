@@ -23,11 +23,11 @@ import java.util.function.Predicate;
 /**
  * The application's callback for erasures. Thread-safe.
  *
- * <p>The callback must follow the last effect of a subject's event in clear. But an event may have
- * been decrypted at any earlier time: it was read ahead, its key was cached, or its node was
- * frozen. So each instance follows the {@link ErasureLog} between its events; its <em>mark</em> is
- * the last erasure that it has handled. It keeps one invariant: <em>an event takes effect in clear
- * only while the instance's mark is before its erasure.</em>
+ * <p>An instance may decrypt an event before its subject is erased, and handle it after the
+ * callback has cleaned up. That would write the data back. So each instance reads the {@link
+ * ErasureLog} between its events; its <em>mark</em> is the last erasure that it has handled. It
+ * keeps one invariant: <em>an event takes effect in clear only while the instance's mark is before
+ * its erasure.</em>
  *
  * <ul>
  *   <li>An instance that moves its mark drops the key, and the events that it has decrypted with

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries out the steps of an instance that concern its events and its {@link ProgressStore}. There
  * is one step at a time. Its result is the next input of the {@link InstanceMachine}.
+ *
+ * <p>A step that finds the instance's view outdated, as after a restore or an erasure, returns
+ * {@code DISPLACED}. A {@code List<Delivery> event} has the parts of one stored event.
  */
 final class EventSteps {
   private final LocalSubscription local;
@@ -87,6 +90,10 @@ final class EventSteps {
         .or(() -> queues.firstRetried().map(local.retries()::describe));
   }
 
+  /**
+   * If the store cannot be opened, a restore may bring erased data back, so the report of erasures
+   * is retracted.
+   */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
     return session
         .open(reported)
@@ -126,6 +133,7 @@ final class EventSteps {
         .current(order.offset())
         .thenCompose(
             position -> {
+              // A restored store may list a parked event whose row is gone.
               boolean isInPlace =
                   position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
               return isInPlace
@@ -143,6 +151,7 @@ final class EventSteps {
 
   private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
     // During a rebuild, a replay would search the feed for events that the instance reaches anyway.
+    // So an event is replayed only if the instance has passed it, or has stopped moving.
     boolean standsStill = order.offset().equals(inspectedAt);
     inspectedAt = order.offset();
     return WaitReason.dueQueues(
@@ -203,23 +212,24 @@ final class EventSteps {
 
   /**
    * Decides about an event that may be parked already, so that the instance and a replay never both
-   * get it. If the instance has passed a parked event, the feed only repeats it, and it stays
-   * parked. Otherwise the instance comes to it again, after a reset, a rebuild or a crash. Its row
-   * is then removed first: a crash in between loses nothing, because the stored offset is still
-   * before the event. But if a late transaction may move that offset, the row stays until the
-   * instance's own transaction is committed.
+   * get it.
    */
   private CompletionStage<InstanceInput> admit(
       List<Delivery> event, List<ParkedEvent> ownRows, Effect.Offer offer) {
     for (ParkedEvent row : ownRows) {
       if (queues.hasAdded(row) || PassedOffsets.hasPassed(offer.from(), row)) {
+        // The feed only repeats the event. It stays parked, and needs no new row.
         return completedFuture(new InstanceInput.MustPark(event, Optional.empty()));
       }
     }
+    // The instance comes to the event again, after a reset, a rebuild or a crash. The row can go
+    // first, because the stored offset is still before the event.
     if (ownRows.isEmpty() || !local.progress().mayPassParkedLate()) {
       return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
           .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
+    // A late transaction may move that offset, so the row stays until our own one is committed. A
+    // receipt without a part stands for all parts.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));

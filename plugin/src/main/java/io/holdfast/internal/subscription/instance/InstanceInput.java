@@ -24,11 +24,11 @@ sealed interface InstanceInput {
     REPORT_DUE,
     /** The row names a {@link Pulse} that has ended. */
     PULSE_ENDED,
-    /** Another owner has taken the instance. */
+    /** Another owner has taken the instance's row. This run ends. */
     SUPERSEDED,
     /** An inspection has found everything in order. */
     INSPECTED,
-    /** The store or the build is not as the instance left it. */
+    /** The stored progress, the build or a key has changed. The instance opens the feed again. */
     DISPLACED,
     /** The handover waits for other instances. */
     STILL_HANDING_OVER,
@@ -36,7 +36,7 @@ sealed interface InstanceInput {
     HANDED_OVER
   }
 
-  /** The node has read the definition. */
+  /** The node has read the subscription's row, and has made the instance's orders from it. */
   record Defined(Orders orders) implements InstanceInput {}
 
   /**

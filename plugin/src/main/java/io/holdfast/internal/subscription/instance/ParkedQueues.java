@@ -28,12 +28,13 @@ import java.util.stream.Collectors;
  * <p>Each inspection calls {@link #look}, but only some of these looks list all rows again.
  */
 final class ParkedQueues {
-  /** The listings become rarer by one look for each this many events. */
+  /** A long listing is costly, so one look is skipped for every 200 parked events. */
   private static final int EVENTS_PER_LOOK = 200;
 
   /** The looks between two listings under a policy without order. */
   private static final int UNORDERED_LOOKS = 10;
 
+  /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
   private static final int LOOKS_AFTER_TOMBSTONES = 600;
 
   private final ParkedRows rows;
@@ -132,7 +133,7 @@ final class ParkedQueues {
     }
   }
 
-  /** May be retried. */
+  /** Idempotent. */
   CompletionStage<Void> add(ParkedEvent row) {
     remember(row);
     if (added.add(row.generation()) && count.isPresent()) {
@@ -178,6 +179,8 @@ final class ParkedQueues {
     String stream = event.streamId();
     NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
     long from = count.isEmpty() ? 1 : queue.first();
+    // Usually the first remembered version is still parked. Otherwise search on, and prune the
+    // queue.
     return rows.ofStream(stream, from, from)
         .thenCompose(
             found ->
