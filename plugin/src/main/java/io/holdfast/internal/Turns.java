@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  * decides which jobs may wait, and for how long. Thread-safe.
  *
  * <p>A job may end while it is being started, and so may the one after it, as when the driver has
- * no connection. So one thread at a time starts waiting jobs, in a loop instead of by recursion.
+ * no connection. So the outermost call on a thread starts the waiting jobs, in a loop instead of by
+ * recursion.
  */
 public final class Turns<J> {
   private final int maxInFlight;
+  private final boolean startsInOrder;
   private final Consumer<J> startAfterWait;
 
   @GuardedBy("this")
@@ -25,21 +27,29 @@ public final class Turns<J> {
   @GuardedBy("this")
   private final Set<J> waiting = new LinkedHashSet<>();
 
-  /** Whether a thread starts waiting jobs. No new job may overtake those. */
+  /** The threads that are starting waiting jobs. */
   @GuardedBy("this")
-  private boolean isStarting;
+  private final Set<Thread> starters = new HashSet<>();
 
   /**
+   * Begins without jobs.
+   *
+   * @param startsInOrder whether no job may overtake one that has waited and is being started
    * @param startAfterWait is called without a lock
    */
-  public Turns(int maxInFlight, Consumer<J> startAfterWait) {
+  public Turns(int maxInFlight, boolean startsInOrder, Consumer<J> startAfterWait) {
     this.maxInFlight = maxInFlight;
+    this.startsInOrder = startsInOrder;
     this.startAfterWait = startAfterWait;
   }
 
   /** Whether a new job would have its turn at once. */
   public synchronized boolean isFree() {
-    return waiting.isEmpty() && !isStarting && inFlight.size() < maxInFlight;
+    return waiting.isEmpty() && !awaitsStart() && inFlight.size() < maxInFlight;
+  }
+
+  private synchronized boolean awaitsStart() {
+    return startsInOrder && !starters.isEmpty();
   }
 
   /** Returns true if the job has its turn at once. Then the caller must start it. */
@@ -57,28 +67,32 @@ public final class Turns<J> {
   /** Removes a job, whether it has a turn or waits, and starts the next ones. Can be repeated. */
   public void end(J job) {
     synchronized (this) {
-      if (!(inFlight.remove(job) || waiting.remove(job)) || isStarting || waiting.isEmpty()) {
+      boolean hasEnded = inFlight.remove(job) || waiting.remove(job);
+      if (!hasEnded
+          || waiting.isEmpty()
+          || awaitsStart()
+          || !starters.add(Thread.currentThread())) {
         return;
       }
-      isStarting = true;
     }
-    RuntimeException failure = null;
-    for (J next = takeNext(); next != null; next = takeNext()) {
-      try {
+    try {
+      for (J next = takeNext(); next != null; next = takeNext()) {
         startAfterWait.accept(next);
-      } catch (RuntimeException e) {
-        failure = e; // Nobody else would start the remaining jobs.
       }
+    } finally {
+      endStarting();
     }
-    if (failure != null) {
-      throw failure;
-    }
+  }
+
+  private synchronized void endStarting() {
+    starters.remove(Thread.currentThread());
   }
 
   private synchronized @Nullable J takeNext() {
     J next = inFlight.size() < maxInFlight ? firstWaiting() : null;
-    isStarting = next != null;
-    if (next != null) {
+    if (next == null) {
+      endStarting(); // Under this lock, or a job could wait for a starter that has left.
+    } else {
       waiting.remove(next);
       inFlight.add(next);
     }

@@ -43,7 +43,8 @@ public final class CallQueue {
 
   CallQueue(NodeLimits limits, Duration readTimeout, Clocks clocks, Runnable onRefusal) {
     this.limits = limits;
-    this.turns = new Turns<>(limits.maxConcurrentCalls(), Waiting::begin);
+    this.turns =
+        new Turns<>(limits.maxConcurrentCalls(), /* startsInOrder= */ true, Waiting::begin);
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
@@ -163,8 +164,10 @@ public final class CallQueue {
     if (bytes > 0 && bytes + size > limits.maxCallBytes()) {
       return tooManyBytes;
     }
-    boolean hasRoom = turns.isFree() || turns.waiting() < limits.maxQueuedCalls() || isBurst();
-    return hasRoom ? null : tooManyCalls;
+    synchronized (turns) { // The three answers must be of one moment.
+      boolean hasRoom = turns.isFree() || turns.waiting() < limits.maxQueuedCalls() || isBurst();
+      return hasRoom ? null : tooManyCalls;
+    }
   }
 
   /**

@@ -4,7 +4,6 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.fence.LastBatch.Evidence;
 import io.holdfast.internal.fence.LastBatch.Verdict;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -152,12 +151,13 @@ final class ColdStreams {
 
   private CompletionStage<Boolean> judgeLastBatch(
       LastBatch batch, StreamOwnership row, boolean isSealed) {
-    // No evidence can settle a batch of another epoch.
-    CompletionStage<Evidence> evidence =
-        row.hasEpoch(batch.epoch())
-            ? batch.readEvidence(storage, isSealed)
-            : completedFuture(Evidence.NONE);
-    return evidence.thenApply(found -> batch.verdictIfUnchanged(row, found) == Verdict.SETTLED);
+    // A seal says nothing about the batch of another writer.
+    if (!row.owners().contains(new Owner(batch.writer(), batch.epoch()))) {
+      return completedFuture(false);
+    }
+    return batch
+        .readEvidence(storage, isSealed)
+        .thenApply(found -> batch.verdictIfUnchanged(row, found) == Verdict.SETTLED);
   }
 
   private static <T> CompletionStage<Optional<T>> none() {

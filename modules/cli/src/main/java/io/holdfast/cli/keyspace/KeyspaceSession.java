@@ -27,6 +27,7 @@ import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +138,11 @@ record KeyspaceSession(
             .getProfile(profile)
             .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     List<NodeQuery.Cells> rows = new ArrayList<>();
-    for (Node server : session().getMetadata().getNodes().values()) {
+    // Connected nodes go first: only their refusals have the driver's types, as for a missing
+    // permission.
+    List<Node> servers = new ArrayList<>(session().getMetadata().getNodes().values());
+    servers.sort(Comparator.comparing(Node::getDistance));
+    for (Node server : servers) {
       if (datacenter.isEmpty() || datacenter.get().equals(server.getDatacenter())) {
         try {
           rows.addAll(

@@ -26,7 +26,10 @@ final class RequestLimit {
    */
   RequestLimit(int maxInFlight, int maxWaiting, String path) {
     this.turns =
-        new Turns<>(maxInFlight, request -> request.onThrottleReady(/* wasDelayed= */ true));
+        new Turns<>(
+            maxInFlight,
+            /* startsInOrder= */ false,
+            request -> request.onThrottleReady(/* wasDelayed= */ true));
     this.maxRequests = (long) maxInFlight + maxWaiting;
     this.fullMessage =
         String.format(
