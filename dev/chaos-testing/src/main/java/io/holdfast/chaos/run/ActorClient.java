@@ -92,6 +92,9 @@ final class ActorClient extends Client {
     AppProcess where = anyApplication();
     if (before != null && !before.equals(where)) {
       former = new Former(before, stood);
+    } else if (former != null && former.application().equals(where)) {
+      // The recovery replaces the former actor, even if its answer is lost.
+      former = null;
     }
     Outcome outcome = perform(where, new Operation.Recover(actor()));
     if (outcome instanceof Outcome.Ok ok && ok.result() instanceof Result.Recovered recovered) {
