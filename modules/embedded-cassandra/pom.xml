@@ -12,7 +12,7 @@
 
   <artifactId>holdfast-embedded-cassandra</artifactId>
   <name>Holdfast: embedded Cassandra</name>
-  <description>A real Apache Cassandra node in a child JVM, for tests and demos. Everything comes from Maven Central.</description>
+  <description>A real Apache Cassandra node in a child JVM, for development, tests and demos. Everything comes from Maven Central.</description>
 
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -31,6 +31,12 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <!-- Only for EmbeddedSingleNode. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-plugin</artifactId>
+      <optional>true</optional>
     </dependency>
 
     <dependency>

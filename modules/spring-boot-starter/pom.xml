@@ -79,6 +79,12 @@
       <artifactId>jakarta.persistence-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For the store of development. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-embedded-cassandra</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For the stores of tests. -->
     <dependency>
       <groupId>io.holdfast</groupId>

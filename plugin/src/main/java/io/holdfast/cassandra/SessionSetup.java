@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
-import io.holdfast.internal.cassandra.session.BoundedFrames;
+import io.holdfast.internal.cassandra.session.DriverSessions;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
@@ -37,7 +37,7 @@ public final class SessionSetup extends Setup {
    * one packet. Nothing else differs.
    */
   public static CqlSessionBuilder sessionBuilder() {
-    return new BoundedFrames.SessionBuilder();
+    return new DriverSessions(/* isOwn= */ false);
   }
 
   public CqlSession session() {

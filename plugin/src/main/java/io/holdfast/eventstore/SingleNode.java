@@ -13,6 +13,8 @@ import io.holdfast.internal.settings.ReferenceFiles;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -116,11 +118,13 @@ public final class SingleNode implements AutoCloseable {
 
   /** Configures a {@link SingleNode}. Not thread-safe. */
   public static final class Builder {
+    private final String contactPoints;
     private final Config arguments;
     private Config settings = ConfigFactory.empty();
     private Consumer<EventStoreBuilder> customizer = store -> {};
 
     private Builder(String contactPoints, String keyspace) {
+      this.contactPoints = contactPoints;
       this.arguments =
           ConfigFactory.parseMap(
               Map.of(
@@ -161,10 +165,27 @@ public final class SingleNode implements AutoCloseable {
         EventStoreBuilder builder = EventStore.builder(system);
         customizer.accept(builder);
         EventStore store = builder.start();
-        Blocking.await(store.ready());
+        awaitReady(store);
         return new SingleNode(system, store);
       } catch (Throwable e) { // Kotlin and Scala throw undeclared exceptions.
         stop(system);
+        throw e;
+      }
+    }
+
+    /** Reports a missing Cassandra by the caller's argument, without settings and inner stacks. */
+    private void awaitReady(EventStore store) {
+      try {
+        Blocking.await(store.ready());
+      } catch (UnavailableException e) {
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+          if (cause instanceof ConnectException || cause instanceof UnknownHostException) {
+            throw new UnavailableException(
+                e.streamId(),
+                "there is no Cassandra at %s (%s): start one, or correct the address"
+                    .formatted(contactPoints, cause.getMessage()));
+          }
+        }
         throw e;
       }
     }

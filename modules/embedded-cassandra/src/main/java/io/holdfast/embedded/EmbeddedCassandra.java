@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.embedded;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.embedded.EmbeddedCassandraException.Reason;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -44,6 +46,30 @@ public final class EmbeddedCassandra implements AutoCloseable {
   /** Configures a node to start. */
   public static EmbeddedCassandraBuilder builder() {
     return new EmbeddedCassandraBuilder();
+  }
+
+  /**
+   * Starts a node for an application that is being developed, and blocks until it answers. It
+   * writes to the disk before it acknowledges, and prefers a quick start to throughput.
+   *
+   * @param folder is created if it does not exist. The node uses only the subfolder {@code
+   *     embedded-cassandra}, and finds its data there at the next start
+   * @throws IllegalArgumentException if the folder's name is blank, or is a host and a port
+   * @throws EmbeddedCassandraException if the node could not be started
+   */
+  public static EmbeddedCassandra startForDevelopment(String folder) {
+    if (requireNonNull(folder, "folder").isBlank() || folder.strip().matches("[^/]+:[0-9]+")) {
+      throw new IllegalArgumentException(
+          "folder = '%s': an embedded Cassandra needs a folder, such as 'data'. For a Cassandra at an address, use SingleNode.start or contact points"
+              .formatted(folder));
+    }
+    Path path = Path.of(folder, "embedded-cassandra").toAbsolutePath();
+    log.info("Starting an embedded Cassandra for development, with its data in {}", path);
+    return builder()
+        .dataFolder(path)
+        .jvmOption("-XX:TieredStopAtLevel=1")
+        .jvmOption("-XX:ReservedCodeCacheSize=240m")
+        .start();
   }
 
   static EmbeddedCassandra start(NodeSettings settings) {

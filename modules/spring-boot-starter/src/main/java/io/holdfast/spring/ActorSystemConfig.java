@@ -25,17 +25,18 @@ final class ActorSystemConfig {
   static Config create(StoreType store, Config given, ClassLoader loader) {
     Config defaults = ConfigFactory.parseResources(ActorSystemConfig.class, "defaults.conf");
     Config reference = ConfigFactory.defaultReferenceUnresolved(loader);
-    Config application =
+    Config chosen =
         given
             .withFallback(ConfigFactory.defaultOverrides(loader))
-            .withFallback(applicationConf(loader))
-            .withFallback(defaults.getConfig("always"));
+            .withFallback(applicationConf(loader));
+    Config application = chosen.withFallback(defaults.getConfig("always"));
     Config resolved = application.withFallback(reference).resolve();
     return switch (store) {
-      case CASSANDRA ->
+      case CASSANDRA, EMBEDDED_CASSANDRA ->
           isAlone(resolved)
-              ? application
+              ? chosen
                   .withFallback(defaults.getConfig("alone"))
+                  .withFallback(defaults.getConfig("always"))
                   .withFallback(reference)
                   .resolve()
               : resolved;

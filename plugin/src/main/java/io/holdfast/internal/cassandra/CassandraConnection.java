@@ -34,13 +34,14 @@ import io.holdfast.internal.cassandra.schema.StoreIdentity;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
+import io.holdfast.internal.cassandra.session.DriverSessions;
 import io.holdfast.internal.cassandra.startup.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.metrics.Quantity;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +77,8 @@ import org.slf4j.LoggerFactory;
 final class CassandraConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CassandraConnection.class);
 
-  /** The first ten failed attempts are logged, and then every tenth. */
-  private static final int LOGGED_ATTEMPTS = 10;
+  /** A failure that lasts is logged again after this many attempts: by default, once a minute. */
+  private static final int ATTEMPTS_PER_WARNING = 60;
 
   private final ActorSystem system;
   private final CassandraSettings settings;
@@ -113,6 +114,9 @@ final class CassandraConnection {
 
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
+
+  /** The advice for that failure. A change of it shows a new problem, which is logged at once. */
+  private volatile String lastAdvice = "";
 
   private volatile long beganNanos;
 
@@ -320,6 +324,10 @@ final class CassandraConnection {
       return;
     }
     String error = contactPoints.explain(failure);
+    String advice =
+        runningSetup != null
+            ? ""
+            : " Check datastax-java-driver.%s.".formatted(suspectedSetting(failure));
     Duration passed = Duration.ofNanos(System.nanoTime() - beganNanos);
     String message =
         ("Cassandra at %s is not ready, after %s s (attempt %s; others follow): %s.%s How long"
@@ -329,9 +337,7 @@ final class CassandraConnection {
                 passed.toSeconds(),
                 attempt,
                 error,
-                runningSetup != null
-                    ? ""
-                    : " Check datastax-java-driver.%s.".formatted(suspectedSetting(failure)),
+                advice,
                 settings.path("cassandra.connect.timeout"),
                 settings.connectTimeout().toSeconds());
     StorageException notReady = new StorageException(message, Effect.NONE, failure);
@@ -341,7 +347,8 @@ final class CassandraConnection {
     if (passed.plus(pause).compareTo(settings.connectTimeout()) > 0) {
       publish(CompletableFuture.failedFuture(notReady), /* willRetry= */ true);
     }
-    if (attempt <= LOGGED_ATTEMPTS || attempt % LOGGED_ATTEMPTS == 0) {
+    if (attempt % ATTEMPTS_PER_WARNING == 1 || !advice.equals(lastAdvice)) {
+      lastAdvice = advice;
       LOG.warn(
           "Cassandra at {} is not ready (attempt {}; others follow): {}",
           contactPoints,
@@ -365,6 +372,7 @@ final class CassandraConnection {
     waiting.completeExceptionally(failure == null ? silence() : failure);
   }
 
+  /** Not logged: this JVM may be the slow one. If Cassandra is, the attempt fails and says so. */
   private StorageException silence() {
     String message =
         ("Cassandra at %s has not answered for %s s (%s); attempts go on. Check"
@@ -374,8 +382,6 @@ final class CassandraConnection {
                 contactPoints,
                 settings.connectTimeout().toSeconds(),
                 settings.path("cassandra.connect.timeout"));
-    LOG.warn(message);
-    measurements.report(Problem.CASSANDRA_SILENT, message);
     return new StorageException(message, Effect.NONE, new TimeoutException(message));
   }
 
@@ -430,11 +436,14 @@ final class CassandraConnection {
         return prepare(shared);
       }
       contactPoints.check();
-      return SessionSetup.sessionBuilder()
+      if (lastFailure != null) {
+        contactPoints.checkListening();
+      }
+      return new DriverSessions(/* isOwn= */ true)
           .withConfigLoader(new DefaultDriverConfigLoader(() -> driver))
           .buildAsync()
           .thenCompose(this::prepare);
-    } catch (RuntimeException e) {
+    } catch (ConnectException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -453,8 +462,7 @@ final class CassandraConnection {
           syncWatch.cancel();
           stopListening.run();
           if (opened != shared) {
-            // A closing session could not prepare the node's last statements again. Nobody waits
-            // for the driver, which takes two seconds to end its threads.
+            // A closing session could not prepare the node's last statements again.
             leave().thenRun(opened::closeAsync);
           }
         };

@@ -2,23 +2,18 @@
 package io.holdfast.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.PageCompiler;
 import io.holdfast.it.fixtures.TestConfig;
-import io.holdfast.test.ChildJvm;
 import io.holdfast.test.FreePort;
-import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class GettingStartedTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
   /** Follows the feed with the page's read model, and then runs the shop once more. */
   private static final String RESTART =
@@ -58,15 +54,10 @@ class GettingStartedTest {
     Page page = Page.ofDocs("guide/getting-started.md");
     assertThat(Page.ofDocs("../README.md").text()).contains(page.blocks("java").get(0).code());
     String keyspace = CASSANDRA.newKeyspaceName();
-    String address =
-        CASSANDRA.contactPoint().getHostString() + ":" + CASSANDRA.contactPoint().getPort();
-    String text =
-        page.text().replace("127.0.0.1:9042", address).replace("\"shop\"", '"' + keyspace + '"');
-    PageCompiler.compile(new Page(page.file(), text), folder, RESTART);
-    Files.writeString(folder.resolve("application.conf"), TestConfig.PATIENT.root().render());
+    compile(address(), keyspace, RESTART, "");
 
     String order = "OrderPlaced[item=book, quantity=2]";
-    assertThat(run("Shop")).contains("Order 17: " + List.of(order));
+    assertThat(Program.run(folder, "Shop")).contains("Order 17: " + List.of(order));
 
     String settings =
         page.blocks("hocon")
@@ -83,29 +74,51 @@ class GettingStartedTest {
             .root()
             .render());
 
-    assertThat(run("Restart"))
+    assertThat(Program.run(folder, "Restart"))
         .contains("Books: {Order|17=2}", "Order 17: " + List.of(order, order));
   }
 
-  /** Returns the output, once the program has ended by itself. */
-  private List<String> run(String main) {
-    ChildJvm program =
-        ChildJvm.startSmall(
-            main,
-            folder + File.pathSeparator + System.getProperty("java.class.path"),
-            ProcessBuilder.Redirect.PIPE,
-            List.of(main));
-    List<String> lines = new CopyOnWriteArrayList<>();
-    AtomicBoolean ended = new AtomicBoolean();
-    program.readErrors(lines::add);
-    program.readAnswers(lines::add, () -> ended.set(true));
-    try {
-      await()
-          .atMost(Patience.WHOLE_JOB)
-          .untilAsserted(() -> assertThat(ended).as("ended after %s", lines).isTrue());
-    } finally {
-      program.kill();
-    }
-    return lines;
+  /** The connection takes longer than requests wait for it, as in a JVM that starts slowly. */
+  @Test
+  void aSlowStartIsQuietAndTheDriverDoesNotHoldTheJvm() throws IOException {
+    String main =
+        """
+        class Threads {
+          public static void main(String[] args) {
+            Shop.main(args);
+            Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !thread.isDaemon())
+                .forEach(thread -> System.out.println("Alive: " + thread.getName()));
+          }
+        }
+        """;
+    compile(address(), KEYSPACES.empty(), main, "holdfast.cassandra.connect.timeout = 1 ms");
+
+    assertThat(Program.run(folder, "Threads"))
+        .contains("Alive: main")
+        .noneMatch(line -> line.matches("WARN \\S+CassandraConnection .*"))
+        .noneMatch(line -> line.matches("INFO org.apache.pekko.(actor|cluster|remote).*"))
+        .noneMatch(line -> line.startsWith("Alive: s0-"));
+  }
+
+  private static String address() {
+    return CASSANDRA.contactPoint().getHostString() + ":" + CASSANDRA.contactPoint().getPort();
+  }
+
+  /** Changes the one line of the shop, as the page says for a real Cassandra. */
+  private void compile(String address, String keyspace, String main, String settings)
+      throws IOException {
+    Page page = Page.ofDocs("guide/getting-started.md");
+    String text =
+        page.text()
+            .replace(
+                "EmbeddedSingleNode.start(\"data\", \"shop\"",
+                "io.holdfast.eventstore.SingleNode.start(\"%s\", \"%s\""
+                    .formatted(address, keyspace));
+    assertThat(text).contains(keyspace);
+    PageCompiler.compile(new Page(page.file(), text), folder, main);
+    Files.writeString(
+        folder.resolve("application.conf"),
+        ConfigFactory.parseString(settings).withFallback(TestConfig.PATIENT).root().render());
   }
 }

@@ -49,6 +49,7 @@ public final class NodeMain {
 
   public static void main(String[] arguments) throws Exception {
     new ParentWatch(Long.parseLong(System.getProperty(PARENT_PID))).start();
+    ignoreCtrlC();
     FileLock lock = lockFolder(Path.of(System.getProperty(LOCK_FILE)));
     if (lock == null) {
       System.err.println("Another node runs on this data folder.");
@@ -70,6 +71,24 @@ public final class NodeMain {
       // A thread of RMI would keep the JVM alive.
       e.printStackTrace();
       Runtime.getRuntime().halt(1);
+    }
+  }
+
+  /**
+   * A terminal sends Ctrl-C to the parent and to this JVM at once. But the parent needs Cassandra
+   * for its own orderly stop, and ends it afterwards. The compiler offers these classes of the JDK
+   * only with a warning that cannot be suppressed, so they are called by name.
+   */
+  private static void ignoreCtrlC() {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      Object interrupt = signal.getConstructor(String.class).newInstance("INT");
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(null, interrupt, handler.getField("SIG_IGN").get(null));
+    } catch (ReflectiveOperationException e) {
+      System.err.println("Ctrl-C will end this node before its parent: " + e);
     }
   }
 

@@ -4,11 +4,6 @@ package io.holdfast.internal.cassandra.session;
 import com.datastax.dse.protocol.internal.DseProtocolV1ClientCodecs;
 import com.datastax.dse.protocol.internal.DseProtocolV2ClientCodecs;
 import com.datastax.dse.protocol.internal.ProtocolV4ClientCodecsForDse;
-import com.datastax.oss.driver.api.core.CqlSessionBuilder;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
-import com.datastax.oss.driver.api.core.context.DriverContext;
-import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
-import com.datastax.oss.driver.internal.core.channel.WriteCoalescer;
 import com.datastax.oss.driver.internal.core.context.DefaultDriverContext;
 import com.datastax.oss.protocol.internal.Frame;
 import com.datastax.oss.protocol.internal.FrameCodec;
@@ -24,8 +19,8 @@ import io.netty.buffer.ByteBuf;
  * behind the last field that it knows. It does not know the field {@code contentions} in the
  * timeout of a conditional write, takes these two bytes for a frame, and closes the connection.
  */
-public final class BoundedFrames extends FrameCodec<ByteBuf> {
-  private BoundedFrames(DefaultDriverContext context) {
+final class BoundedFrames extends FrameCodec<ByteBuf> {
+  BoundedFrames(DefaultDriverContext context) {
     super(
         context.getPrimitiveCodec(),
         context.getCompressor(),
@@ -40,23 +35,5 @@ public final class BoundedFrames extends FrameCodec<ByteBuf> {
   @Override
   public Frame decode(ByteBuf source) {
     return super.decode(source.readSlice(V3_ENCODED_HEADER_SIZE + decodeBodySize(source)));
-  }
-
-  /** Builds sessions with this codec and {@link DeferredFlush}. The driver has no such settings. */
-  public static final class SessionBuilder extends CqlSessionBuilder {
-    @Override
-    protected DriverContext buildContext(DriverConfigLoader loader, ProgrammaticArguments given) {
-      return new DefaultDriverContext(loader, given) {
-        @Override
-        protected FrameCodec<ByteBuf> buildFrameCodec() {
-          return new BoundedFrames(this);
-        }
-
-        @Override
-        protected WriteCoalescer buildWriteCoalescer() {
-          return DeferredFlush.around(super.buildWriteCoalescer());
-        }
-      };
-    }
   }
 }

@@ -7,8 +7,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -97,6 +99,29 @@ public final class ContactPoints {
   }
 
   /**
+   * Throws if every address refuses connections. This is cheaper than a session that fails, and the
+   * driver logs nothing. Blocks.
+   */
+  public void checkListening() throws ConnectException {
+    try {
+      for (String point : points) {
+        InetSocketAddress name = parse(point).orElseThrow();
+        for (InetAddress host : InetAddress.getAllByName(name.getHostString())) {
+          try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(host, name.getPort()), CONNECT_MILLIS);
+            return;
+          } catch (ConnectException refused) {
+            // Another address may accept.
+          }
+        }
+      }
+    } catch (IOException unclear) {
+      return; // The driver waits longer, so it may succeed.
+    }
+    throw new ConnectException("Connection refused");
+  }
+
+  /**
    * Finds the cause of a failure to open a session. If a connection is refused or not answered, the
    * driver reports only that a channel is closed, so this method tries to connect itself. Blocks.
    */
@@ -104,6 +129,9 @@ public final class ContactPoints {
     List<String> unreachable = new ArrayList<>();
     if (failure instanceof AllNodesFailedException) {
       points.stream().limit(MAX_PROBED_POINTS).forEach(point -> connect(point, unreachable));
+    }
+    if (!points.isEmpty() && unreachable.size() == points.size()) {
+      return unreachable.toString();
     }
     return unreachable.isEmpty() ? failure.toString() : unreachable + ", " + failure;
   }

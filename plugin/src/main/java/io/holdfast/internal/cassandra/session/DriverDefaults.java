@@ -31,6 +31,8 @@ public final class DriverDefaults {
     // Holdfast retries by itself. The driver would retry forever without reporting
     // anything.
     ours.put("advanced.reconnect-on-init", false);
+    // The actor system keeps the JVM alive. After its end, these threads would do so for seconds.
+    ours.put("advanced.netty.daemon", true);
     if (driver.getString(THROTTLER + "class").equals("PassThroughRequestThrottler")) {
       // Requests must queue in the driver. Without a throttler, it fails every request above the
       // capacity of a connection, which is 1,024 at a time.

@@ -69,7 +69,7 @@ record ServerCheck(
         || SCYLLA_VERSION.equals(String.valueOf(version))) {
       return Optional.of(
           "the server appears to be ScyllaDB, which has no table option read_repair and answers"
-              + " conditional writes in another form. An event that a reader has seen could vanish,"
+              + " conditional writes in another form. Holdfast cannot check that a read event stays,"
               + " and two nodes could both own a stream");
     }
     if (version == null || version.getMajor() >= 4) {

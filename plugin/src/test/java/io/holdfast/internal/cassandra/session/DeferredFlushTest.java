@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class DeferredFlushTest {
   private final WriteCoalescer coalescer =
       ((InternalDriverContext)
-              new BoundedFrames.SessionBuilder()
+              new DriverSessions(/* isOwn= */ false)
                   .buildContext(
                       DriverConfigLoader.fromString(""), ProgrammaticArguments.builder().build()))
           .getWriteCoalescer();

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.session;
+
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.context.DriverContext;
+import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
+import com.datastax.oss.driver.internal.core.channel.WriteCoalescer;
+import com.datastax.oss.driver.internal.core.context.DefaultDriverContext;
+import com.datastax.oss.driver.internal.core.context.DefaultNettyOptions;
+import com.datastax.oss.driver.internal.core.context.NettyOptions;
+import com.datastax.oss.protocol.internal.FrameCodec;
+import io.holdfast.internal.Stages;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.time.Duration;
+
+/**
+ * Builds sessions with {@link BoundedFrames} and {@link DeferredFlush}. The driver has no such
+ * settings.
+ */
+public final class DriverSessions extends CqlSessionBuilder {
+  private final boolean isOwn;
+
+  /** Pass true if Holdfast closes the session, so that nobody waits for the end of its threads. */
+  public DriverSessions(boolean isOwn) {
+    this.isOwn = isOwn;
+  }
+
+  @Override
+  protected DriverContext buildContext(DriverConfigLoader loader, ProgrammaticArguments given) {
+    return new DefaultDriverContext(loader, given) {
+      @Override
+      protected FrameCodec<ByteBuf> buildFrameCodec() {
+        return new BoundedFrames(this);
+      }
+
+      @Override
+      protected WriteCoalescer buildWriteCoalescer() {
+        return DeferredFlush.around(super.buildWriteCoalescer());
+      }
+
+      @Override
+      protected NettyOptions buildNettyOptions() {
+        return isOwn ? new LateEndOfThreads(this) : super.buildNettyOptions();
+      }
+    };
+  }
+
+  /**
+   * To end its threads, Netty starts one that keeps the JVM alive for a second. So the connections
+   * close at once, but the threads end later, when a program that is done has exited.
+   */
+  private static final class LateEndOfThreads extends DefaultNettyOptions {
+    LateEndOfThreads(DefaultDriverContext context) {
+      super(context);
+    }
+
+    @Override
+    public Future<Void> onClose() {
+      Stages.after(Duration.ofSeconds(1))
+          .thenRun(
+              () -> {
+                var unused = super.onClose();
+              });
+      return ImmediateEventExecutor.INSTANCE.newSucceededFuture(null);
+    }
+  }
+}
