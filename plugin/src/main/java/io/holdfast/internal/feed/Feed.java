@@ -159,11 +159,7 @@ public final class Feed {
     copies.clear();
   }
 
-  /**
-   * The feed of a store.
-   *
-   * @param store the path of its sections in the system's configuration
-   */
+  /** The feed of the store at this path of the system's configuration. */
   public static Feed get(ClassicActorSystemProvider system, String store) {
     Feeds all = Id.INSTANCE.get(system);
     return all.byStore.computeIfAbsent(store, path -> new Feed(all.system, path));
@@ -231,11 +227,7 @@ public final class Feed {
     return run(from, Feed::noEnd, range -> changes(filter, range));
   }
 
-  /**
-   * The durable states that were changed after an offset and before the source was run.
-   *
-   * @param from as for {@link #liveStates}
-   */
+  /** Like {@link #liveStates}, but only for the changes before the source was run. */
   public Source<StateChange, NotUsed> currentStates(StateFilter filter, FeedOffset from) {
     return run(from, this::presentEnd, range -> changes(filter, range));
   }

@@ -26,9 +26,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to bring batches into the feed that their writers have stored and will not log. It
- * inspects streams, and then claims those that need it: a {@link Claim} logs the last batch or
- * clears it.
+ * One attempt to bring batches into the feed that their writers have stored and will not log.
+ *
+ * <ol>
+ *   <li>Writer A stores event 5 and dies. Queries show the event, but no log has it.
+ *   <li>A sweep of A's streams calls {@link #inspect}, which makes the stream a <em>suspect</em>.
+ *   <li>{@link #finish} looks again. Event 5 is still unlogged, so a {@link Claim} logs or clears
+ *       it.
+ * </ol>
  *
  * <p>The claims are made by a temporary writer. The node's own writer must not make them: it would
  * then confirm the outdated state of an actor that has not recovered. A claim is safe at any time,
@@ -132,13 +137,12 @@ public final class Adoption {
   /**
    * Inspects streams whose claims may have been cut off. Each is claimed if it still has its
    * revoked epoch. The stage never fails.
-   *
-   * @param epochs by persistence id
    */
-  public CompletionStage<Void> inspectRevoked(Map<String, Long> epochs) {
+  public CompletionStage<Void> inspectRevoked(Map<String, Long> epochsByStream) {
     return forEachRow(
-        epochs.keySet(),
-        (id, row) -> completedFuture(row.hasEpoch(epochs.getOrDefault(id, 0L)) && toClaim.add(id)));
+        epochsByStream.keySet(),
+        (id, row) ->
+            completedFuture(row.hasEpoch(epochsByStream.getOrDefault(id, 0L)) && toClaim.add(id)));
   }
 
   private CompletionStage<?> suspect(String persistenceId, StreamOwnership row) {

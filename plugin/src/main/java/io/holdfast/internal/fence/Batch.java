@@ -11,13 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The events of one journal write for one stream. They are stored together or not at all.
  *
- * @param persistenceId the stream
- * @param firstSequenceNr the lowest sequence number of the rows
- * @param lastSequenceNr the highest sequence number of the rows
  * @param rows the rows, ascending; a sequence number that is missing between them belongs to a
  *     rejected event. Empty if all numbers of the batch do
- * @param eventTypes the types of the events
- * @param tags the tags of the events
  * @param transaction the transaction of which this is one stream's part; {@code null} for none
  * @param sizes of the stream's rows up to this batch, which the writer fills in
  */
@@ -93,12 +88,7 @@ public record Batch<R>(
         persistenceId, firstSequenceNr, lastSequenceNr, rows, eventTypes, tags, transaction, known);
   }
 
-  /**
-   * The log entry for this batch.
-   *
-   * @param batchFirst the first sequence number of the batch, including the filled numbers before
-   *     its rows
-   */
+  /** The batch's log entry. {@code batchFirst} includes the filled numbers before its rows. */
   LogEntry entry(long batchFirst, long epoch) {
     return new LogEntry(persistenceId, batchFirst, lastSequenceNr, epoch, eventTypes, tags);
   }

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
  * beside the rows instead. The stream is in doubt from before the first request until the fence is
  * passed. If anything fails, it stays in doubt.
  *
- * <p>Sequence numbers of rejected events before the batch are filled as part of the batch if it has
- * room for them. Otherwise they are filled in separate batches, each of which passes the fence
- * before the next one begins. A stream without events skips a gap of that size instead, as if the
- * numbers were deleted.
+ * <p>A rejected event uses up its sequence number. If a stream ends at 4 and the batch begins at 7,
+ * rows without events, <em>fillers</em>, take 5 and 6. They are part of the batch if it has room
+ * for them. Otherwise they form separate batches, each of which passes the fence before the next
+ * one begins. A stream without events skips a gap of that size instead, as if the numbers were
+ * deleted.
  */
 final class BatchWrite<R> {
   /** Acknowledges a batch whose rows are in flight. */
@@ -153,6 +154,9 @@ final class BatchWrite<R> {
             });
   }
 
+  /**
+   * The feed's cached copy of the batch; null without a feed, or once the stream has a deletion.
+   */
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
     ByteBuffer bytes =

@@ -27,11 +27,7 @@ import org.jspecify.annotations.Nullable;
  * owner nor a birth. So a writer adds one only after it has found that the stream has no row.
  */
 final class Bidding {
-  /**
-   * The writer's findings after it added a bid.
-   *
-   * @param won empty if the bid has lost
-   */
+  /** The stream's row after a bid, and the writer's new ownership if the bid has won. */
   record Outcome(Optional<Tenure> won, Optional<StreamOwnership> row) {}
 
   private final FenceStorage<?> storage;
@@ -92,6 +88,7 @@ final class Bidding {
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
+  /** If older builds may run, which know no births, a conditional write must store the winner. */
   private CompletionStage<Optional<Tenure>> win(
       String id, StreamOwnership row, boolean mustBeClaimed) {
     return mustBeClaimed

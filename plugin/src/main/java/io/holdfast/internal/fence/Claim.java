@@ -55,11 +55,7 @@ import java.util.concurrent.CompletionStage;
 final class Claim {
   private static final int MAX_ATTEMPTS = 10;
 
-  /**
-   * The end of a stream.
-   *
-   * @param last the batch that ends with the head; empty if it is deleted
-   */
+  /** A stream's highest sequence number, and the batch that ends there unless it is deleted. */
   private record End(long head, Optional<StoredBatch> last) {}
 
   private final FenceStorage<?> storage;

@@ -15,13 +15,19 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the state of a stream that another writer owns, or has {@linkplain Sealing sealed}. Writes
+ * Finds the state of a stream that another writer wrote last, as after each restart. Writes
  * nothing. Thread-safe.
  *
- * <p>The reads are those that {@link LastBatch} demands, and the owner's seal is read before the
- * batch. The end is remembered, so that a further read need only find the stream unchanged.
+ * <ul>
+ *   <li>{@link StreamLoader} calls {@link #read} for a query. It makes the reads that {@link
+ *       LastBatch} demands, and remembers the end, so that {@link #readAgain} need only find it
+ *       unchanged.
+ *   <li>{@link Claim} calls {@link #findSealedEnd}. An owner's {@linkplain Sealing seal} says that
+ *       it has stopped in order, so the stream can be taken cheaply. It is read before the last
+ *       batch.
+ * </ul>
  *
- * <p>Only this plain case is decided. A full {@link Claim} decides all others.
+ * <p>If the last batch is not plainly settled, the result is empty, and a full claim must decide.
  */
 final class ColdStreams {
   /** The settled end that a stream had while it had this row. */
@@ -119,6 +125,7 @@ final class ColdStreams {
     if (seal == null || (head == known && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
+    // If the owner wrote no batch here, only its seal may name the earlier owners' logs.
     Map<UUID, Long> after = new HashMap<>(head > known ? Map.of() : seal.after());
     if (seal.hasRows()) {
       after.put(row.owner(), seal.logEnd());

@@ -10,12 +10,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides a log entry that no later row decides, because its writer has died or is cut off. It goes
- * by how far the entry's stream {@linkplain SettledReads is settled}.
+ * Tells the feed whether to deliver a log entry whose writer fell silent before it logged the
+ * outcome. It goes by how far the entry's stream {@linkplain SettledReads is settled}. Thread-safe.
  *
- * <p>The batch of an early entry may be missing only because its writer is slow. So an entry is
- * void only if its batch is missing <em>after</em> its epoch was revoked. The fence read follows
- * the batch, so the writer cannot acknowledge it then. Thread-safe.
+ * <p>An entry may be stored before its event, so a missing event proves nothing by itself:
+ *
+ * <ol>
+ *   <li>A's log names event 5, but the stream ends at 4. A may only be slow.
+ *   <li>This class revokes A's epoch. A reads its revocations after it has stored an event, so it
+ *       cannot acknowledge an event that arrives from now on.
+ *   <li>It reads the stream again. Only if event 5 is still missing is the entry void.
+ * </ol>
  */
 public final class EntryResolver {
   /** Whether readers deliver an entry's batch, skip it, or must ask again. */

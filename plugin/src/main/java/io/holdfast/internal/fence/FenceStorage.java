@@ -156,11 +156,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
     return CompletableFuture.completedFuture(SizeBound.NONE);
   }
 
-  /**
-   * The bytes of a batch's {@link BatchCopy}. Makes no request.
-   *
-   * @return {@code null} if the batch gets no copy
-   */
+  /** The bytes of a batch's {@link BatchCopy}; null if it gets none. Makes no request. */
   default @Nullable ByteBuffer copyOf(Batch<R> batch, LogEntry entry) {
     return null;
   }

@@ -17,13 +17,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Tells a last batch that has lost data from one that never reached a quorum. Their rows look
- * alike. But a batch is logged, and its transaction is committed, only after it was stored whole.
- * Only a batch of one row, which is stored whole or not at all, may be logged earlier.
+ * Tells claims and readers why a stream's last batch is incomplete. Suppose a read finds only event
+ * 6 of the batch 4–6. If the write never reached a quorum, a claim may clear the batch. If
+ * Cassandra has lost rows, that would destroy acknowledged events. Three reads tell which:
  *
- * <p>The reads have this order: the log or the decision; the batch again, which may have been in
- * flight before; the stream's row again, which records each claim and deletion before rows vanish.
- * Changes nothing. Thread-safe.
+ * <ol>
+ *   <li>The log, or the transaction's decision. A batch is logged or committed only after it was
+ *       stored whole. Only a single row, which cannot be stored in part, may be logged earlier.
+ *   <li>The batch again, because it may have been in flight before.
+ *   <li>The stream's row again, which records each claim and deletion before rows vanish.
+ * </ol>
+ *
+ * <p>Changes nothing. Thread-safe.
  */
 public final class LostBatches {
   /**

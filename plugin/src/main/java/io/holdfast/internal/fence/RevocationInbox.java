@@ -13,12 +13,16 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The revocations that other writers wrote for this one.
+ * The revocations that other writers wrote for this one, as its {@link Fence} reads them.
+ * Thread-safe.
  *
- * <p>When a revocation is read, its streams are marked as lost immediately. It is removed from
- * storage only when every stream in it has a later epoch. Until then the claim is still in
- * progress, or its writer died half-way. A reader without the actor must find the revocation during
- * this time; otherwise it would treat as settled what that claim is about to clear. Thread-safe.
+ * <ol>
+ *   <li>B begins to claim a stream that this writer owns in epoch 10, and stores a revocation.
+ *   <li>{@link #read} finds it, and marks the stream as lost, so that its writes fail.
+ *   <li>The revocation stays while B's claim is in progress, or if B dies half-way. Without it, a
+ *       reader would treat as settled what that claim is about to clear.
+ *   <li>{@link #cleanUp} removes it when each stream in it has a later epoch, here one above 10.
+ * </ol>
  */
 final class RevocationInbox {
   private final FenceStorage<?> storage;
@@ -40,7 +44,6 @@ final class RevocationInbox {
     this.cache = cache;
   }
 
-  /** Reads the inbox, and marks the lost streams. */
   CompletionStage<Void> read() {
     return storage.readRevocations(writer).thenAccept(all -> all.forEach(this::receive));
   }

@@ -29,17 +29,17 @@ final class Revoker {
   /** Completes when the revocation is stored. */
   CompletionStage<Void> revoke(UUID owner, String persistenceId, long epoch) {
     GroupCommit<Lost> group;
-    CompletionStage<Void> revoked;
     synchronized (groups) {
       group = groups.computeIfAbsent(owner, this::group);
     }
-    revoked = group.join(new Lost(persistenceId, epoch));
-    return revoked.whenComplete((done, failure) -> discard(owner, group));
+    return group
+        .join(new Lost(persistenceId, epoch))
+        .whenComplete((done, failure) -> discard(owner, group));
   }
 
   private GroupCommit<Lost> group(UUID owner) {
     return new GroupCommit<>(
-        1,
+        /* maxOverlapping= */ 1,
         MAX_STREAMS,
         entries -> {
           Map<String, Long> streams = new HashMap<>();

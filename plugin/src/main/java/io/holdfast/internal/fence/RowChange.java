@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Only then are the events deleted from storage. The stream is in doubt until the change is
  * recorded.
  *
- * <p>A change or a check keeps the epoch, which is its only condition. So if storage has repeated
- * the write, another attempt could still arrive, and undo a later change or check. The writer then
- * claims the stream again, which ends the epoch. The stream's actor notices nothing.
+ * <p>A change or a check keeps the epoch, which is its only condition. Suppose "deleted to 5" times
+ * out, its retry succeeds, and "deleted to 9" follows. The first attempt could still arrive, and
+ * set 5 again. So after a retry the writer claims the stream again, which ends the epoch. The
+ * stream's actor notices nothing.
  */
 final class RowChange {
   private final FenceStorage<?> storage;
@@ -49,13 +50,11 @@ final class RowChange {
   /**
    * Deletes events. If they are deleted already, it does not matter who owns the stream: they stay
    * deleted.
-   *
-   * @param since when the deletion was asked for
    */
-  CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment since) {
+  CompletionStage<CachedStream> delete(CachedStream stream, long deleteTo, Moment askedAt) {
     return deleteTo <= stream.deletedTo()
         ? purgeAfterChange(stream)
-        : run(stream, deleteTo, Optional.empty(), since);
+        : run(stream, deleteTo, Optional.empty(), askedAt);
   }
 
   /**
@@ -64,14 +63,13 @@ final class RowChange {
    *
    * @param deleteTo at most the highest sequence number counts
    * @param properties empty to leave them unchanged
-   * @param since when the change was asked for
    */
   CompletionStage<CachedStream> run(
-      CachedStream stream, long deleteTo, Optional<String> properties, Moment since) {
+      CachedStream stream, long deleteTo, Optional<String> properties, Moment askedAt) {
     long to = Math.max(stream.deletedTo(), Math.min(deleteTo, stream.highestSequenceNr()));
     CompletionStage<CachedStream> recorded =
         to == stream.deletedTo() && properties.isEmpty()
-            ? confirmOwnership(stream, since)
+            ? confirmOwnership(stream, askedAt)
             : removeCopies(stream, to)
                 .thenCompose(
                     removed ->
@@ -94,10 +92,10 @@ final class RowChange {
         : completedFuture(null);
   }
 
-  private CompletionStage<CachedStream> confirmOwnership(CachedStream stream, Moment since) {
+  private CompletionStage<CachedStream> confirmOwnership(CachedStream stream, Moment askedAt) {
     return stream.epoch() == 0
         ? completedFuture(stream)
-        : StorageException.withoutEffect(fence.pass(stream, stream.epoch(), since))
+        : StorageException.withoutEffect(fence.pass(stream, stream.epoch(), askedAt))
             .thenApply(owned -> stream);
   }
 

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * many streams. The events need no second read: rows up to the head were settled before the first
  * read, and an owner never writes other content at one place in one epoch.
  *
- * <p>Only the plain case is decided. In any other, the result is not {@linkplain
- * SettledStream#complete complete}, and {@link SettledReads} must be asked for the rest.
+ * <p>Only the plain case is decided: the rows have no gap, end with a whole batch, and nobody has
+ * claimed the stream meanwhile. In any other, the result is not {@linkplain SettledStream#complete
+ * complete}, and {@link SettledReads} must be asked for the rest.
  */
 public final class ScannedStreams {
   /** A row of {@code events} that has all of its columns. */
@@ -49,12 +50,8 @@ public final class ScannedStreams {
   public interface Checks {
     CompletionStage<Optional<Decision>> readDecision(UUID transaction);
 
-    /**
-     * The revocations of streams.
-     *
-     * @param writers by the ids of streams; at least one
-     */
-    CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writers);
+    /** The revocations of at least one stream. */
+    CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writersByStream);
 
     /** The rows of the scanned streams, by their ids. */
     CompletionStage<Map<String, StreamOwnership>> readOwnerships();
@@ -64,7 +61,7 @@ public final class ScannedStreams {
    * The facts that the rows of a stream show by themselves.
    *
    * @param settledTo the end of the last batch that another one follows
-   * @param end the last sequence number of the stream; -1 if the rows do not show it
+   * @param end the last sequence number of the stream, if the rows show it
    * @param tail the last batch, if the stream ends with it and it is of the present epoch
    */
   private record ScanFacts(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
@@ -79,7 +76,7 @@ public final class ScannedStreams {
             tail == null ? owner.hasEpoch(row.epoch()) : tail.epoch() == row.epoch();
         // A gap, or a row of another epoch after the head, is not the plain case.
         if (row.sequenceNr() != end + 1 || (isAfterHead && !hasOwnersEpoch)) {
-          return new ScanFacts(scan, settledTo, -1, null);
+          return new ScanFacts(scan, settledTo, UNKNOWN_END, null);
         }
         end++;
         settledTo = Math.max(settledTo, row.batchFirstSequenceNr() - 1);
@@ -87,7 +84,7 @@ public final class ScannedStreams {
       }
       boolean isWhole = tail == null ? end >= owner.head() : end >= tail.batchLastSequenceNr();
       if (!scan.isAll() || !isWhole) {
-        return new ScanFacts(scan, settledTo, -1, null);
+        return new ScanFacts(scan, settledTo, UNKNOWN_END, null);
       }
       return new ScanFacts(
           scan,
@@ -103,13 +100,15 @@ public final class ScannedStreams {
       StreamOwnership before = scan.before();
       Optional<StreamOwnership> after = Optional.ofNullable(rowsAfter.get(scan.persistenceId()));
       boolean complete =
-          end >= 0
+          end != UNKNOWN_END
               && after.filter(before::isUnchangedIn).isPresent()
               && (tail == null || tail.verdict(before, evidence, after) == Verdict.SETTLED);
       return new SettledStream(
           before.deletedTo(), complete ? end : settledTo, complete, before.properties(), null);
     }
   }
+
+  private static final long UNKNOWN_END = -1;
 
   private ScannedStreams() {}
 

@@ -17,7 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Stores the {@link Seal} of a writer whose log has ended:
+ * Stores the {@link Seal} of a writer that stops in order, after its log has ended. Other writers
+ * then take its streams without revoking it, except those <em>in doubt</em>, in which a failed
+ * write may still arrive. Without a seal claims are only slower, so any obstacle ends these steps:
  *
  * <ol>
  *   <li>Admit no more operations, because no revocation will tell this writer of its losses. A

@@ -13,7 +13,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The seals of other writers. A seal never changes, so it is read once. Thread-safe. */
+/**
+ * Reads the seals of other writers for {@link ColdStreams}. A {@link Seal} says that its writer has
+ * stopped in order, so its streams need no full claim. A seal never changes, and is cached. Its
+ * absence is not cached, because the writer may still stop. Thread-safe.
+ */
 final class Seals {
   private static final int MAX_REMEMBERED = 1_000;
 
@@ -38,7 +42,8 @@ final class Seals {
 
   /** A writer without a log has not looked for the batches of earlier owners in their logs. */
   private boolean applies(Seal seal, String persistenceId) {
-    return seal.covers(persistenceId) && (seal.hasLog() || settings.maxOpenLogRows() == 0);
+    boolean isFeedOff = settings.maxOpenLogRows() == 0;
+    return seal.covers(persistenceId) && (seal.hasLog() || isFeedOff);
   }
 
   /** Concurrent callers share a read. A failed read finds no seal, which is always safe. */

@@ -16,8 +16,15 @@ import java.util.function.Supplier;
  * Tells a reader without the stream's actor how far the stream's history is settled. No event up to
  * there will change or vanish. Thread-safe.
  *
- * <p>This class finds the last batch, and makes the reads on which {@link LastBatch} judges it. If
- * the batch is in doubt, its writer's log may still show that it was acknowledged.
+ * <p>Suppose the owner took the stream at event 10, its <em>head</em>, and the last batch, the
+ * <em>tail</em>, is 14–15. The stream is then settled up to:
+ *
+ * <ul>
+ *   <li>10, if event 11 is a former owner's late write, which will be cleared;
+ *   <li>13, if the tail is incomplete, or its transaction is not committed;
+ *   <li>15, if {@link LastBatch} finds no claim, or the log shows the tail as acknowledged;
+ *   <li>otherwise 13, but the result is not <em>complete</em>: the caller must ask again.
+ * </ul>
  *
  * <p>A last batch that has {@linkplain LostBatches lost data} is settled, because no claim clears
  * it. The read of its events reports the damage.
@@ -76,11 +83,11 @@ public final class SettledReads {
         .thenApply(
             outcome -> {
               if (outcome == Outcome.ACKNOWLEDGED) {
-                return settled(owner, batch.entry().lastSequenceNr(), true);
+                return settled(owner, batch.entry().lastSequenceNr(), /* complete= */ true);
               }
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
               return continuesInLogs && outcome == Outcome.VOID
-                  ? settled(owner, settled.sequenceNr(), true)
+                  ? settled(owner, settled.sequenceNr(), /* complete= */ true)
                   : settled;
             });
   }
@@ -145,7 +152,11 @@ public final class SettledReads {
             later
                 ? checkTail(persistenceId, owner, tail)
                 : unlessLost(
-                    persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner)));
+                    persistenceId,
+                    owner,
+                    tail,
+                    /* isWhole= */ false,
+                    () -> endAtHead(persistenceId, owner)));
   }
 
   /** No event of this epoch was acknowledged, or all of them are deleted, perhaps just now. */
@@ -164,14 +175,16 @@ public final class SettledReads {
         .thenCompose(
             lost ->
                 lost.isPresent()
-                    ? completedFuture(settled(owner, lost.get().batch().lastSequenceNr(), true))
+                    ? completedFuture(
+                        settled(owner, lost.get().batch().lastSequenceNr(), /* complete= */ true))
                     : intact.get());
   }
 
   private CompletionStage<SettledStream> checkTail(
       String persistenceId, StreamOwnership owner, Tail tail) {
     return tail.sequenceNr() <= owner.settledTo()
-        ? unlessLost(persistenceId, owner, tail, false, () -> endAtHead(persistenceId, owner))
+        ? unlessLost(
+            persistenceId, owner, tail, /* isWhole= */ false, () -> endAtHead(persistenceId, owner))
         : storage
             .readWholeTail(persistenceId, tail, owner.deletedTo())
             .thenCompose(
@@ -198,7 +211,8 @@ public final class SettledReads {
         .thenCompose(
             verdict ->
                 switch (verdict) {
-                  case SETTLED -> completedFuture(settled(owner, tail.sequenceNr(), true));
+                  case SETTLED ->
+                      completedFuture(settled(owner, tail.sequenceNr(), /* complete= */ true));
                   case UNCOMMITTED -> endAt(persistenceId, owner, beforeTail);
                   case IN_DOUBT ->
                       completedFuture(

@@ -72,13 +72,11 @@ final class StreamLoader {
     return test.test(id) || (former != null && test.test(former.id));
   }
 
-  /** Makes this writer the stream's owner. */
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
         .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, /* isRecovery= */ true));
   }
 
-  /** See {@link Writer#read}. */
   CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
         .thenCompose(mine -> mine ? completedFuture(asRecovered(stream)) : readUnowned(stream));

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * that epoch began.
  *
  * <p>A stream is <em>claimed</em> if a conditional write has stored its present owner. Otherwise
- * its row has {@linkplain Bidding bids}, of which at most one has won. The next conditional write
- * ends their meaning.
+ * its row has {@linkplain Bidding bids}: plain writes that take a stream without an owner, of which
+ * at most one has won. For example, A creates the stream with a bid, its <em>birth</em>, in epoch
+ * 10, and stops in order. B and C both bid for the <em>ended epoch</em> 10. A's bid is now
+ * outdated, and B and C are the possible {@link #owners} until the next conditional write.
  *
  * @param owner the writer that owns the stream; if there are several bids, that of the latest one
  * @param epoch the owner's epoch, in microseconds since 1970
@@ -117,7 +119,6 @@ public record StreamOwnership(
     return Math.max(head, deletedTo);
   }
 
-  /** Whether a conditional write has stored the present owner. */
   public boolean isClaimed() {
     return bids.isEmpty();
   }
@@ -139,7 +140,6 @@ public record StreamOwnership(
     return owner.equals(writer) && bids.size() <= 1;
   }
 
-  /** Whether that writer is among the {@link #owners}. */
   boolean names(UUID writer) {
     return owners().stream().anyMatch(one -> one.writer().equals(writer));
   }
@@ -155,7 +155,6 @@ public record StreamOwnership(
         .withCheckBy(checkedBy);
   }
 
-  /** The row after a transaction has checked the stream. */
   public StreamOwnership withCheckBy(@Nullable UUID transaction) {
     return new StreamOwnership(
         owner, epoch, head, deletedTo, properties, bids, transaction, claimedEpoch, isContested);

@@ -19,12 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds out whether the feed may lack the last batch of a stream. If the feed has that batch, it
- * has all earlier ones. Changes nothing. Thread-safe.
+ * Finds out, for an {@link Adoption}, whether the feed may lack the last batch of a stream, as when
+ * a writer dies between storing and logging it. If the feed has that batch, it has all earlier
+ * ones. Changes nothing. Thread-safe.
  *
- * <p>A log's last row names a position, {@link LogRow#deletableTo}, below which each issued batch
- * has a <em>certain</em> outcome: it is logged unless it is recorded as unlogged. So one small read
- * decides such a batch, and only a writer's latest batches need a {@link LogProof}.
+ * <p>Each batch names the position that its writer's log had when it was sent. Suppose the log's
+ * last row has {@link LogRow#deletableTo} 90. A batch with position 40 then has a <em>certain</em>
+ * outcome: it is logged unless it is recorded as unlogged, which one small read tells. Only for a
+ * batch with position 90 or more must a {@link LogProof} search the log.
  */
 final class UnloggedTails {
   private final FenceStorage<?> storage;
@@ -81,8 +83,8 @@ final class UnloggedTails {
   }
 
   /**
-   * Searches the logs from the batch at the stream's head, if the given writer has written it. An
-   * owner that has written since then has completed its claim, so nothing is unproved.
+   * For a stream that was taken from this writer: finds its batches that the new owner may not have
+   * logged yet. There are none once that owner has written, because its claim is complete then.
    */
   CompletionStage<LogProof.Result> proveHead(
       String persistenceId, StreamOwnership row, UUID writer) {

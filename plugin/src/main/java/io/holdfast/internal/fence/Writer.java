@@ -54,9 +54,7 @@ public final class Writer<R> {
   /** The arguments of {@link #change(String, long, Optional)}. */
   public record Change(long deleteTo, Optional<String> properties) {}
 
-  /**
-   * @param id a fresh time UUID
-   */
+  /** Creates a writer without a predecessor. */
   public Writer(
       UUID id,
       FenceStorage<R> storage,
@@ -67,11 +65,8 @@ public final class Writer<R> {
   }
 
   /**
-   * Creates a writer that replaces another one for the same actors. The other one gets no more
-   * operations.
-   *
-   * @param id a fresh time UUID
-   * @param predecessor the replaced writer; its operations that are in flight continue
+   * Creates a writer whose {@code id} is a fresh time UUID. It replaces the predecessor for the
+   * same actors. The predecessor gets no more operations, but those in flight continue.
    */
   public Writer(
       UUID id,
@@ -176,8 +171,6 @@ public final class Writer<R> {
    *
    * <p>The batches have their place in the stream's order from this call on, even if they are
    * supplied later. No other operation on the stream runs before the last of them.
-   *
-   * @param batches completes with the batches; the stream waits until then
    */
   public CompletionStage<Void> write(
       String persistenceId, CompletionStage<List<Batch<R>>> batches) {
@@ -332,8 +325,6 @@ public final class Writer<R> {
    * Lets a stream that has no events go on after a later sequence number, as if there had been
    * events that are deleted. This is for copies of streams. Fails with effect {@code NONE} if the
    * stream has events.
-   *
-   * @param sequenceNr the next event gets the number after this one
    */
   public CompletionStage<RecoveredStream> skipTo(String persistenceId, long sequenceNr) {
     return inOrder(

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * quick and must not throw.
  */
 public interface WriterListener {
-  /** Ignores all events. */
   WriterListener NONE = new WriterListener() {};
 
   /**

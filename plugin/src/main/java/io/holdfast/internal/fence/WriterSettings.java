@@ -25,7 +25,6 @@ public record WriterSettings(
   /** The limit of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies. */
   public static final int MOST_OPEN_LOG_ROWS = 100;
 
-  /** The settings of a writer with the default delay for early entries. */
   public WriterSettings(
       int maxOverlappingFenceReads,
       int maxOpenLogRows,

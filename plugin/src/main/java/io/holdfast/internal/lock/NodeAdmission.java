@@ -19,6 +19,10 @@ import java.util.function.Supplier;
 /**
  * A node's side of the store's lock. The node may work while the lock has the generation that it
  * had at the node's start. Stages fail with a {@link StorageException}. Thread-safe.
+ *
+ * <p>For example, a node freezes, {@code prepare-restore} locks the store with a new generation,
+ * and the node wakes. Its appends fail, because the command has left a notice for each writer that
+ * {@link #admit} has registered. Other writes read no notices, and need {@link #guard}.
  */
 public final class NodeAdmission {
   /** The requests of a node. A read returns all that was stored before it began. */

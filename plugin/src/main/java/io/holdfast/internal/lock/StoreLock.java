@@ -7,9 +7,10 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * A command's side of the store's lock. Methods block. Each may be repeated after a failure.
- *
- * @param keyspace for messages
+ * Keeps all nodes out while a command such as {@code prepare-restore} works. The command calls
+ * {@link #lock}, and at its end {@link #unlock}. If it dies in between, an operator runs it again,
+ * or runs {@code holdfast unlock}, which calls {@link #withdraw}. {@link NodeAdmission} is the
+ * nodes' side. Methods block. Each may be repeated after a failure.
  */
 public record StoreLock(Storage storage, String keyspace) {
   /** The requests of a command. They block, and overlap the quorums of all nodes in reach. */
@@ -31,11 +32,7 @@ public record StoreLock(Storage storage, String keyspace) {
     boolean confirmSchemaVersion(int version);
   }
 
-  /**
-   * A writer that may acknowledge events.
-   *
-   * @param schemaVersion the latest that its build supports
-   */
+  /** A writer that may acknowledge events, with the latest schema version of its build. */
   public record Registration(UUID writer, int schemaVersion) {}
 
   /**
@@ -56,7 +53,7 @@ public record StoreLock(Storage storage, String keyspace) {
                         .formatted(keyspace, found.holder(), LockState.REMEDY));
               }
               // No minimum version: all nodes are shut out, and a restore may bring an older one.
-              return new LockState(generation, command, 0);
+              return new LockState(generation, command, /* minSchemaVersion= */ 0);
             });
     stopWriters();
     return before.holder() != null;

@@ -24,27 +24,26 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * Sends the notifications of one journal. Pekko's receptionist tells it which nodes want them; in a
- * system without a cluster, that is this system alone.
+ * Tells the nodes that read the feed that this journal's writer log has grown, so that they need
+ * not wait for their next poll. Such a notification, or <em>hint</em>, may be lost without harm.
+ * The receivers are registered with Pekko's receptionist.
  *
- * <p>After a pause, a notification is sent immediately. Rows that follow soon share the next one.
- * The pause grows with the number of receivers, so that a node sends at most some 200 notifications
- * a second, in clusters of up to 20 nodes. Each notification may cause a read, so the number of
- * reads is bounded, too.
+ * <p>A reader can use a row only when it is <em>final</em>: it has no entries, or a later row says
+ * which of them were acknowledged. So row 7 with new batches causes no hint by itself, but row 8
+ * with their outcome does.
+ *
+ * <p>Each hint may cause a read, so hints are spaced by 5 ms for each receiver: some 200 messages a
+ * second with up to 20 nodes. With 4 receivers, a row at 0 ms is announced at once, and rows at 3
+ * and 9 ms share a hint at 20 ms.
  */
 public final class HintSender extends AbstractBehavior<HintSender.Message> {
   private static final Duration PAUSE_FOR_EACH_RECEIVER = Duration.ofMillis(5);
   private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
-  /** The last ones may come after the journal has ended. */
+  /** Rows may be stored after this actor has stopped, so dead letters are not logged. */
   sealed interface Message extends DeadLetterSuppression, NoSerializationVerificationNeeded {}
 
-  /**
-   * A row is stored.
-   *
-   * @param end the position after it
-   * @param finalTo rows below this position are final for a reader of this row
-   */
+  /** A log now has its rows below {@code end}. Those below {@code finalTo} are final. */
   record Stored(UUID writer, long end, long finalTo) implements Message {
     static Stored of(UUID writer, LogRow row) {
       long end = row.position() + 1;
@@ -52,9 +51,9 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
     }
   }
 
-  private record Found(Receptionist.Listing listing) implements Message {}
+  private record ReceiversChanged(Receptionist.Listing listing) implements Message {}
 
-  private enum Due implements Message {
+  private enum PauseOver implements Message {
     INSTANCE
   }
 
@@ -63,7 +62,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
   private final IntConsumer onReceivers;
   private Set<ActorRef<LogHint>> receivers = Set.of();
 
-  /** For each log, the last row that made others final. */
+  /** The last row that was worth a hint, by writer. A journal may replace its writer. */
   private final Map<UUID, Stored> latest = new HashMap<>();
 
   /** Those of them that the receivers have not been told. */
@@ -85,13 +84,12 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
         .receptionist()
         .tell(
             Receptionist.subscribe(
-                key, context.messageAdapter(Receptionist.Listing.class, Found::new)));
+                key, context.messageAdapter(Receptionist.Listing.class, ReceiversChanged::new)));
   }
 
   /**
    * Starts an actor that sends notifications until the journal's actor stops.
    *
-   * @param journal of the journal's actor
    * @param onReceivers gets the number of nodes that want notifications
    * @return must be called with each stored row, and the writer whose log it is in. Thread-safe
    */
@@ -113,14 +111,15 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Stored.class, this::stored)
-        .onMessage(Found.class, this::found)
-        .onMessageEquals(Due.INSTANCE, this::send)
+        .onMessage(ReceiversChanged.class, this::receiversChanged)
+        .onMessageEquals(PauseOver.INSTANCE, this::send)
         .build();
   }
 
   private Behavior<Message> stored(Stored row) {
     Stored before = latest.get(row.writer());
-    if (row.finalTo() <= (before == null ? LogRow.FIRST_POSITION : before.finalTo())) {
+    long finalSoFar = before == null ? LogRow.FIRST_POSITION : before.finalTo();
+    if (row.finalTo() <= finalSoFar) {
       return this;
     }
     latest.put(row.writer(), row);
@@ -128,10 +127,10 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
     return send();
   }
 
-  private Behavior<Message> found(Found found) {
-    receivers = found.listing().getServiceInstances(key);
+  private Behavior<Message> receiversChanged(ReceiversChanged changed) {
+    receivers = changed.listing().getServiceInstances(key);
     onReceivers.accept(receivers.size());
-    untold.putAll(latest);
+    untold.putAll(latest); // A new receiver has missed the earlier hints.
     return send();
   }
 
@@ -142,7 +141,7 @@ public final class HintSender extends AbstractBehavior<HintSender.Message> {
     Duration pause = PAUSE_FOR_EACH_RECEIVER.multipliedBy(receivers.size());
     long rest = Math.min(pause.toNanos(), MAX_PAUSE.toNanos()) - (System.nanoTime() - sentNanos);
     if (rest > 0) {
-      timers.startSingleTimer(Due.INSTANCE, Duration.ofNanos(rest));
+      timers.startSingleTimer(PauseOver.INSTANCE, Duration.ofNanos(rest));
       return this;
     }
     for (Stored row : untold.values()) {

@@ -18,10 +18,11 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorSystem;
 
 /**
- * Explains why a reader gets no events. An event store {@linkplain RowEvents#takes takes} no rows
- * of persistent actors, and the reverse. A filter has a <em>blind spot</em> if its entity type or
- * category has only rows of the other kind. Only the rows show their kind, so this class remembers
- * what this node's readers have met, and otherwise reads the latest events. Thread-safe.
+ * Explains in a subscription's status why it gets no events. An event store {@linkplain
+ * RowEvents#takes takes} no rows of persistent actors, and the reverse. So an event store's filter
+ * for the category "order" has a <em>blind spot</em> if only actors write such streams. Only the
+ * rows show their kind, so this class remembers what this node's readers have met. If they have
+ * taken no row, it reads the latest events. Thread-safe.
  */
 final class BlindSpots {
   private static final int LATEST_EVENTS = 100;
@@ -79,7 +80,7 @@ final class BlindSpots {
                         .run(system)))
         .thenApply(
             done ->
-                wasAnyTaken.getOrDefault(names, true)
+                wasAnyTaken.getOrDefault(names, true) // No row at all is no blind spot.
                     ? Optional.empty()
                     : Optional.of(
                         "it gets no events of %s, because each was %s. Change its name then, so that it begins anew"

@@ -17,8 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Collects events of a stream into one result, whose reservation grows with it. If there is no room
- * to grow, it drops the events, waits for a larger reservation, and begins again.
+ * Collects one page of a stream for {@link StreamReader}, within the node's memory budget for
+ * reads. The sizes of events are unknown beforehand, so the reservation, {@code room}, grows with
+ * the result. If it cannot grow, the read does not wait with its events in memory. With 1 MB
+ * collected, it drops them, waits for about 4 MB, and begins again.
  *
  * @param open opens the rows at their beginning
  * @param builders makes an empty result

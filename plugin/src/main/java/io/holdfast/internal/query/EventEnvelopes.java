@@ -25,9 +25,7 @@ public final class EventEnvelopes {
   private final Persistence persistence;
   private final EventAdapters adapters;
 
-  /**
-   * @param journal the configuration path of the journal whose event adapters apply
-   */
+  /** Applies the event adapters of the journal at this path of the configuration. */
   public EventEnvelopes(ActorSystem system, String journal) {
     this.objects = new ObjectSerialization(system);
     this.persistence = Persistence.get(system);
@@ -62,10 +60,7 @@ public final class EventEnvelopes {
                 metadata));
   }
 
-  /**
-   * The same as {@link #of(EventRow)}, in typed envelopes. The caller chooses the event type; it is
-   * not checked.
-   */
+  /** The same as {@link #of(EventRow)}, in typed envelopes. The event type is not checked. */
   public <E>
       CompletableFuture<List<org.apache.pekko.persistence.query.typed.EventEnvelope<E>>> typed(
           EventRow row) {

@@ -31,7 +31,7 @@ public final class PageBuilder {
     this.sizeOf = sizeOf;
   }
 
-  /** Adds the next event. Returns whether the page has room for more. */
+  /** Returns whether the page has room for more. */
   public boolean add(VersionedEvent event) {
     long size = sizeOf.applyAsLong(event.event().data());
     if (!events.isEmpty() && bytes + size > maxBytes) {
@@ -50,7 +50,6 @@ public final class PageBuilder {
     return false;
   }
 
-  /** The page, and where to continue. */
   public Page build() {
     return build(0);
   }

@@ -40,11 +40,7 @@ final class PageSource<P, T> extends GraphStage<SourceShape<List<T>>> {
     this.close = close;
   }
 
-  /**
-   * @param open opens the pages for a run of the source
-   * @param next reads the next page; empty at the end
-   * @param close closes the pages when the source ends for any reason
-   */
+  /** Each run calls {@code open}, then {@code next} until it is empty, and always {@code close}. */
   static <P, T> Source<T, NotUsed> of(
       Supplier<CompletionStage<P>> open,
       Function<P, CompletionStage<Optional<List<T>>>> next,

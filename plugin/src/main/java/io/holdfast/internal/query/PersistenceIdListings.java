@@ -121,7 +121,6 @@ public final class PersistenceIdListings {
       return true;
     }
 
-    /** Ends a listing and begins the next one. */
     void beginAgain() {
       before = Arrays.copyOf(now, size);
       size = 0;

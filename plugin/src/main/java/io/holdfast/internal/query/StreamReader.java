@@ -52,8 +52,7 @@ public final class StreamReader implements StoredStreams {
    * A range of versions of a stream.
    *
    * @param fromVersion the lowest version, inclusive, from 1
-   * @param toVersion the highest version, inclusive; at most a version that the stream's owner has
-   *     acknowledged
+   * @param toVersion the highest version, inclusive
    * @param reverse whether to begin with the highest version
    * @param oldestMillis the earliest timestamp to include, in milliseconds since 1970
    * @param filter selects events that match one of its items; {@code null} for all
@@ -99,12 +98,7 @@ public final class StreamReader implements StoredStreams {
     }
   }
 
-  /**
-   * An event with its version.
-   *
-   * @param version the event's version in its stream, from 1
-   * @param payloads what Pekko makes of the event of a persistent actor; otherwise {@code null}
-   */
+  /** The {@code payloads} are what Pekko makes of a persistent actor's event; otherwise null. */
   public record VersionedEvent(
       long version, RecordedEvent event, @Nullable CompletableFuture<List<TypedPayload>> payloads) {
     public VersionedEvent(long version, RecordedEvent event) {
@@ -121,11 +115,7 @@ public final class StreamReader implements StoredStreams {
    */
   public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long goneTo) {}
 
-  /**
-   * An event of the feed.
-   *
-   * @param offset the offset after the event
-   */
+  /** An event of the feed, with the offset after it. */
   public record FeedItem(String streamId, VersionedEvent event, FeedOffset offset) {}
 
   /** Fails reads that the end of the actor system would leave without an answer. */
@@ -142,9 +132,6 @@ public final class StreamReader implements StoredStreams {
   private final int pageSize;
   private final Executor executor;
 
-  /**
-   * @param store the path of the store's sections in the system's configuration
-   */
   public StreamReader(ClassicActorSystemProvider system, String store) {
     this(system, store, CompletableFuture::toCompletableFuture);
   }
@@ -206,7 +193,6 @@ public final class StreamReader implements StoredStreams {
   /**
    * The first events of the range; at least one if the range has any.
    *
-   * @param limit the maximum number of events, from 1
    * @param maxBytes the maximum size of the events, as {@link EventData#sizeInBytes} counts
    * @return completes on the actor system's dispatcher
    */
@@ -227,11 +213,9 @@ public final class StreamReader implements StoredStreams {
   }
 
   /**
-   * Passes events to a visitor, from the highest version down, until it returns false.
+   * Passes events to a visitor, from the highest version down, until it returns false. Both
+   * versions are inclusive.
    *
-   * @param fromVersion the lowest version, inclusive
-   * @param toVersion the highest version, inclusive; at most a version that the stream's owner has
-   *     acknowledged
    * @return completes on any thread
    */
   public CompletionStage<Void> visit(
@@ -278,12 +262,7 @@ public final class StreamReader implements StoredStreams {
         ReadAhead::close);
   }
 
-  /**
-   * All events from a version on, including future ones. The source does not end. It asks no stream
-   * owner, so events that are not settled are held back.
-   *
-   * @param fromVersion provides the first version for each run
-   */
+  /** Asks no stream owner, so events that are not settled are held back. */
   @Override
   public Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {

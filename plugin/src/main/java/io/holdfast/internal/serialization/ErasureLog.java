@@ -163,9 +163,7 @@ public final class ErasureLog {
         .thenApply(found -> found.filter(entry -> entry.subject().equals(subject)));
   }
 
-  /**
-   * The mark; or {@link Mark#NONE} if it is of another log, or of a part that a restore has lost.
-   */
+  /** The mark; or {@link Mark#NONE} if it is of another log, or a restore has lost its entry. */
   public CompletionStage<Mark> verified(Mark mark) {
     return entry(mark.number())
         .thenApply(found -> found.map(Entry::mark).filter(mark::equals).orElse(Mark.NONE));

@@ -108,11 +108,7 @@ public final class ObjectFields {
         : null;
   }
 
-  /**
-   * An object and all that it contains, each once, without the objects of the JDK.
-   *
-   * @param followed the fields of a class that are followed
-   */
+  /** An object and all that it contains, each once, without the objects of the JDK. */
   public static List<Object> reachable(Object root, Function<Class<?>, List<Field>> followed) {
     List<Object> found = new ArrayList<>();
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -18,8 +18,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an object with a copy of it. Classes outside the JDK are compared field by field,
- * because they may have no {@code equals}, or one that compares only ids. Not thread-safe.
+ * Compares payloads, to recognize a repeated append ({@link #certainly}) or a value that JSON has
+ * lost ({@link #differ}). Both answer false if they cannot tell. Classes outside the JDK are
+ * compared field by field, because they may have no {@code equals}, or one that compares only ids.
+ * Not thread-safe.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class SameValues {
@@ -45,11 +47,7 @@ public final class SameValues {
     return new SameValues(ObjectFields::data, /* sameIfUnknown= */ false).same(one, other);
   }
 
-  /**
-   * Whether two objects certainly differ.
-   *
-   * @param fields the fields by which the objects of a class are compared
-   */
+  /** Whether two objects certainly differ in the given fields of their classes. */
   public static boolean differ(
       @Nullable Object one, @Nullable Object other, Function<Class<?>, List<Field>> fields) {
     return !new SameValues(fields, /* sameIfUnknown= */ true).same(one, other);

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import scala.Product;
 
-/** Compares case classes, through their public methods. */
+/** Helps to compare a payload that is a Scala case class with its copy that was read from JSON. */
 public final class ScalaValues {
   /** Ends the walk through a value that contains itself. */
   private static final int MAX_PARTS = 10_000_000;

@@ -29,7 +29,6 @@ import org.apache.pekko.util.ByteString;
  * later. Thread-safe.
  */
 public final class StoredJson {
-  /** The maximum nesting of an entry of an event's metadata. */
   public static final int MAX_METADATA_NESTING = 500;
 
   /** The maximum nesting of arrays and objects, for writing and reading. */
@@ -73,7 +72,6 @@ public final class StoredJson {
         .build();
   }
 
-  /** The same as {@link #check(JsonParser)}. */
   public static Shape check(String written) throws IOException {
     try (JsonParser parser = TREES.createParser(written)) {
       return check(parser);
@@ -167,7 +165,6 @@ public final class StoredJson {
     }
   }
 
-  /** The same for trees. */
   public static boolean sameMeaning(JsonNode one, JsonNode other) {
     return one.equals((a, b) -> a.equals(b) || sameNumber(a, b) ? 0 : 1, other);
   }

@@ -86,8 +86,6 @@ public final class Utf8Strings {
   /**
    * Shortens an external string, such as an error message, to a form that can be stored. It splits
    * no surrogate pair and replaces lone halves with question marks.
-   *
-   * @param maxLength the maximum number of characters
    */
   public static String storable(String text, int maxLength) {
     int end = Math.min(text.length(), maxLength);
@@ -97,13 +95,7 @@ public final class Utf8Strings {
     return new String(text.substring(0, end).getBytes(UTF_8), UTF_8);
   }
 
-  /**
-   * Refuses a string that cannot be stored without a change.
-   *
-   * @param what names the string in the message
-   * @return the string
-   * @throws IllegalArgumentException if the string is not valid Unicode
-   */
+  /** Returns the string if it is encodable. Otherwise throws, and calls it {@code what}. */
   public static String checked(String what, String text) {
     if (!isEncodable(text)) {
       throw new IllegalArgumentException(notUnicode(what, text));

@@ -16,8 +16,6 @@ import java.util.function.Predicate;
  * @param manifest a letter for the message (upper case for commands) and the version of its body
  * @param body the fields that are sent, as CBOR
  * @param writes whether a message is written with this manifest
- * @param <M> the message
- * @param <B> the body
  */
 public record WireMessage<M, B>(
     String manifest,
@@ -43,7 +41,10 @@ public record WireMessage<M, B>(
     this(manifest, message, body, writer, reader, sent -> true);
   }
 
-  /** An entry for some messages of the same class, which older nodes must not read. */
+  /**
+   * An entry with a newer manifest, for those messages that older nodes must not read. For example,
+   * an append with a newer feature is sent as "A2", which an older node refuses.
+   */
   public WireMessage<M, B> since(String newerManifest, Predicate<M> newer) {
     return new WireMessage<>(newerManifest, message, body, writer, reader, newer);
   }
@@ -52,9 +53,6 @@ public record WireMessage<M, B>(
     return message.isInstance(sent) && writes.test(message.cast(sent));
   }
 
-  /**
-   * @param sent is of the class {@link #message}
-   */
   byte[] write(Object sent) throws IOException {
     return CBOR.writeValueAsBytes(writer.apply(message.cast(sent)));
   }

@@ -41,7 +41,6 @@ public final class Section {
   /**
    * The section of a store, which contains all its other sections.
    *
-   * @param root the whole configuration
    * @throws IllegalArgumentException if there is no such store, or if it has an unknown setting
    */
   public static Section ofStore(Config root, String store) {
@@ -68,11 +67,7 @@ public final class Section {
     }
   }
 
-  /**
-   * The path of a plugin's section. A plugin of the same store may be given by its name alone.
-   *
-   * @param root the whole configuration
-   */
+  /** The path of a plugin's section. A plugin of the same store may be given by its name alone. */
   public static String pluginOf(Config root, String store, String named) {
     String ofStore = store + "." + named;
     return named.indexOf('.') < 0 && root.hasPath(ofStore) ? ofStore : named;
@@ -82,7 +77,6 @@ public final class Section {
    * The path of the store that a plugin belongs to. This is the section that contains both the
    * plugin's section and a section {@code cassandra}, or {@code holdfast} if there is none.
    *
-   * @param root the whole configuration
    * @param path of the plugin's section
    */
   public static String storeAround(Config root, String path) {
@@ -113,11 +107,7 @@ public final class Section {
     return storeAround(path.contains(".") ? root : root.withFallback(section.atPath(path)), path);
   }
 
-  /**
-   * The section at a path.
-   *
-   * @param root the whole configuration
-   */
+  /** The section at a path of the whole configuration. */
   public static Section of(Config root, String path) {
     return new Section(root, path, Map.of());
   }
@@ -143,7 +133,6 @@ public final class Section {
     return root.hasPath(pathOf(key));
   }
 
-  /** The full path of a key. */
   public String pathOf(String key) {
     String full = path + "." + key;
     return redirects.getOrDefault(full, full);
@@ -175,9 +164,7 @@ public final class Section {
     return within(key, value(Config::getInt, key), low, high);
   }
 
-  /**
-   * A number of bytes from {@code low} to {@code high}, both included, written as {@code 1 MiB}.
-   */
+  /** Like {@link #integer}, for a size such as {@code 1 MiB}. */
   public int bytes(String key, int low, int high) {
     return within(key, value(Config::getBytes, key), low, high);
   }
@@ -192,7 +179,6 @@ public final class Section {
     return (int) value;
   }
 
-  /** A duration above zero. */
   public Duration positiveTime(String key) {
     Duration value = time(key);
     if (value.isZero()) {
@@ -227,11 +213,7 @@ public final class Section {
     return value;
   }
 
-  /**
-   * The exception for a wrong value.
-   *
-   * @param must what the value must be, as the end of "must be …"
-   */
+  /** The exception for a wrong value. Its message ends with "must be" and {@code must}. */
   public IllegalArgumentException refused(String key, String value, String must) {
     return new IllegalArgumentException("%s = %s: must be %s".formatted(pathOf(key), value, must));
   }

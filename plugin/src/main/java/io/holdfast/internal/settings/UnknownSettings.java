@@ -64,10 +64,7 @@ final class UnknownSettings {
     addPaths("", known);
   }
 
-  /**
-   * @throws IllegalArgumentException if there are unknown settings; the message names each of them
-   *     and the known setting with the most similar name
-   */
+  /** Throws if there are unknown settings, and names the most similar known one for each. */
   static void refuse(Config root, String store) {
     UnknownSettings unknown = new UnknownSettings(store, known(root));
     unknown.compare("", root.getObject(store), unknown.known);

@@ -18,12 +18,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * One attempt of a writer to get a number on the {@link WriterList}.
+ * One attempt of a starting writer to get a number on the {@link WriterList}. The list's end is one
+ * partition, on which only a few conditional writes can compete. So if A, B and C start together,
+ * and the list ends at 7:
  *
- * <p>The list's end is one partition, on which only a few conditional writes can compete. So a
- * writer first becomes a <em>candidate</em> for the next number, with a plain write. The earliest
- * candidate enters all of them with one conditional write, when no further ones come. The others
- * wait, and take its place if nothing happens.
+ * <ol>
+ *   <li>Each becomes a <em>candidate</em> for number 8, with a plain write, and polls the
+ *       candidates.
+ *   <li>When no further ones come, the earliest, A, enters all as 8–10 with one conditional write.
+ *   <li>B and C find 8 taken, and find themselves in the list. Had A died, B would have stepped in.
+ * </ol>
  *
  * <p>Waiting only avoids contention. Nobody is listed twice: a candidate for number n has seen that
  * others have all numbers below n, and the write requires that all its numbers from n on are free.
@@ -70,7 +74,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
         .thenCompose(
             page ->
                 page.isEmpty() && from > RegisteredWriter.FIRST_NUMBER
-                    ? run(RegisteredWriter.FIRST_NUMBER)
+                    ? run(RegisteredWriter.FIRST_NUMBER) // That entry has been deleted since.
                     : search(from, page, new Progress(/* failures= */ 0, /* hasRivals= */ false)));
   }
 
@@ -107,6 +111,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
               int size = Math.min(queue.size(), MAX_TOGETHER);
               Moment since = size > seen.candidates() ? clocks.now() : seen.since();
               boolean isDue = clocks.remaining(delay(rank), since).isZero();
+              // A lone candidate waits only if it has met rivals, who may be about to join it.
               if (rank < 0 || (size == 1 && (isDue || !progress.hasRivals()))) {
                 return enterAlone(number, progress);
               } else if (isDue) {

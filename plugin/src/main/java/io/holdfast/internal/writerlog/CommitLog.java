@@ -30,12 +30,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writer's log. It has an entry for every batch, so every acknowledged batch is logged.
  *
- * <p>Batches whose rows are stored join the next log row, while their fence read is in flight. A
- * batch is acknowledged when it has passed the fence and its log row and all earlier log rows are
- * stored. A later row publishes the outcome of each entry: the next row or, if no other row follows
- * soon, an empty one, a <em>marker</em>. For this reason a row is sent only when all but a few of
- * the rows before it are decided. A row that gets no answer is sent again, unchanged, until it has
- * one; meanwhile the batches that wait for it fail.
+ * <p>Suppose the log's next position is 7:
+ *
+ * <ol>
+ *   <li>The writer {@linkplain #issue issues} a batch, and stores the rows of its events.
+ *   <li>{@link #append} puts its entry into row 7, with those of other waiting batches. Meanwhile
+ *       the <em>fence read</em> checks that the writer still owns the stream.
+ *   <li>The batch is acknowledged when that check has passed and rows 1–7 are stored. If either
+ *       fails, its entry is <em>void</em>. Row 7 is <em>open</em> until all its batches are
+ *       decided.
+ *   <li>Row 8 publishes these outcomes. If no batch follows soon, it is an empty <em>marker</em>.
+ * </ol>
+ *
+ * <p>Readers wait for step 4, so a row is sent only when all but a few of the rows before it are
+ * decided. A row that gets no answer is sent again, unchanged, until it has one; meanwhile the
+ * batches that wait for it fail.
  *
  * <p>A row is limited in its entries, in their bytes and in the rows that must be read before it.
  * These limits are far below those of Cassandra. If storage refuses a row nevertheless, and no
@@ -58,7 +67,6 @@ import org.jspecify.annotations.Nullable;
  * log are adopted, in a row without entries. Thread-safe.
  */
 public final class CommitLog {
-  /** Delay before a marker row is written. */
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
   /** The default of the shortest wait before an early entry without its rows becomes void. */
@@ -194,11 +202,7 @@ public final class CommitLog {
     return append(entry, null, fenced);
   }
 
-  /**
-   * Like {@link #append(LogEntry, CompletionStage)}.
-   *
-   * @param copy is stored if the batch is acknowledged; {@code null} for none
-   */
+  /** The same, with a copy that is stored if the batch is acknowledged. */
   public CompletionStage<Void> append(
       LogEntry entry, @Nullable BatchCopy copy, CompletionStage<Void> fenced) {
     if (!enabled) {

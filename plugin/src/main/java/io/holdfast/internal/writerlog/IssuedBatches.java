@@ -15,9 +15,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one writer that may still need the log from their log positions on. A batch is one
- * of them from the moment when it is issued until it is acknowledged, or known not to be stored, or
- * recorded as unlogged. Thread-safe.
+ * Tells a {@link CommitLog} which of its rows must not be deleted yet. Thread-safe.
+ *
+ * <p>A batch is <em>issued</em> with the log's next position, say 40. A later owner of its stream
+ * searches for it from row 40 on, and takes it for logged if that row is deleted. So row 40 must
+ * stay until the batch is acknowledged or certainly not stored. After a timeout neither is known,
+ * and the row stays until {@link #recordFailed} has recorded the batch as unlogged.
  */
 final class IssuedBatches {
   private final WriterStorage storage;
@@ -41,11 +44,7 @@ final class IssuedBatches {
     positions.merge(position, 1, Integer::sum);
   }
 
-  /**
-   * Ends the write of a batch.
-   *
-   * @param failure {@code null} if the batch is acknowledged
-   */
+  /** Ends the write of a batch. Without a failure, the batch is acknowledged. */
   synchronized void ended(LogEntry batch, long position, @Nullable Throwable failure) {
     if (failure == null || StorageException.hasNoEffect(failure)) {
       remove(position);
@@ -61,7 +60,6 @@ final class IssuedBatches {
     positions.computeIfPresent(position, (at, batches) -> batches == 1 ? null : batches - 1);
   }
 
-  /** Whether a batch is being written. */
   synchronized boolean isAnyInFlight() {
     return positions.values().stream().mapToInt(batches -> batches).sum() > failed.size();
   }
@@ -97,7 +95,7 @@ final class IssuedBatches {
     }
   }
 
-  /** All state. */
+  /** The search in the tests compares states by this string. */
   @Override
   public synchronized String toString() {
     return positions.toString() + failed + recording;

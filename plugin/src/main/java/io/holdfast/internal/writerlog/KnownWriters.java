@@ -102,7 +102,6 @@ public final class KnownWriters {
     }
   }
 
-  /** The entries that are not {@linkplain RegisteredWriter#isFinished finished}. */
   List<RegisteredWriter> unfinished() {
     return unfinished.stream().map(this::get).toList();
   }

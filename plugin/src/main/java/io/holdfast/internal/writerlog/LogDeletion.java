@@ -22,6 +22,10 @@ import java.util.concurrent.CompletionStage;
  * <p>There are two steps, with a pause between them. {@link #moveBegin} says where the log will
  * begin. From then on, no reader begins with an earlier row. {@link #delete} then deletes rows,
  * except for those that a reader needs which had begun before.
+ *
+ * <p>For example, a subscription starts at row 60 just before {@code LogRetention} moves the
+ * beginning to 100. During the pause it stores an offset at row 70, so only rows below 70 are
+ * deleted.
  */
 public final class LogDeletion {
   /**
@@ -90,10 +94,9 @@ public final class LogDeletion {
    *
    * @param begin where the log began some time ago. In the meantime, all readers that had begun
    *     with an earlier row must have said so
-   * @param needed the first position that readers need now
    */
-  public CompletionStage<Void> delete(UUID writer, long begin, long needed) {
-    return storage.deleteLog(writer, Math.min(begin, needed));
+  public CompletionStage<Void> delete(UUID writer, long begin, long firstNeededNow) {
+    return storage.deleteLog(writer, Math.min(begin, firstNeededNow));
   }
 
   /**

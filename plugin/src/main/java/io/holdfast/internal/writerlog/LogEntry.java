@@ -9,12 +9,6 @@ import org.jspecify.annotations.Nullable;
  * select events. An entry can also stand for a {@linkplain #ofState write of a durable state}. It
  * has no events then.
  *
- * @param persistenceId the stream
- * @param firstSequenceNr the first sequence number of the batch
- * @param lastSequenceNr the last sequence number of the batch
- * @param epoch the epoch of its rows
- * @param eventTypes the types of its events
- * @param tags the tags of its events
  * @param copy where the batch's {@linkplain BatchCopy copy} is, unless it is not stored yet, lost
  *     or removed; {@code null} if it has none
  */
@@ -34,7 +28,6 @@ public record LogEntry(
     tags = Set.copyOf(tags);
   }
 
-  /** The entry of a batch without a copy. */
   public LogEntry(
       String persistenceId,
       long firstSequenceNr,
@@ -45,7 +38,6 @@ public record LogEntry(
     this(persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, null);
   }
 
-  /** The same entry, for a batch that gets a copy. */
   public LogEntry copiedAt(CopyPlace place) {
     return new LogEntry(
         persistenceId, firstSequenceNr, lastSequenceNr, epoch, eventTypes, tags, place);

@@ -18,6 +18,10 @@ import java.util.concurrent.CompletionStage;
  * same search when it took the stream. All later batches are <em>unproved</em>. There are at most
  * two of them, unless claims were retried.
  *
+ * <p>For example, A logs event 4 in row 7. Row 8 shows it as acknowledged, which makes row 7 final,
+ * and logs event 5. Then A dies. The result is {@code after = {A: 8}}, with event 5 unproved. The
+ * claimer <em>adopts</em> event 5: it logs it again, in a row that readers take after A's row 7.
+ *
  * <p>If the row where the search for a batch begins was {@linkplain LogDeletion deleted}, the
  * outcome of the batch was certain before that: it is proved logged, unless it is recorded as
  * unlogged.
@@ -35,7 +39,7 @@ public final class LogProof {
    *
    * @param after the position that a reader must have reached in each of these logs to have read
    *     all proved batches
-   * @param unproved the unproved batches, oldest first
+   * @param unproved the batches that the claimer must log again, oldest first
    * @param last the entry of the last batch, if it was found and proves that batch
    */
   public record Result(

@@ -34,7 +34,6 @@ public record LogRow(
     List<LogEntry> adopted,
     long deletableTo,
     Instant loggedAt) {
-  /** The position of a log's first row. */
   public static final long FIRST_POSITION = 1;
 
   /**
@@ -50,7 +49,6 @@ public record LogRow(
     adopted = List.copyOf(adopted);
   }
 
-  /** The same row, but without logged or adopted batches. */
   LogRow withoutBatches() {
     return new LogRow(
         position, List.of(), settledTo, voided, after, List.of(), deletableTo, loggedAt);

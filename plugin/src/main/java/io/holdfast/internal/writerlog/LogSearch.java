@@ -13,8 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entry of a batch in a writer log, and its outcome. A row of a busy writer has
- * kilobytes, so the pages begin small, and grow to half of the rows that were read. Thread-safe.
+ * Finds out whether a writer's log shows a batch as acknowledged, for claims and reads. A batch
+ * names the position that the log had when it was sent, say 40. The search reads on from there,
+ * finds the entry in row 41, and its outcome in row 42, the first whose {@code settledTo} is above
+ * 41.
+ *
+ * <p>A row of a busy writer has kilobytes, so the pages begin small, and grow to half of the rows
+ * that were read. Thread-safe.
  */
 public final class LogSearch {
   /** The most rows to search for a batch. Its entry is at its log position or soon after. */
@@ -84,7 +89,6 @@ public final class LogSearch {
     this.storage = storage;
   }
 
-  /** The entry of a batch in its writer's log. */
   public CompletionStage<Optional<Found>> find(StoredBatch batch) {
     long from = batch.logPosition();
     return from == StoredBatch.UNLOGGED
@@ -118,7 +122,8 @@ public final class LogSearch {
 
   /**
    * The stream's next batch of the same epoch, if the rows near an entry show it as acknowledged.
-   * Reads a few more rows if they are likely to be small.
+   * With it, a claim notices a last batch that has vanished. Reads a few more rows if they are
+   * likely to be small.
    */
   public CompletionStage<Optional<LogEntry>> findSuccessor(UUID writer, Found found) {
     LogEntry entry = found.entry();

@@ -19,11 +19,7 @@ public interface LogStorage extends WriterStorage, LogReads {
    */
   CompletionStage<Void> beginLogAt(UUID writer, long position);
 
-  /**
-   * Deletes the rows of a log below a position.
-   *
-   * @param to at most the {@linkplain #readLogBegin beginning} of the log
-   */
+  /** Deletes the rows below {@code to}, which is at most the log's {@link #readLogBegin}. */
   CompletionStage<Void> deleteLog(UUID writer, long to);
 
   /** Stores the limit of a log that is being closed, unless it has a lower one. */

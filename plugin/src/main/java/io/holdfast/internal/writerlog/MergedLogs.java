@@ -23,18 +23,16 @@ import java.util.function.Predicate;
  * none is missing. It has no batch whose write was not acknowledged, unless a claim made that batch
  * history.
  *
- * <p>The rows of each log are taken in the order of their positions. A row is taken when it is
- * final and the reader has come as far in other logs as the row requires. Its void entries are left
- * out. If the last row of a log stays last, {@link #undecided} returns it, so that it can be
- * decided by other means. Of several rows that may be taken, the one that was logged first by its
- * writer's clock is taken. This affects order only, not correctness. Not thread-safe.
+ * <p>The rows of each log are taken in the order of their positions. A row must be <em>final</em>:
+ * it has no entries, or a later row has said which are <em>void</em>, and so left out. It must also
+ * wait for its dependencies. If B has taken a stream from A, B's row with {@code after = {A: 8}} is
+ * taken only after A's row 7. If the last row of a log stays last, {@link #undecided} returns it,
+ * so that it can be decided by other means. Of several rows that may be taken, the one that was
+ * logged first by its writer's clock is taken. This affects order only, not correctness. Not
+ * thread-safe.
  */
 public final class MergedLogs {
-  /**
-   * A row that was taken.
-   *
-   * @param voided the indexes of the row's void entries
-   */
+  /** A row that was taken, with the indexes of its void entries. */
   public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
     /** Passes the row's valid entries, with their indexes in the row. */
     public void forEach(ObjIntConsumer<LogEntry> action) {
@@ -76,7 +74,6 @@ public final class MergedLogs {
   private final Map<UUID, Log> logs = new TreeMap<>();
   private final Predicate<UUID> isFinished;
 
-  /** Merges logs of which none is finished. */
   public MergedLogs() {
     this(writer -> false);
   }
@@ -89,11 +86,7 @@ public final class MergedLogs {
     this.isFinished = isFinished;
   }
 
-  /**
-   * Begins to read a log, unless it was added before.
-   *
-   * @param position the first row to take
-   */
+  /** Begins to take a log's rows at a position, unless the log was added before. */
   public void add(UUID writer, long position) {
     logs.computeIfAbsent(writer, id -> new Log(position));
   }
@@ -103,7 +96,6 @@ public final class MergedLogs {
     log(writer).end = end;
   }
 
-  /** Stops reading a log, because it is finished. */
   public void finish(UUID writer) {
     logs.remove(writer);
   }
@@ -118,7 +110,6 @@ public final class MergedLogs {
     return log(writer).rows.size();
   }
 
-  /** The position of the first row of a log that has not been read yet. */
   public long nextToRead(UUID writer) {
     Log log = log(writer);
     return log.position + log.rows.size();

@@ -14,6 +14,10 @@ import java.util.UUID;
 /**
  * The facts that a log's next row publishes beside its batches: the outcomes of earlier rows, and
  * how far readers must have come in other logs. Not thread-safe.
+ *
+ * <p>For example, row 7 has three batches, and the second fails. The {@link CommitLog} calls {@link
+ * #decide}, and row 8 gets {@code settledTo = 8} and {@code voided = {7: [1]}}. If the writer has
+ * taken over a stream whose last batch is in row 40 of log B, it also gets {@code after = {B: 41}}.
  */
 final class NextRow {
 

@@ -9,8 +9,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log row that is in flight, or whose batches are not all acknowledged or void yet. Guarded by
- * its {@link CommitLog}.
+ * A row of a {@link CommitLog}, which guards it, until its outcome is known. It is in flight, then
+ * {@code stored}, then it {@code stands}. It is decided when each {@code waiting} batch is
+ * acknowledged or has failed. The next row then publishes the indexes of the failed ones, {@code
+ * voided}, so that readers skip them.
  */
 final class OpenRow {
   LogRow row;
@@ -37,7 +39,7 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
-  /** The early entries that keep this row open. */
+  /** The batches that were logged early, and whose events are still not stored. */
   List<Pending> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
@@ -61,7 +63,7 @@ final class OpenRow {
     return true;
   }
 
-  /** All state that can make a difference later, unless rows are deleted. */
+  /** The search in the tests compares states by this string. It ignores deletions of rows. */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

@@ -8,7 +8,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A batch that waits for its row, or for its outcome. Guarded by its {@link CommitLog}. */
+/**
+ * A batch on its way through the {@link CommitLog}, which guards it. It first waits for a log
+ * {@code row}. It is acknowledged when that row and all earlier ones are stored, and its fence read
+ * has found the stream still owned. If it fails first, its entry is <em>void</em>: readers skip it.
+ * Either outcome makes it {@code decided}. Only an adoption, which logs a former owner's batches
+ * again, has several entries.
+ */
 final class Pending {
   final List<LogEntry> entries;
   final int bytes;
@@ -16,7 +22,7 @@ final class Pending {
   @Nullable BatchCopy copy;
   @Nullable OpenRow row;
 
-  /** Whether the entry is early, and the write of its batch has not succeeded so far. */
+  /** Whether the entry was logged early, and its event's row is not stored yet. */
   boolean awaitsRows;
 
   boolean fencePassed;

@@ -24,7 +24,6 @@ public record RegisteredWriter(
     long idleAt,
     Closing closing,
     boolean isTrimmed) {
-  /** The number of the list's first entry. */
   public static final long FIRST_NUMBER = 1;
 
   /** An entry as earlier builds make it. */

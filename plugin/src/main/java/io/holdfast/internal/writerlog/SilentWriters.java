@@ -21,8 +21,10 @@ import java.util.stream.Collectors;
  * Finds writers that have probably died, and keeps the summary of the list of writers. Thread-safe.
  *
  * <p>Each {@link #look} adds the elapsed time to the silence of the writers whose heartbeat is
- * unchanged. A silence passes three <em>stages</em>. Each calls for a sweep, and from the second on
- * the log may be closed. Both are safe at any time, so a wrong suspicion only costs work.
+ * unchanged. A silence passes three <em>stages</em>. At each, the caller, {@code StreamSweep},
+ * <em>sweeps</em>: it scans the writer's streams for batches that are in no log. From the second
+ * on, it may close the log, so that readers stop following it. Both are safe at any time, so a
+ * wrong suspicion only costs work.
  */
 public final class SilentWriters {
   /** A writer is silent if its heartbeat has not changed for this time. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The batches that wait for a row, and how many of them share one. Adoptions have rows of their
- * own, and go first. Not thread-safe.
+ * The queue from which a {@link CommitLog} fills its next row. <em>Adoptions</em>, a former owner's
+ * batches that are logged again, have rows of their own and go first. Not thread-safe.
  */
 final class WaitingEntries {
 
@@ -71,7 +71,7 @@ final class WaitingEntries {
     return count;
   }
 
-  /** All state. */
+  /** The search in the tests compares states by this string. */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

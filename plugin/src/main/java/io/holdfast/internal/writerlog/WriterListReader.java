@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Follows the list of all writers. It begins with the stored summary, so that its cost does not
- * grow with the finished writers. Thread-safe.
+ * grow with the finished writers. The list counts as <em>replaced</em> if a known number has lost
+ * its writer, because rows of the table were deleted. It is then read anew. Thread-safe.
  */
 public final class WriterListReader {
 

@@ -39,9 +39,9 @@ public interface WriterListStorage {
   CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first);
 
   /**
-   * Records that a writer is alive, unless its log has ended.
+   * Records that a writer is alive, and its {@link RegisteredWriter#idleAt}, unless its log has
+   * ended.
    *
-   * @param idleAt see {@link RegisteredWriter#idleAt}
    * @return whether the writer's entry exists; nothing is recorded if it does not
    */
   CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt);

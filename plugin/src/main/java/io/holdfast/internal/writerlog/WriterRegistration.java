@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * other writer when this one has been silent for {@link #MAX_SILENCE}. This decision by a clock is
  * safe: a writer that was silent for a day never logs anything again, so clocks may differ by
  * almost two days. A writer that finds its entry deleted makes another one. Thread-safe.
+ *
+ * <p>{@link #number} makes the entry, {@link #maintain} sends heartbeats, and {@link #retire} ends
+ * it. If the log has not grown between two calls of {@code maintain}, a heartbeat reports it as
+ * <em>idle</em>, so that readers poll it less often. The next stored row withdraws that report.
  */
 final class WriterRegistration {
   /** The time without a heartbeat after which other writers end this writer's log. */

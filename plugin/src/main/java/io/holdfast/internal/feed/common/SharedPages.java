@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pages that the readers of an actor system are reading or have just read, so that one read
- * serves them all. The content of a page may be deleted at any time. So a reader gets only pages
- * whose read began after the reader did, and at most {@link #MAX_AGE} ago.
+ * serves them all. A reader that begins after a deletion must not get the deleted content from an
+ * earlier page. So a reader gets only pages whose read began after the reader did, and at most
+ * {@link #MAX_AGE} ago.
  *
  * <p>Thread-safe.
  */
@@ -79,11 +80,7 @@ public final class SharedPages<K, V> {
     return page != null && page.beganAfter(since) && !isOld(page) ? page : null;
   }
 
-  /**
-   * Adds or replaces a page.
-   *
-   * @param began a moment before the request is sent
-   */
+  /** Adds or replaces a page. {@code began} is a moment before its request is sent. */
   public synchronized Page<V> add(K key, Moment began, CompletionStage<V> content) {
     // Readers go on only after the page is weighed, so they never find a dropped one again.
     CompletableFuture<V> weighed = new CompletableFuture<>();
@@ -111,11 +108,7 @@ public final class SharedPages<K, V> {
         .content();
   }
 
-  /**
-   * Joins the reads of pages, and begins one read for all others.
-   *
-   * @param read must find a page for each key
-   */
+  /** Joins the reads of pages, and begins one read that must find a page for each other key. */
   public Map<K, Page<V>> shareAll(
       Collection<K> keys, Moment since, Function<List<K>, CompletionStage<Map<K, V>>> read) {
     Map<K, Page<V>> found = new HashMap<>();

@@ -42,9 +42,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all logs for one reader. It sends the requests that its {@link LogMerge} needs, and emits
- * the rows that are ready together, except those without any wanted entry. It knows neither Pekko
- * nor Cassandra, so that a simulation can run it. All calls come from its {@link Host}.
+ * Reads all writer logs for one reader of the feed, and emits the rows with batches that it wants.
+ * Later stages fetch their events. A {@link Host} makes all calls: {@link CursorSource}, or a
+ * simulation.
+ *
+ * <p>The cursor is <em>starting</em> while it checks the reader's offset, then <em>open</em>, and
+ * <em>stopped</em> after its range's end, a failure or a cancellation. While it is open, each
+ * demand, answer or new row runs {@link #goOn}:
+ *
+ * <ol>
+ *   <li>Request the rows that the {@link LogMerge} lacks, from the node's cache if possible.
+ *   <li>On demand, take rows in the merged order, filter them, and emit them as one list.
+ *   <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may
+ *       wait for row 3 of log B, or for A's row 8, which says whether its batches were
+ *       acknowledged. If A has died, {@link UndecidedRows} decides instead. {@link Stalls} reports
+ *       long waits.
+ * </ol>
  */
 public final class LogCursor {
   /** The parts that all readers of a node share. */
@@ -69,7 +82,7 @@ public final class LogCursor {
   /** The most rows that are taken before other work gets the thread. */
   private static final int MAX_ROWS_AT_ONCE = 1_000;
 
-  /** Rows of this {@linkplain WantedRow#size size} are emitted without further ones. */
+  /** An emitted list is full when its rows have this {@linkplain WantedRow#size size} in sum. */
   private static final int EMITTED_SIZE = 1_000;
 
   private final Node node;
@@ -127,6 +140,7 @@ public final class LogCursor {
   }
 
   private void open(KnownWriters known, List<Awaited> awaited) {
+    // The offset names entries whose events were missing. Their verdicts must be read again.
     selection
         .awaited()
         .addAll(
@@ -136,7 +150,6 @@ public final class LogCursor {
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
   }
 
-  /** Can be repeated. */
   void stop() {
     isStopped = true;
     logs.forget(listener);
@@ -154,7 +167,7 @@ public final class LogCursor {
     host.execute(this::goOn);
   }
 
-  /** Uses an answer in a step, and goes on. */
+  /** Has the host run {@code next} with the answer, and then {@link #goOn}. */
   private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
     stage.whenComplete(
         (result, failure) ->
@@ -169,7 +182,7 @@ public final class LogCursor {
                 }));
   }
 
-  /** Adds the offset at which the reader can resume, if it stands between two rows. */
+  /** Adds the offset at which the reader can resume, unless a row is only partly delivered. */
   private Throwable interrupted(Throwable failure) {
     return failure instanceof StorageException reason && positions.usedPart() == null
         ? new FeedInterruptedException(
@@ -177,7 +190,6 @@ public final class LogCursor {
         : failure;
   }
 
-  /** Requests, emits and ends as far as possible. Runs after each demand, answer and wake-up. */
   public void goOn() {
     LogMerge merge = openedMerge;
     if (merge == null || isStopped) {
@@ -190,11 +202,11 @@ public final class LogCursor {
     if (host.hasDemand()) {
       undecidedRows.askForAwaited();
     }
-    boolean hasMore = host.hasDemand() && emit(merge);
+    boolean hasOnlySkipped = host.hasDemand() && emit(merge);
     if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
-    } else if (hasMore) {
+    } else if (hasOnlySkipped) {
       wake();
     } else if (host.hasDemand() && merge.isBehind()) {
       handleBlockedRows(merge);
@@ -208,10 +220,8 @@ public final class LogCursor {
     lacking.stream()
         .filter(id -> !reading.contains(id))
         .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
-    if (recheckDelay.isEmpty()
-        && lacking.isEmpty()
-        && reading.isEmpty()
-        && findingInList.isEmpty()) {
+    boolean awaitsAnswer = !reading.isEmpty() || !findingInList.isEmpty();
+    if (recheckDelay.isEmpty() && lacking.isEmpty() && !awaitsAnswer) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
@@ -222,10 +232,7 @@ public final class LogCursor {
     }
   }
 
-  /**
-   * Emits the rows that can be taken. Returns whether it has moved on without emitting, so that no
-   * demand will follow.
-   */
+  /** Returns whether it has passed only unwanted rows. No new demand calls it again then. */
   private boolean emit(LogMerge merge) {
     List<WantedRow> rows = new ArrayList<>();
     boolean hasMoved = undecidedRows.passDecided(merge, rows);
@@ -246,7 +253,7 @@ public final class LogCursor {
       if (merge.ids().contains(taken.writer())) {
         read(merge, taken.writer());
       } else {
-        readAll(merge);
+        readAll(merge); // That log is finished, so others may begin.
       }
     }
     if (!rows.isEmpty()) {
@@ -285,6 +292,7 @@ public final class LogCursor {
     long next = merge.nextToRead(id);
     Optional<List<LogRow>> cached = logs.latest(id, next).filter(lanes::areIn);
     boolean isKnownStored = next < Math.max(merge.storedTo(id), logs.storedTo(id));
+    // An empty list means "no new row". The cache is outdated if that row is known to exist.
     if (cached.isPresent() && !(cached.get().isEmpty() && isKnownStored)) {
       merge.add(id, cached.get());
       return;

@@ -29,11 +29,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets one reader past the last rows of a silent writer, which no later row decides. The reader
- * waits for {@code settle-delay}, asks the entries' streams for their {@link Verdict}s, and then
- * passes the row. Entries whose events may still arrive become {@link AwaitedEntries}. It asks only
- * for the entries that the reader wants, so no other stream can hold the reader up. Not
- * thread-safe.
+ * Gets one {@link LogCursor} past the last rows of a silent writer. Not thread-safe.
+ *
+ * <ol>
+ *   <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
+ *   <li>{@link #askForRows} waits for {@code settle-delay}, and reads each entry's {@link Verdict}
+ *       from its stream. It leaves out unwanted entries, so their streams cannot hold the reader
+ *       up.
+ *   <li>{@link #passDecided} delivers the valid entries, and moves on behind row 7.
+ *   <li>An entry whose event is missing and cannot be ruled out joins the {@link AwaitedEntries}.
+ *       {@link #askForAwaited} keeps looking for that event.
+ * </ol>
  */
 final class UndecidedRows {
   /** Uses an answer in a later step of the reader. */
@@ -217,6 +223,7 @@ final class UndecidedRows {
    * @return whether it has passed a row
    */
   boolean passDecided(LogMerge merge, List<WantedRow> wanted) {
+    // A partly delivered row comes before all other events.
     if (selection.positions().usedPart() == null) {
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }

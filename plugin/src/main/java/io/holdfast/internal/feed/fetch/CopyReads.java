@@ -35,9 +35,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes batches from their {@linkplain io.holdfast.internal.writerlog.BatchCopy copies}. The
- * readers of an actor system share what is read, and each decodes only the batches that it wants.
- * Nothing fails here: a batch that is not found is read from its stream. Thread-safe.
+ * Takes batches from their {@linkplain io.holdfast.internal.writerlog.BatchCopy copies}. Writers
+ * store small batches a second time, by their <em>place</em> in the log. So one read brings in a
+ * <em>page</em> with the batches of many streams, wanted or not. The readers of an actor system
+ * share what is read, and each decodes only the batches that it wants. Nothing fails here: a batch
+ * that is not found is read from its stream. Thread-safe.
  */
 public final class CopyReads {
   /** A read of a stream costs about as much as a read of this many copies. */
@@ -110,19 +112,15 @@ public final class CopyReads {
    */
   public record Copied(List<@Nullable List<EventRow>> batches, long events, long bytes) {}
 
-  /**
-   * Reads the copies of those batches for which it is worth it.
-   *
-   * @param since when the reader began
-   */
-  public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment since) {
+  /** Reads the copies of those batches for which it is worth it. */
+  public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment readerBegan) {
     if (readers.getAsInt() <= 1) {
       // Later readers could not use these pages, and this one needs only its last ones again.
       pages.trimTo(PageSize.BYTES);
     }
     Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get()));
     return lookup
-        .find(since)
+        .find(readerBegan)
         .thenCompose(first -> lookup.find(lookup.asked))
         .thenApply(second -> lookup.end());
   }
@@ -217,12 +215,11 @@ public final class CopyReads {
             read -> {
               count(read);
               return keys.stream()
-                  .collect(Collectors.toMap(key -> key, key -> copiesAt(key.place(), read)));
+                  .collect(
+                      Collectors.toMap(
+                          key -> key,
+                          key -> read.getOrDefault(key.place(), StoredCopies.none(key.place()))));
             });
-  }
-
-  private static StoredCopies copiesAt(CopyPlace place, Map<CopyPlace, StoredCopies> read) {
-    return read.getOrDefault(place, StoredCopies.none(place));
   }
 
   private void count(Map<CopyPlace, StoredCopies> read) {

@@ -30,11 +30,7 @@ public final class EntryReads {
     this.inFlight = new SharedPages<>(clocks, 0, found -> 1);
   }
 
-  /**
-   * The room that a read needs.
-   *
-   * @param largestRow of the reader's previous read
-   */
+  /** The memory that a read needs, judging by the largest row of the reader's previous read. */
   public Need need(List<StreamRange> ranges, int largestRow) {
     return ranges.isEmpty()
         ? Need.of(0)
@@ -42,14 +38,10 @@ public final class EntryReads {
             .need(storage.maxReadBytes());
   }
 
-  /**
-   * Reads as much as fits the room, or joins a read that may have more room.
-   *
-   * @param since when the reader began
-   */
-  public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment since) {
+  /** Reads as much as fits into {@code room} bytes, or joins a read that may have more room. */
+  public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment readerBegan) {
     return ranges.isEmpty()
         ? completedFuture(Found.NOTHING)
-        : inFlight.share(ranges, since, () -> storage.readRanges(ranges, parallelism, room));
+        : inFlight.share(ranges, readerBegan, () -> storage.readRanges(ranges, parallelism, room));
   }
 }

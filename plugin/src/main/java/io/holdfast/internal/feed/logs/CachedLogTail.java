@@ -9,7 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The latest rows of a log that has not ended, as far as they have been read. Not thread-safe. */
+/**
+ * The latest rows of one growing log, which {@link LogCache} keeps under its lock. With rows 40–42,
+ * the end is 43. A reader at 41 gets two rows. A reader at 43 gets an empty list and waits, unless
+ * {@link #hasMore}. A reader at 39 or 44 must read from storage.
+ */
 final class CachedLogTail {
   private static final int MAX_ROWS = 1_000;
   private static final int MAX_ENTRIES = 20_000;

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Lets readers that are behind share the rows of the logs. Thread-safe. */
+/**
+ * Lets readers that are behind the {@link LogCache} share their reads. If one reads rows 100–149 of
+ * a log, another that asks for row 120 soon after gets 120–149 without a request. Thread-safe.
+ */
 final class CatchUpReads {
   /** The approximate memory that a row or an entry takes, without its strings. */
   private static final int OBJECT_BYTES = 250;
@@ -44,16 +47,14 @@ final class CatchUpReads {
   /**
    * The rows of a log from a position on. Only rows are shared: each reader finds the end of a log,
    * and failures, by its own read.
-   *
-   * @param since when the reader began
    */
   CompletionStage<List<LogRow>> read(
-      UUID writer, long from, Moment since, Supplier<CompletionStage<List<LogRow>>> ownRead) {
+      UUID writer, long from, Moment readerBegan, Supplier<CompletionStage<List<LogRow>>> ownRead) {
     AtomicBoolean isOwn = new AtomicBoolean();
     return pages
         .share(
             new Key(writer, from),
-            since,
+            readerBegan,
             () -> {
               isOwn.set(true);
               Moment began = clocks.now();

@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Positions in all logs at one moment. All events that were acknowledged earlier are before these
- * positions. No row before them depends on a row after them.
+ * Positions in all logs at one moment: where a finite reader ends, or one from "now" begins. All
+ * events that were acknowledged earlier are before them. No row before them <em>depends</em> on a
+ * row after them, that is, must be read after it because a stream has changed its writer.
  *
  * @param lastWriter the number of the last writer at that moment
  * @param positions for each log that had not ended, the position of the first row that is not
@@ -44,12 +45,15 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
   }
 
   /**
-   * Takes a snapshot of the present ends of all logs. They cannot be read at one instant, so a row
-   * before one end may depend on a row after another, and a reader would never get past it. So the
-   * ends are read twice. Rows before the first ends existed when the second read began, so
-   * everything that they depend on is before the second ends. Rows between the first and the second
-   * ends may depend on later rows of other logs; those rows are added. If a row may depend on a log
-   * that was begun in the meantime, the snapshot is taken again.
+   * Takes a snapshot. The ends cannot be read at one instant: log A ends after row 7, then A writes
+   * row 8, and B a row that depends on it, and then B's end is read. A reader would never get past
+   * B's row. So:
+   *
+   * <ol>
+   *   <li>Read all ends twice. Rows before the first ends depend only on rows before the second.
+   *   <li>Read the rows in between, and move the ends past all rows on which they depend.
+   *   <li>Begin again if a row may depend on a log that was begun in the meantime.
+   * </ol>
    */
   public static CompletionStage<FeedSnapshot> atPresent(LogReads storage, LogCache logs) {
     return logs.readWriters().thenCompose(writers -> atPresent(storage, logs, writers));

@@ -44,6 +44,10 @@ import org.slf4j.LoggerFactory;
  * send notifications, and at intervals. Rows that this actor system writes are known without a
  * read. A reader that is further behind reads for itself, and for others that come to the same rows
  * soon. So do all readers of logs that have ended.
+ *
+ * <p>A reader calls {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers
+ * from a log's cached <em>tail</em>, and then {@link #readShared}. Reads fetch only the {@link
+ * Lanes}, or groups of streams, that the node's readers want. A <em>hint</em> is a notification.
  */
 public final class LogCache {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
@@ -131,7 +135,6 @@ public final class LogCache {
     return wantedLanes.values().stream().reduce(Lanes.NONE, Lanes::with);
   }
 
-  /** Reads the list of writers up to its present end. */
   public CompletionStage<KnownWriters> readWriters() {
     return writers.read().thenApply(done -> writers.known());
   }
@@ -442,7 +445,6 @@ public final class LogCache {
     return !polling;
   }
 
-  /** Reads the position after the last row of a log. */
   CompletionStage<Long> readEnd(RegisteredWriter writer) {
     long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
     return near == 0 ? storage.readLogEnd(writer.id()) : table.readEnd(writer.id(), near);

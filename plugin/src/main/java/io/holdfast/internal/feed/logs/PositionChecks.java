@@ -19,7 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
-/** Checks whether readers can begin at given positions. Thread-safe. */
+/** Refuses a reader's offset that is ahead of the logs, or needs deleted rows. Thread-safe. */
 final class PositionChecks {
   /** How many ended logs, of which a reader has read nothing, are checked before it begins. */
   private static final int CHECKED_UNREAD_LOGS = 10;
@@ -154,14 +154,8 @@ final class PositionChecks {
             });
   }
 
-  /**
-   * Checks that the row at a position is not deleted.
-   *
-   * @param begin where the log begins
-   * @throws ExpiredOffsetException if the log begins later
-   */
-  static void requireKept(UUID writer, long position, long begin) {
-    if (position < begin) {
+  static void requireKept(UUID writer, long position, long logBegin) {
+    if (position < logBegin) {
       throw new ExpiredOffsetException(
           String.format(
               Locale.ROOT, "row %,d of the log of writer %s is deleted", position, writer));

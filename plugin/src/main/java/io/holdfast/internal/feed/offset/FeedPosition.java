@@ -92,11 +92,7 @@ public final class FeedPosition extends FeedOffset {
     return new FeedPosition(store, positions, null, false, usedEventParts, null, null);
   }
 
-  /**
-   * Converts an offset of Pekko to one of the feed.
-   *
-   * @throws IllegalArgumentException if it means nothing in a feed, such as one of another journal
-   */
+  /** Converts an offset of Pekko to one of the feed. */
   public static FeedOffset convert(Offset offset) {
     requireNonNull(offset, "offset");
     if (offset instanceof FeedOffset known) {
@@ -217,21 +213,13 @@ public final class FeedPosition extends FeedOffset {
         : 0;
   }
 
-  /**
-   * The same position in the feed of one store.
-   *
-   * @param storeId 16 hexadecimal digits
-   */
+  /** The same position in the feed of one store, whose id has 16 hexadecimal digits. */
   public FeedPosition in(String storeId) {
     return new FeedPosition(
         storeId, logPositions, since, isStreamsFirst, usedEventParts, lastEvent, merged);
   }
 
-  /**
-   * Returns this position after checking its store.
-   *
-   * @throws ForeignOffsetException if it is a position in another store's feed
-   */
+  /** Returns this position, or throws if it belongs to another store's feed. */
   public FeedPosition checkedFor(String storeId) {
     if (merged != null) {
       merged.ranges().forEach(range -> range.offset().checkedFor(storeId));
@@ -249,7 +237,6 @@ public final class FeedPosition extends FeedOffset {
     return unresolved(begin, /* isStreamsFirst= */ false);
   }
 
-  /** See {@link FeedOffset#parse}. */
   public static FeedPosition parse(String text) {
     requireNonNull(text, "text");
     try {
@@ -289,11 +276,7 @@ public final class FeedPosition extends FeedOffset {
     return known(null, event, Integer.parseInt(parts.group(2)));
   }
 
-  /**
-   * A position in a feed that has a single log, such as that of the store in memory.
-   *
-   * @param position of the next event, from 1
-   */
+  /** The offset before an event, from 1, in a feed with a single log, as in memory. */
   @SuppressWarnings("deprecation") // Only applications should not call it.
   public static FeedPosition inSingleLog(long position) {
     return of(singleLog(position));
@@ -339,7 +322,6 @@ public final class FeedPosition extends FeedOffset {
                 .getOrDefault(LogPositions.FIRST_WRITER, LogRow.FIRST_POSITION));
   }
 
-  /** The time that {@link #atTime} was given. */
   public Optional<Instant> time() {
     return Optional.ofNullable(since);
   }
@@ -370,7 +352,6 @@ public final class FeedPosition extends FeedOffset {
                 .anyMatch(log -> log.getValue() > logEnd.applyAsLong(log.getKey())));
   }
 
-  /** Whether this is {@link #STREAMS_FIRST}, which has not been resolved. */
   public boolean isStreamsFirst() {
     return isStreamsFirst;
   }

@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Divides slices, and offsets, among the instances of a subscription. */
+/**
+ * Divides the 1,024 slices, or shares of all streams, among the instances of a subscription. Of 4
+ * instances, number 1 has slices 256–511. Their offsets can be merged into one ({@link
+ * SliceOffsets}), and divided again for another number of instances.
+ */
 public final class InstanceSlices {
   private InstanceSlices() {}
 
-  /** The slices of one of a number of instances. */
   public static SliceRange slicesOf(int instance, int instances) {
     int size = FeedFilter.NUMBER_OF_SLICES / instances;
     return new SliceRange(instance * size, (instance + 1) * size - 1);
   }
 
-  /** The number of the instance that has a stream. */
   public static int instanceOf(String streamId, int instances) {
     return FeedFilter.sliceOf(streamId) / (FeedFilter.NUMBER_OF_SLICES / instances);
   }

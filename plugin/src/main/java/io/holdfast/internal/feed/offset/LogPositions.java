@@ -47,11 +47,7 @@ public record LogPositions(
     this(nextWriter, unread, positions, usedPart, null, List.of());
   }
 
-  /**
-   * The positions in all logs.
-   *
-   * @param open the positions of all logs that are not finished
-   */
+  /** Creates the positions from those in all logs that are not finished. */
   public static LogPositions of(long nextWriter, SortedMap<Long, Long> open) {
     NumberRanges unread = NumberRanges.EMPTY;
     SortedMap<Long, Long> positions = new TreeMap<>();

@@ -7,8 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The string of {@link LogPositions} within an offset; see {@code
- * docs/internals/storage-format.md}.
+ * Formats and parses {@link LogPositions}. In {@code 7:2.40,4-5@2.3.17@w2.38.0}, 7 is the next
+ * writer, log 2 continues at row 40, and logs 4–5 are unread. That row of log 2 is used up to entry
+ * 3, event 17; a {@link StreamPlace} may stand here instead. Entry 0 of its row 38 is awaited.
+ * {@link FeedPosition#parse} turns the exceptions for a malformed string into one message.
  */
 final class LogPositionsText {
 

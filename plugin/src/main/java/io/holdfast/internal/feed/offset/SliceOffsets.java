@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import org.apache.pekko.persistence.query.Offset;
 
 /**
- * The content of a merged offset: the places of several ranges of slices. Immutable.
+ * A <em>merged</em> offset: one offset, or place, for each range of slices that was read
+ * separately, as in {@code slices:0-511:2:1.40@@512-1023:2:1.70}. Immutable.
  *
  * @param ranges in the order of their slices, without a gap. None has a merged offset
  */
@@ -83,11 +84,7 @@ public record SliceOffsets(List<Range> ranges) {
     return isSame ? ranges.get(0).offset : FeedPosition.of(new SliceOffsets(List.copyOf(ranges)));
   }
 
-  /**
-   * The offset of a reader of these slices.
-   *
-   * @throws IllegalArgumentException if there is no place for some of them
-   */
+  /** The offset of a reader of these slices. Throws if there is no place for some of them. */
   public FeedPosition within(SliceRange slices) {
     return joined(clipped(slices));
   }
@@ -137,11 +134,6 @@ public record SliceOffsets(List<Range> ranges) {
     return text.startsWith(PREFIX);
   }
 
-  /**
-   * Parses the string of {@link #toString}.
-   *
-   * @throws IllegalArgumentException if the string is no merged offset
-   */
   static FeedPosition parse(String text) {
     List<Range> ranges = new ArrayList<>();
     for (String one : text.substring(PREFIX.length()).split(SEPARATOR, -1)) {

@@ -25,11 +25,6 @@ public record StreamPlace(String persistenceId, long sequenceNr) {
     return text.startsWith(LETTER);
   }
 
-  /**
-   * Parses the string of {@link #toString}.
-   *
-   * @throws IllegalArgumentException if the string is no place
-   */
   static StreamPlace parse(String text) {
     if (text.equals(LETTER)) {
       return BEGINNING;

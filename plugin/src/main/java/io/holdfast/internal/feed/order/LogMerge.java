@@ -25,6 +25,9 @@ import java.util.function.Consumer;
  * the reader has taken all its rows. Logs that have ended are begun a few at a time: the oldest
  * first, and those that other logs wait for. A log costs nothing until it is begun. Not
  * thread-safe.
+ *
+ * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to
+ * each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
  */
 public final class LogMerge {
   /** A log is read further when at most this many of its rows are left. */
@@ -225,7 +228,6 @@ public final class LogMerge {
         : Optional.empty();
   }
 
-  /** Takes the {@link #undecided} row. */
   public Taken decide(UUID id, Set<Integer> voided) {
     return merged.decide(id, voided);
   }

@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How far one reader has read all logs, row by row. Not thread-safe. */
+/**
+ * The mutable form of {@link LogPositions}, which explains the fields. A reader's {@link LogMerge}
+ * moves it row by row, and offsets are made from {@link #current}. Not thread-safe.
+ */
 public final class ReadingPositions {
   private long nextWriter;
   private NumberRanges unread;
@@ -43,12 +46,10 @@ public final class ReadingPositions {
     return now;
   }
 
-  /** See {@link LogPositions#nextWriter}. */
   long nextWriter() {
     return nextWriter;
   }
 
-  /** See {@link LogPositions#unread}. */
   NumberRanges unread() {
     return unread;
   }

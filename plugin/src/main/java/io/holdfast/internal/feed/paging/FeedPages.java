@@ -125,7 +125,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
       } else if (!hasBeenPulled(in)
           && (isAvailable(out) || pages.isFast())
           && wanted.size() < maxEventsAhead) {
-        pull(in);
+        pull(in); // Only a reader that waits, or is fast, takes further rows from the logs.
       }
     }
 

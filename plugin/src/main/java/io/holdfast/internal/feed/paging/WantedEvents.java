@@ -27,8 +27,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * The events that one reader has taken from the logs, as pages. They come from copies, or else from
- * their streams. Rows may be added while a page is read.
+ * The events that one reader has taken from the logs, as pages. {@link FeedPages} adds rows, and
+ * asks for the pages. Events come from cached copies ({@link CopyReads}), or else from their
+ * streams. Rows may be added while a page is read.
  *
  * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link
  * Estimate} allows, and reserves memory for them, its <em>room</em>. If they do not fit, the page
@@ -39,8 +40,9 @@ public final class WantedEvents implements PageCursor<FeedRow> {
    * The sizes to expect, judging by the previous page.
    *
    * @param eventBytes the average size of an event
-   * @param maxEvents falls after a page was cut. Streams are read in parallel, but used in the
-   *     order of the logs, so everything behind a cut is read again
+   * @param maxEvents falls after a page was cut. It is then twice the events that did fit. Streams
+   *     are read in parallel, but used in the order of the logs, so everything behind a cut is read
+   *     again
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
     static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);

@@ -14,8 +14,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of one page of the feed. Those without a copy become ranges of their streams, and
- * consecutive ones share a range.
+ * Plans the reads for one page of {@link WantedEvents}, and puts their results back into the feed's
+ * order. A batch whose cached <em>copy</em> was found needs no read.
+ *
+ * <p>For example, the batches a:1–2, b:7 and a:3 become the {@link #ranges} a:1–3 and b:7. If only
+ * the first range fits into memory, the {@link #page} has a:1–2. Its rest is b:7 and a:3, because
+ * a:3 must not overtake b:7.
  */
 final class Window {
   /**

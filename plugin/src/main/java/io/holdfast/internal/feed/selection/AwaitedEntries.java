@@ -115,8 +115,9 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Removes the entries whose sequence numbers a row logs again, and returns those whose events
-   * must be delivered before the row, because it continues their streams.
+   * Returns the entries that must be delivered before a row. Suppose event 5 is awaited. If the row
+   * logs event 5 again, the row delivers it, and the wait ends. If the row logs event 6, event 5
+   * must be stored by now, and is due.
    */
   List<Awaited> overtakenBy(Taken taken) {
     List<Awaited> due = new ArrayList<>();

@@ -19,7 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Selects the entries that one reader wants of a row, with their offsets. Not thread-safe. */
+/**
+ * Applies one reader's filter to each log row that its cursor takes, and moves its positions past
+ * the row. The selected batches become a {@link WantedRow}, whose events a later stage fetches.
+ *
+ * <p>An event's offset has the positions before the row, and a {@link UsedPart} such as "entry 3,
+ * event 17", after which a restarted reader resumes. The last event gets the positions after the
+ * row. Entries whose events are missing wait in {@link AwaitedEntries}. Not thread-safe.
+ */
 public record RowSelection(
     String storeId,
     EntryFilter filter,

@@ -9,9 +9,9 @@ import io.holdfast.internal.writerlog.LogEntry;
 import java.util.Map;
 
 /**
- * The highest sequence numbers that one reader has seen in its most recent streams. With them it
- * skips events that a claim has logged again. Events of streams that it has forgotten may be
- * delivered again. Not thread-safe.
+ * The highest sequence numbers that one reader has seen in its most recent streams. If a writer
+ * dies just after logging event 5, the stream's next owner may log it again. The reader skips that
+ * second entry. Events of streams that it has forgotten may be delivered again. Not thread-safe.
  */
 public final class SeenStreams {
   private static final int MAX_STREAMS = 10_000;

@@ -7,13 +7,12 @@ import java.util.List;
 /**
  * Events that a reader wants, and that are read together: those of a log row, or those of a stream.
  *
- * @param offsets makes the offsets between the events
  * @param after the offset after all of them
  * @param parts at least one, in the order of the entries
- * @param copies how many entries of the log row have copies, wanted or not; 0 if no part has one
+ * @param copies how many entries of the log row have a <em>copy</em>, a cache of their events that
+ *     is read for the whole row. Unwanted entries count, too; 0 if no part has one
  */
 public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts, int copies) {
-  /** Events without copies. */
   public WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts) {
     this(offsets, after, parts, 0);
   }

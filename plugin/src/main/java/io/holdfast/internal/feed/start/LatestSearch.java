@@ -32,6 +32,10 @@ import org.apache.pekko.stream.javadsl.Source;
  * Finds the time from which a reader gets the last {@code wanted} events before a given time. It
  * reads the logs backwards and counts the events of their entries, without reading an event. A log
  * is read no further once its rows are older than the result so far. For one search only.
+ *
+ * <p>For example, 10 events are wanted. Log A has 6 at 12:03 and 6 at 12:01, so the result is
+ * 12:01. Log B adds 5 at 12:02, which moves it to 12:02. Deleted rows and {@link #MAX_ENTRIES} move
+ * it forward, too, so the reader may get fewer events.
  */
 public final class LatestSearch {
   private static final int PARALLELISM = 16;

@@ -19,9 +19,11 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One run of a reader that begins at a merged offset. One range of slices after the other is read
- * from its own place up to a common one, so that no event is missed or repeated. Until then, the
- * offsets of the events are merged ones, too.
+ * One run of a reader that begins at a merged offset, as after two instances of a subscription have
+ * become one. Suppose slices 0–511 are at row 40, slices 512–1023 at row 70, and the log ends at
+ * 90, the <em>common place</em>. The reader reads the first range from 40 to 90, the second from 70
+ * to 90, and then all slices together. So no event is missed or repeated. Until then, each event
+ * has a merged offset, too, with the place of each range.
  *
  * @param begin resolved offsets, for just the slices of the filter
  * @param end the common place; taken after the offsets were resolved

@@ -31,9 +31,16 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
- * Turns the present ends of the logs into the positions of a new reader. A row before these ends
- * may be <em>open</em>: no later row has decided it. Its events may be acknowledged after the
- * reader's start, and the reader would miss them. So the start waits for open rows.
+ * Turns the present ends of the logs into the positions of a new reader. The ends alone could make
+ * it miss an event:
+ *
+ * <ol>
+ *   <li>A writer logs event 5 in row 7, as an <em>early</em> entry: the event is still in flight.
+ *   <li>The reader begins after row 7.
+ *   <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
+ * </ol>
+ *
+ * <p>So the start waits while row 7 is <em>open</em>: until a later row gives its outcome.
  *
  * @param limit how long to wait for a row, from when it was logged. After that, its writer has
  *     probably died
@@ -62,7 +69,7 @@ public record StartingPoint(
     if (end <= LogRow.FIRST_POSITION) {
       return completedFuture(null);
     }
-    return polling()
+    return new Polling(clocks, new Backoff(FIRST_PAUSE, limit), limit, Runnable::run)
         .until(
             began,
             () -> readOpen(writer, end - 1, end, LogRow.FIRST_POSITION),
@@ -74,10 +81,6 @@ public record StartingPoint(
     return IntStream.range(0, row.entries().size())
         .mapToObj(index -> new EntryPlace(writer, row.position(), index))
         .toList();
-  }
-
-  private Polling polling() {
-    return new Polling(clocks, new Backoff(FIRST_PAUSE, limit), limit, Runnable::run);
   }
 
   /**

@@ -36,12 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads streams in groups of neighbours in the order of their tokens, with a few requests for each
- * group. For one run of a source.
+ * Scans all stored streams for {@link StreamReads}, with a few requests for each group of
+ * neighbours. For one run of a source. It reads the first events of a group's streams together, and
+ * {@link ScannedStreams} says how far these are settled. The caller reads any rest singly.
  *
- * <p>The table {@code streams} is read by token ranges. The table {@code events} is not: its tokens
- * are in another order than the one that offsets name, and a range would also have all streams that
- * the filter excludes, and the tombstones of all deleted ones.
+ * <p>The table {@code streams} is read by ranges of tokens, Cassandra's hashes of its keys. The
+ * table {@code events} is not: its tokens are in another order than the one that offsets name, and
+ * a range would also have all streams that the filter excludes, and the tombstones of deleted ones.
  */
 public final class StreamGroups {
   private static final Logger LOG = LoggerFactory.getLogger(StreamGroups.class);

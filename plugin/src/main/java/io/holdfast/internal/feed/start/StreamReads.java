@@ -45,6 +45,9 @@ import org.apache.pekko.stream.javadsl.Source;
  * reader has a position in each log. It reads all streams first, and then the logs from these
  * positions on. For one run of a source.
  *
+ * <p>The steps are {@link #begin}; for each group of streams, {@link #find} how far they are
+ * settled, and {@link #add} their events; and finally {@link #rest}, for the logs.
+ *
  * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
  * from the logs. If it is before them, the batch was in its stream before any stream was read
  * ({@link StartingPoint}), and {@link SettledReads#readBeforeLogs} decides it. The positions never
@@ -61,12 +64,7 @@ public final class StreamReads {
   /** The delay before the next look at a stream that is being claimed. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /**
-   * The parts of one run of a source.
-   *
-   * @param range begins in the streams
-   * @param seen remembers the streams that were read
-   */
+  /** A reader whose range begins in the streams. {@code seen} gets the streams that it reads. */
   public record Reader(FeedRange range, FeedFilter filter, SeenStreams seen) {}
 
   /**

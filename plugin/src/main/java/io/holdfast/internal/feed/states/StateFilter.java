@@ -9,19 +9,12 @@ import io.holdfast.internal.feed.selection.EntryFilter;
 import io.holdfast.internal.writerlog.LogEntry;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Selects durable states.
- *
- * @param ids selects by the persistence id
- * @param tag the tag that the states have; null for any
- */
+/** Selects durable states by their persistence ids, and by a tag unless that is null. */
 public record StateFilter(FeedFilter ids, @Nullable String tag) implements EntryFilter {
-  /** All states with a tag. */
   public static StateFilter tagged(String tag) {
     return new StateFilter(FeedFilter.all(), requireNonNull(tag, "tag"));
   }
 
-  /** The states of entities of one type in a range of slices. */
   public static StateFilter slices(String entityType, int minSlice, int maxSlice) {
     return new StateFilter(
         FeedFilter.all().entityType(entityType).slices(minSlice, maxSlice), null);

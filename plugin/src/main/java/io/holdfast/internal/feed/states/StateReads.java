@@ -44,14 +44,14 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Reads the durable states that have changed. Thread-safe.
  *
- * <p>Every write is logged before it is made. For each entry, the reader reads the state. If that
- * has the write's revision or a later one, it is what the reader wants: entries of later writes
- * follow. Otherwise the write is on its way, or its node has died. The reader waits for it, and
- * finally {@linkplain DurableStateStorage#decide refuses} it. So it never passes an entry whose
- * write takes effect later.
+ * <p>Every write is logged before it is made. At the entry for revision 5, the reader reads the
+ * state. It delivers revision 5 or a later one. If it finds 4, the write is on its way, or its node
+ * has died. The reader waits for it, and finally {@linkplain DurableStateStorage#decide refuses}
+ * it. So it never passes an entry whose write takes effect later.
  *
  * <p>A reader that begins has a position in each log. It reads all stored states first, and then
- * the logs. The outcome of all writes before these positions is certain, so the states have them.
+ * the logs. A write that is logged in row 7 could take effect after its state was read. So the
+ * positions first move back to where all earlier writes are <em>certain</em>: made, or ruled out.
  */
 public final class StateReads {
   /** The most states that one reader reads at a time; each may be large. */
@@ -128,7 +128,6 @@ public final class StateReads {
     return isAllCertain || last.deletableTo() == 0 ? Long.MAX_VALUE : last.deletableTo();
   }
 
-  /** One run of a source. */
   private final class Run {
     /** A logged write, the offset after it, and when the reader met it. */
     private record Write(LogEntry entry, FeedOffset offset, Moment met) {}

@@ -67,11 +67,7 @@ public final class Jackson3Binding implements JsonBinding {
     }
   }
 
-  /**
-   * Has Jackson prepare to write and read a class, so that faults show at start.
-   *
-   * @throws IllegalArgumentException if it cannot
-   */
+  /** Has Jackson prepare to write and read a class, so that a fault is thrown at start. */
   public void prepare(Class<?> type) {
     try {
       mapper.acceptJsonFormatVisitor(type, new JsonFormatVisitorWrapper.Base());

@@ -42,13 +42,10 @@ final class Jackson3Rules extends SimpleModule {
   private final ForeignAnnotations foreign =
       new ForeignAnnotations(Jackson.THREE, /* refuses= */ true);
   private final OtherNames otherNames = new OtherNames();
-  private final List<Language> missing;
+  private final List<Language> languagesWithoutModule;
 
-  /**
-   * @param missing the languages whose modules the mapper lacks
-   */
-  Jackson3Rules(List<Language> missing) {
-    this.missing = missing;
+  Jackson3Rules(List<Language> languagesWithoutModule) {
+    this.languagesWithoutModule = languagesWithoutModule;
   }
 
   @Override
@@ -63,7 +60,7 @@ final class Jackson3Rules extends SimpleModule {
   }
 
   private void checkModule(Class<?> type) {
-    for (Language language : missing) {
+    for (Language language : languagesWithoutModule) {
       if (language.has(type)) {
         throw new IllegalArgumentException(type.getName() + ": " + language.missing(Jackson.THREE));
       }

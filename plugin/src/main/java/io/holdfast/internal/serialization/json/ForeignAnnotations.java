@@ -27,9 +27,7 @@ public final class ForeignAnnotations {
   private final boolean refuses;
   private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param refuses whether a finding is an exception, or else one warning for its class
-   */
+  /** With {@code refuses}, a finding is an exception; otherwise one warning for its class. */
   public ForeignAnnotations(Jackson own, boolean refuses) {
     this.own = own;
     this.refuses = refuses;
@@ -39,7 +37,6 @@ public final class ForeignAnnotations {
    * Checks a class, with its members and supertypes.
    *
    * @param mixIn with one, the application has said how this version treats the class
-   * @throws IllegalArgumentException if the class is refused
    */
   public void check(Class<?> type, @Nullable Class<?> mixIn) {
     if (mixIn != null || !own.other().isPresent()) {

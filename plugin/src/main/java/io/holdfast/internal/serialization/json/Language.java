@@ -31,7 +31,6 @@ public enum Language {
     return Stream.of(values()).filter(language -> language.has(type)).findFirst();
   }
 
-  /** Whether the class is written in this language. */
   public boolean has(Class<?> type) {
     Stream<String> annotations =
         Stream.of(type.getDeclaredAnnotations()).map(one -> one.annotationType().getName());
