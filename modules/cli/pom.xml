@@ -20,6 +20,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${error-prone.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-plugin</artifactId>
     </dependency>

@@ -56,6 +56,16 @@ final class Records {
     this.encrypted = encrypted;
   }
 
+  /**
+   * The record that {@link Sender} publishes. Its value is the serialized payload, except in three
+   * cases:
+   *
+   * <ul>
+   *   <li>It is empty if the payload is erased or left out, or if the CloudEvent has no data.
+   *   <li>A string that the CloudEvent has as {@code data_base64} is decoded.
+   *   <li>A string with a content type such as {@code text/plain} loses its JSON quotes.
+   * </ul>
+   */
   ProducerRecord<String, byte[]> of(StreamDomainEvent<?> event) {
     SerializedPayload payload = inClear(event);
     ObjectNode json = WRITER.write(withPlaceholder(event, payload));
@@ -96,7 +106,8 @@ final class Records {
         stored.equals(plain)
             || (stored.mediaType().equals(GZIP)
                 && stored.parameter("content").equals(Optional.of(plain.contentType())));
-    if (isPlain && (event.subject() == null || event.isRedacted())) {
+    boolean hasPersonalData = event.subject() != null && !event.isRedacted();
+    if (isPlain && !hasPersonalData) {
       return plain;
     }
     return switch (encrypted) {
@@ -136,10 +147,9 @@ final class Records {
       return BinaryNode.valueOf(new byte[0]);
     }
     byte[] bytes = payload.bytes().toArrayUnsafe();
+    boolean isStringOrNull = bytes.length > 0 && (bytes[0] == '"' || bytes[0] == 'n');
     try {
-      return bytes.length > 0 && (bytes[0] == '"' || bytes[0] == 'n')
-          ? MAPPER.readTree(bytes)
-          : MAPPER.createObjectNode();
+      return isStringOrNull ? MAPPER.readTree(bytes) : MAPPER.createObjectNode();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -31,6 +31,11 @@ import org.apache.pekko.stream.javadsl.Source;
  * <em>position</em> of the next event to read. A <em>merged</em> offset has one for each range of
  * slices: a read begins at the lowest, and skips the events that their own range has passed.
  * Thread-safe.
+ *
+ * <p>It is the feed of {@link InMemoryStreams}. A <em>slice</em> is one of 1,024 shares of all
+ * streams. For example, a merged offset has position 5 for the slices 0–511, and 9 for the others.
+ * The read begins at 5, and of the events 5–8 it delivers only those of the first range. After
+ * event 6, the offset is (7, 9); after event 9, it is (10, 10).
  */
 final class InMemoryFeed {
   private static final long FIRST = 1;
@@ -61,6 +66,7 @@ final class InMemoryFeed {
     }
   }
 
+  /** Resolves an offset such as "now" or a time to a fixed position of this log. */
   FeedPosition find(FeedPosition from) {
     if (from.merged().isPresent()) {
       return from.merged().get().map(this::find);
@@ -108,6 +114,7 @@ final class InMemoryFeed {
     return position(rangeOffset) >= position(FeedPosition.of(item.offset()));
   }
 
+  /** The position of the next event, for an offset that is a position, "now" or a time. */
   private synchronized long position(FeedPosition from) {
     long end = FIRST + items.size();
     OptionalLong known = from.positionInSingleLog();
@@ -149,6 +156,7 @@ final class InMemoryFeed {
     return Optional.empty();
   }
 
+  /** The event at a position. Completes when there is one. */
   synchronized CompletionStage<FeedItem> from(long position) {
     return position < FIRST + items.size()
         ? completedFuture(item(position))

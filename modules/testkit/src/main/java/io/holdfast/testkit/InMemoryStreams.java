@@ -50,7 +50,14 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Streams in the memory of this process. Thread-safe. */
+/**
+ * The storage of {@link InMemoryEventStore}. It takes the place of both the streams' actors ({@link
+ * Streams}) and Cassandra ({@link StoredStreams}). Thread-safe.
+ *
+ * <p>Each stream is a list of events with a monitor. The actors' own {@link StreamState} decides on
+ * versions and duplicates, so tests get the answers of the real store. A transaction locks all its
+ * streams, checks each part ({@link #prepare}), and appends only if all pass ({@link #commit}).
+ */
 final class InMemoryStreams implements Streams, StoredStreams {
   private final EventStoreSettings settings;
   private final InstantSource clock;
@@ -323,6 +330,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
       StreamState.Decision decision =
           state.decide(added, expected, freshIds, EventSearch.Result.NONE);
       if (decision instanceof StreamState.Search needed) {
+        // The state cannot decide from what it remembers. An actor would now search Cassandra.
         EventSearch search = needed.stored();
         search.in(version -> events.get((int) version - 1).event().data());
         state.addSearched(search);
@@ -336,6 +344,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
           : Optional.empty();
     }
 
+    /** Tells the retry of a stored append from another append that reuses its ids. */
     private StreamReply.ToAppend compare(
         List<EventData> added, ExpectedVersion expected, StreamState.Compare compare) {
       List<StreamReply.EventAt> stored =
@@ -358,6 +367,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
       return state.info();
     }
 
+    /** Whether the snapshot was computed from events that are deleted now. */
     private boolean isStale(SerializedSnapshot.Key snapshot) {
       return snapshot.firstVersion() <= state.deletedTo();
     }

@@ -113,6 +113,10 @@ public final class ProcessSpecification<S, E> {
     return new Then<>(orders(List.of(events)).map(this::run).toList());
   }
 
+  /**
+   * All orders in which the events of each entity keep theirs. For a1, a2, b, these are (a1, a2,
+   * b), (a1, b, a2) and (b, a1, a2). Only the earliest remaining event of an entity may come next.
+   */
   private static Stream<List<Object>> orders(List<Input.Event> events) {
     if (events.isEmpty()) {
       return Stream.of(List.of());
@@ -137,6 +141,7 @@ public final class ProcessSpecification<S, E> {
   private Run<S, E> run(List<?> when) {
     Run<S, E> run = new Run<>(manager, start, "given %s\nwhen %s".formatted(given, when));
     given.forEach(run::take);
+    // Expectations see only what follows. Earlier commands are kept, because one may be refused.
     run.events.clear();
     run.sentBefore = run.sent.size();
     when.forEach(run::take);

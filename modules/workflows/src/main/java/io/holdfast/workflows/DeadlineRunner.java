@@ -34,6 +34,19 @@ import org.slf4j.LoggerFactory;
  * <p>The first turns load all slots. Afterwards the runner makes no request until it is told that a
  * slot has {@link #grown}, or until a deadline comes close. One thread calls {@link #turn}, which
  * blocks; the other methods are thread-safe.
+ *
+ * <p>That thread is the {@link DeadlineThread}. A <em>slot</em> is a stream whose events
+ * (<em>entries</em>) are waiting deadlines. An entry goes through these steps:
+ *
+ * <ol>
+ *   <li>{@link #readGrownSlots} notes its time.
+ *   <li>If it is far ahead, {@link FarSlot#move} later stores it in a nearer slot, where it begins
+ *       again.
+ *   <li>{@link #fireDue} reads it when it is due, and starts its delivery.
+ *   <li>{@link #handleOutcomes} marks it as done. After a failure, it first stores a new entry for
+ *       the retry.
+ *   <li>{@link #turn} truncates the done entries at the slot's beginning.
+ * </ol>
  */
 final class DeadlineRunner {
   private static final Logger LOG = LoggerFactory.getLogger(DeadlineRunner.class);

@@ -27,8 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link DeadlineRunner} while this node has won the {@link Election}, and tells it from the
- * feed which slots have grown. Thread-safe.
+ * The thread that fires the deadlines of one {@link ProcessManager}. {@link Workflows} starts one
+ * on each node, but only the winner of the {@link Election} works. Thread-safe.
+ *
+ * <ol>
+ *   <li><b>Starting:</b> it waits for the store, and then becomes a candidate.
+ *   <li><b>Standing by:</b> it sleeps until the candidates change.
+ *   <li><b>Elected:</b> it calls a new {@link DeadlineRunner} in a loop. Any node may add deadlines
+ *       to the streams (<em>slots</em>) of the {@link TimingWheel}, so it follows the feed, and
+ *       tells the runner which slots have grown.
+ *   <li><b>Failed:</b> it drops the runner, and withdraws, so that another node takes over. After a
+ *       pause it stands by again, as the last candidate.
+ * </ol>
  */
 final class DeadlineThread {
   private static final Logger LOG = LoggerFactory.getLogger(DeadlineThread.class);
@@ -51,9 +61,15 @@ final class DeadlineThread {
   private final Function<DeadlineQueued, CompletionStage<?>> fire;
   private final Election election;
   private final Thread thread;
+
+  /** A permit wakes the thread: there may be work, other candidates, or a stop. */
   private final Semaphore signals = new Semaphore(0);
+
   private final Queue<CompletableFuture<Void>> idleWaiters = new ConcurrentLinkedQueue<>();
+
+  /** The number of runners that have failed, for {@link #status}. */
   private final AtomicLong interruptions = new AtomicLong();
+
   private volatile @Nullable DeadlineRunner runner;
   private volatile boolean isStopped;
 
@@ -174,6 +190,7 @@ final class DeadlineThread {
         throw new IllegalStateException("the feed has ended");
       }
       signals.drainPermits();
+      // Copied before the turn: a later caller of idle() may have added work that this turn misses.
       List<CompletableFuture<Void>> waiters = List.copyOf(idleWaiters);
       if (!own.turn()) {
         if (!own.isFiring()) {

@@ -16,10 +16,20 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses one node among the reachable ones that run a manager. Each registers an actor with
- * Pekko's receptionist, and the lowest name wins. Two nodes may both believe that they have won,
- * which only repeats calls. Unlike a cluster singleton, this needs neither a role nor a cluster,
- * and does not wait until a dead node is removed. Thread-safe.
+ * Chooses one node among the reachable ones that run a {@link ProcessManager}, so that its {@link
+ * DeadlineThread} fires the deadlines. Each registers an actor with Pekko's receptionist, and the
+ * lowest name wins. Two nodes may both believe that they have won, which only repeats calls. Unlike
+ * a cluster singleton, this needs neither a role nor a cluster, and does not wait until a dead node
+ * is removed. Thread-safe.
+ *
+ * <p>A node calls {@link #open}, and then {@link #stand}. Names are ordered by a number, the
+ * <em>round</em>:
+ *
+ * <ol>
+ *   <li>Node A stands with round 0, and B with round 1. A wins.
+ *   <li>A cannot reach Cassandra, and calls {@link #withdraw}. B wins.
+ *   <li>A stands again, with round 2. B keeps the work.
+ * </ol>
  */
 final class Election {
   private static final String PREFIX = "holdfast-deadlines-";
@@ -28,7 +38,10 @@ final class Election {
   private final ActorSystem<?> system;
   private final ServiceKey<Object> key;
   private final Runnable changed;
+
+  /** The names of the candidates' actors, the winner first. */
   private volatile List<String> candidates = List.of();
+
   private volatile @Nullable ActorRef<Object> ownCandidate;
 
   @GuardedBy("this")

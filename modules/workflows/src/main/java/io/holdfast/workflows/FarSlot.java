@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So only the earliest deadline is remembered. It is also saved as the stream's snapshot, so
  * that the next runner need not read all entries. Blocks; not thread-safe.
+ *
+ * <p>For example, {@link #catchUp} has seen the versions 1–2,500 when the earliest deadline comes
+ * close. {@link #move} sets {@link #moveTo} to 2,500, and moves one page in each turn of the {@link
+ * DeadlineRunner}. Version 2,501, which arrives meanwhile, waits for its own time. A page is added
+ * before it is truncated, so a crash in between duplicates deadlines, and loses none.
  */
 final class FarSlot {
   private static final String SNAPSHOT = "first-deadline";

@@ -27,6 +27,17 @@ import java.util.function.Consumer;
  * <p>An input may be delivered again, and must not be decided a second time on a later state. The
  * command service recognizes it by its id, but only if it has left an event. So a running process
  * with a state stores {@link ProcessInputIgnored} if nothing else follows.
+ *
+ * <p>{@link ProcessStreams} sends the calls. For example, the process of an order stores:
+ *
+ * <ol>
+ *   <li>for a {@link Take} of the input {@code Paid}: its own event {@code Started}, the message
+ *       {@code Ship}, and {@link ProcessCommandQueued}. The command is now <em>awaited</em>;
+ *   <li>for an {@link Accept}, in one transaction with the events of {@code Ship}: {@link
+ *       ProcessCommandAnswered}. If the target refuses instead, a {@code Take} of the refusal
+ *       stores the answer, with the process's reaction;
+ *   <li>nothing for a second answer, because the command is no longer awaited.
+ * </ol>
  */
 final class ProcessDecider<S, E>
     implements Decider<ProcessDecider.Call, ProcessDecider.State<S>, Object> {

@@ -32,8 +32,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The streams of one manager's processes. It gives them inputs, and delivers their messages. Each
- * call may be repeated at any time, also by several nodes at once. Thread-safe.
+ * The streams of one manager's processes. {@link Dispatch} gives them events with {@link #take}. A
+ * process only stores its <em>messages</em>, which are commands and deadlines; {@link #deliver}
+ * carries one out when it is due. Each call may be repeated at any time, also by several nodes at
+ * once. Thread-safe.
  *
  * <p><b>The problem.</b> A command that is refused, or has no events, leaves no id in its target.
  * Suppose that node A freezes before it sends a command. B sends it, gets a refusal, and the
@@ -132,9 +134,11 @@ final class ProcessStreams {
                 read.get(1).payloadAs(ProcessCommandQueued.class),
                 message.payload(),
                 following(message));
+    // A message with a subject has personal data, which the text of a failure might quote.
     return message.subject() == null ? delivered : StageFailures.withheld(delivered);
   }
 
+  /** Delivers a timed message: as a command to its target, or without one to the process itself. */
   private CompletionStage<?> fire(
       String processId, ProcessDeadlineSet deadline, Object message, EventMetadata metadata) {
     if (!deadline.target().isEmpty()) {
@@ -159,6 +163,9 @@ final class ProcessStreams {
                     : failedFuture(failure));
   }
 
+  /**
+   * Sends a command in a transaction with its answer. A refusal becomes an input of the process.
+   */
   private CompletionStage<?> send(
       String processId, ProcessCommandQueued queued, Object command, EventMetadata metadata) {
     Commands both =

@@ -15,7 +15,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The failures of stages. */
+/**
+ * Classifies the failures of a workflow's asynchronous calls. {@link Workflows} retries an outage
+ * itself. It passes other failures to the manager's subscription, which may <em>park</em> the
+ * event: store it for an operator to replay.
+ */
 final class StageFailures {
   private StageFailures() {}
 

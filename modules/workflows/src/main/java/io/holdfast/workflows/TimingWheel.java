@@ -52,6 +52,7 @@ final class TimingWheel {
       return number == 0;
     }
 
+    /** Whether the time is near enough not to wrap around into the slot of the present time. */
     boolean reaches(long timeMillis, long nowMillis) {
       return timeMillis - nowMillis < (slots - 1) * widthMillis;
     }

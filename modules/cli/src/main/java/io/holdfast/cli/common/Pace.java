@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
@@ -10,6 +11,10 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Limits the rate of reads. Thread-safe. Waiting fails with a {@link CancellationException} after
  * {@link #stop}.
+ *
+ * <p>A command reports its reads to {@link #count}, which blocks it if it is too fast. At 1,000
+ * rows a second, 500 rows move {@link #dueNanos} on by half a second, and the caller waits until
+ * that time. An idle command saves up at most one second.
  */
 public class Pace {
   /** The time for which the limit is an average. */
@@ -20,6 +25,7 @@ public class Pace {
   private final LongAdder rows = new LongAdder();
 
   /** When all rows that were read so far would have been read, at the limit. */
+  @GuardedBy("this")
   private long dueNanos = System.nanoTime();
 
   public Pace(int maxRowsPerSecond) {

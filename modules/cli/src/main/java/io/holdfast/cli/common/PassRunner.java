@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Locale;
@@ -22,6 +23,7 @@ public final class PassRunner {
   private final Consumer<String> progress;
 
   /** The first failure. Others follow from it, since it ends all reads. */
+  @GuardedBy("this")
   private @Nullable RuntimeException failure;
 
   /**

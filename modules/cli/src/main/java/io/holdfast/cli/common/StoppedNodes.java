@@ -14,6 +14,17 @@ import java.util.function.Consumer;
  * Gives a command the store for itself. The command is refused while a node is known to run, and
  * the store lock keeps out the nodes that cannot be seen. Closing unlocks the store, unless the
  * changes of this run or of an interrupted one are unfinished.
+ *
+ * <p>A command goes through these states:
+ *
+ * <ol>
+ *   <li>After {@link #lock}, no node can start, and a frozen one that wakes acknowledges no new
+ *       write.
+ *   <li>After {@link #beginChanges}, the store is <em>half changed</em>, for example with some
+ *       tables dropped. If the command fails now, the lock stays. Its next run takes the lock over,
+ *       and begins in this state.
+ *   <li>After {@link #finish}, {@link #close} unlocks the store.
+ * </ol>
  */
 public final class StoppedNodes implements AutoCloseable {
   private final ExclusiveUse store;
@@ -36,6 +47,7 @@ public final class StoppedNodes implements AutoCloseable {
    */
   public static void require(ExclusiveUse store, String otherwise) {
     requireNone(store.recordedNodes(), otherwise);
+    // The lock does not stop builds from before it, so check the heartbeats of their writers.
     for (WriterRow writer : store.earlierWriters()) {
       if (WriterState.of(writer.entry(), Instant.now()) == WriterState.WRITING) {
         throw new IllegalArgumentException(

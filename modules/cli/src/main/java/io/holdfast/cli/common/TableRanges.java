@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.HashMap;
@@ -11,6 +12,10 @@ import java.util.function.Function;
  * Finds the ranges of the ring in which a table may have rows. It looks at the whole ring, at its
  * quarters, at their quarters and so on, each once. So a table without rows costs one request, and
  * a large one at most 85 pages more than its scan. Thread-safe.
+ *
+ * <p>The ring is Cassandra's range of all tokens. {@link Pass#overRanges} scans it in 256 parts,
+ * and asks here before each. For part 70, this reads a first page of the parts 0–255, 64–127, 64–79
+ * and 68–71. As soon as one of these ranges is empty, the part is skipped.
  */
 final class TableRanges<T> {
 
@@ -21,6 +26,8 @@ final class TableRanges<T> {
 
   private final Reads reads;
   private final Function<TokenRange, TableScan<T>> scan;
+
+  @GuardedBy("this")
   private final Map<TokenRange, Boolean> empty = new HashMap<>();
 
   TableRanges(Reads reads, Function<TokenRange, TableScan<T>> scan) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Puts events into batches of a moderate size. An event that is larger is a batch of its own. All
  * events of a batch have the same transaction, or none.
+ *
+ * <p>A batch is one atomic write. The commands {@code copy} and {@code import} pass these batches
+ * to their writer.
  */
 public final class Batches {
   private static final int MAX_BYTES = 256 << 10;
@@ -41,10 +44,10 @@ public final class Batches {
       EventRow row = rows.get(i);
       long rowBytes = row.sizeInBytes() + row.tags().stream().mapToLong(String::length).sum();
       EventRow firstOfBatch = rows.get(first);
-      if (i > first
-          && (bytes + rowBytes > MAX_BYTES
-              || row.sequenceNr() - firstOfBatch.sequenceNr() >= maxSize
-              || !Objects.equals(transaction(row), transaction(firstOfBatch)))) {
+      boolean isFull =
+          bytes + rowBytes > MAX_BYTES || row.sequenceNr() - firstOfBatch.sequenceNr() >= maxSize;
+      boolean hasOtherTransaction = !Objects.equals(transaction(row), transaction(firstOfBatch));
+      if (i > first && (isFull || hasOtherTransaction)) {
         batches.add(batch(rows.subList(first, i)));
         first = i;
         bytes = 0;

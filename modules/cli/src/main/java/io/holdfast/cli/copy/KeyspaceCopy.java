@@ -40,6 +40,10 @@ import java.util.function.Function;
 /**
  * Copies the keys of all subjects, all streams, and then the latest snapshot of each persistent
  * actor. To be run once.
+ *
+ * <p>This is the work of {@code holdfast copy}. A <em>subject</em> is a person whose payloads are
+ * encrypted with a key of their own. The target may have the result of an earlier run, so each pass
+ * adds only what is missing, and repeats the source's deletions and erasures.
  */
 final class KeyspaceCopy {
 
@@ -137,6 +141,8 @@ final class KeyspaceCopy {
             addProblem(id, "it is erased in the target, so its events cannot be read there");
           } else if (!Objects.equals(stored.createdAt(), key.createdAt())
               && !key.subject().equals(StoredKey.MASTER_KEY_CHECK)) {
+            // The time of creation tells keys apart. The key of MASTER_KEY_CHECK may differ,
+            // because it encrypts no payload.
             addProblem(
                 id, "the target has another key for it, so the copied events cannot be read there");
           }

@@ -24,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies streams. A copy has the same events at the same versions, the same deletions and the same
  * properties. If the target has the beginning of a stream, only the rest is written. Thread-safe.
+ *
+ * <p>{@link KeyspaceCopy} calls {@link #run} for each stream, while the source may be in use. For
+ * example, the original has the events 11–90, and an earlier run has copied 1–60:
+ *
+ * <ol>
+ *   <li>Compare the digests of 11–60 on both sides. If they differ, report that, and write nothing.
+ *   <li>Take the target's stream over, write 61–90, and delete 1–10.
+ *   <li>Read the copy back, and compare the digests of 11–90.
+ * </ol>
  */
 final class StreamCopy {
   /** The properties of a stream that has none any more: they can be replaced, and not removed. */
@@ -63,7 +72,9 @@ final class StreamCopy {
    */
   Outcome run(String id) {
     SettledStream original = source.settled(id);
-    if (KeptDeletions.deletedTo(0, original.properties()) > original.deletedTo()
+    boolean keepsDeletedEventsForFeed =
+        KeptDeletions.deletedTo(/* erasedTo= */ 0, original.properties()) > original.deletedTo();
+    if (keepsDeletedEventsForFeed
         && !Answers.get(target.storage().connect()).version().keepsDeletions()) {
       return new Outcome(
           0,
@@ -83,6 +94,7 @@ final class StreamCopy {
       return different(id, original, 0, "the target has other events in this stream");
     }
     long written = 0;
+    // A killed run may have stored the last batch without logging it. The takeover logs it.
     if (!isComplete(original, found) || !target.isLogged(id, found)) {
       written = write(id, original, found, originalDigest);
       SettledStream copy = target.node().settled(id);
@@ -134,6 +146,7 @@ final class StreamCopy {
           highest[0] = page.get(page.size() - 1).sequenceNr();
         });
     if (highest[0] < original.sequenceNr()) {
+      // The original ends with numbers that have no events. The copy must use them up, too.
       Batch<EventRow> rejected = Batch.ofFillers(id, highest[0] + 1, original.sequenceNr());
       Answers.get(target.writer().write(id, completedFuture(List.of(rejected))));
     }

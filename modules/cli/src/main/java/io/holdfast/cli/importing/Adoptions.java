@@ -14,9 +14,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Takes streams over, and records the log position at which their unlogged batches were adopted.
- * Without that record, the application's first recovery would log them again. They would then
- * follow the offset that the import prints as the end of the imported events. Thread-safe.
+ * Takes streams over for an import, so that no imported batch reaches the feed again after the
+ * import. A new owner <em>adopts</em> a batch that the previous owner has stored but not logged: it
+ * puts the batch into its own writer log. Thread-safe.
+ *
+ * <p>Without this class:
+ *
+ * <ol>
+ *   <li>Run 1 stores the events 1–50, and is killed before it logs them.
+ *   <li>Run 2 takes the stream over, and adopts the batch. It prints the feed's offset after all
+ *       imported events.
+ *   <li>The application recovers the stream. The log of run 1 lacks the batch, so it adopts it
+ *       again.
+ *   <li>A projection that begins at the printed offset gets the old events 1–50.
+ * </ol>
+ *
+ * <p>So this class listens to the import's writer, and stores the log position of each adoption.
+ * Step 3 finds that record.
  */
 final class Adoptions implements WriterListener {
   private record Adopted(LogEntry batch, long position) {}
@@ -34,6 +48,7 @@ final class Adoptions implements WriterListener {
     }
   }
 
+  /** Takes a stream over. If the writer adopts a batch, it calls {@link #logged} meanwhile. */
   RecoveredStream recover(WritingNode node, String id) {
     Writer<EventRow> writer = node.writer();
     RecoveredStream stream = Answers.get(writer.recover(id));
@@ -48,7 +63,9 @@ final class Adoptions implements WriterListener {
     return stream;
   }
 
-  /** Completes the streams at which a request has failed. */
+  /**
+   * Before the log ends, recovers each stream whose write or whose record of adoption has failed.
+   */
   void finish(WritingNode node) {
     node.writer().doubts().forEach(doubt -> recover(node, doubt.persistenceId()));
     unrecorded.keySet().forEach(id -> recover(node, id));

@@ -13,18 +13,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which ids were equal on both sides, so that the next import can pass over them.
- * Thread-safe.
+ * Remembers which ids were equal in the old tables (the <em>source</em>) and in Holdfast (the
+ * <em>target</em>), so that the next import can pass over them. Thread-safe.
  *
  * <p>A fingerprint has the {@link RowSum} of the source's rows that were compared. If the
- * application adds a row after that, even during the run, the next listing has another sum. The
- * fingerprint also has the stream's {@linkplain Copy#owner owner}, because nobody changes the
- * target's stream without taking it over. Snapshots have no owner, so each run lists their keys on
- * both sides.
+ * application adds a row after that, even during the run, the next run's scan of keys (its
+ * <em>listing</em>) has another sum. The fingerprint also has the stream's {@linkplain Copy#owner
+ * owner}, because nobody changes the target's stream without taking it over. Snapshots have no
+ * owner, so each run lists their keys on both sides.
  */
 final class Fingerprints {
   private final Reads reads;
+
+  /** Null if the table is missing. Each id then counts as changed. */
   private final @Nullable FingerprintsTable table;
+
   private final LongAdder stored = new LongAdder();
 
   Fingerprints(Reads reads, boolean createTable) {

@@ -22,12 +22,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to import or compare an id. It compares the events that both sides have. Then it
- * writes new events, new snapshots and deletions, in this order, and reads back what it has
- * written. It writes nothing after the first problem, but reads on to report all others.
+ * One attempt to import or compare a persistence id. {@link ImportRun} calls {@link #run}, and adds
+ * the result to its report. The id is an {@link Original} in the old tables (the <em>source</em>),
+ * and a {@link Copy} in Holdfast (the <em>target</em>). Not thread-safe.
  *
- * <p>If somebody else has used the id in the target, it is changed only if the source has all of
- * the target's history, and more. Not thread-safe.
+ * <p>For example, the source has the events 1–120, and an earlier run has imported 1–100:
+ *
+ * <ol>
+ *   <li>Compare the digests of the common events, 1–100. If that run's {@linkplain Fingerprints
+ *       fingerprint} shows that their rows are unchanged, comparing event 100 is enough.
+ *   <li>Write 101–120, then new snapshots, then deletions. Read the new events and snapshots back.
+ *   <li>If the digests are still equal, store a fingerprint for the next run.
+ * </ol>
+ *
+ * <p>After the first problem it writes nothing, but reads on to report all others. A dry run and a
+ * verification never write.
+ *
+ * <p>Somebody else may have used the id in the target ({@link Holder#OTHER}), usually the
+ * application after its move. If the source has nothing new, the sides are only compared. If only
+ * the source has something new, that is imported. If both have, it is a <em>clash</em>, and nothing
+ * is written.
  */
 final class IdImport {
   private final SourceTables tables;
@@ -36,7 +50,10 @@ final class IdImport {
   private final Original original;
   private final Copy copy;
   private final String id;
+
+  /** The first sequence number to compare. */
   private final long from;
+
   private final ImportFindings findings;
   private final SourceEvents events;
   private final @Nullable StreamWrites writes; // null in a dry run or a verification
@@ -56,17 +73,18 @@ final class IdImport {
       Original original,
       Copy copy,
       RowSum compared) {
-    long from = Math.max(original.deletedTo() + 1, compared.highest());
+    long readFrom = Math.max(original.deletedTo() + 1, compared.highest());
     this.tables = tables;
     this.target = target;
     this.choices = choices;
     this.original = original;
     this.copy = copy;
     this.id = original.listed().id();
-    this.from = copy.holder() == Holder.OTHER ? Math.max(from, copy.deletedTo() + 1) : from;
+    // The moved application may have deleted events that the source still has.
+    this.from = copy.holder() == Holder.OTHER ? Math.max(readFrom, copy.deletedTo() + 1) : readFrom;
     this.findings = new ImportFindings(id);
     this.events =
-        new SourceEvents(tables, original, from, compared, copy.highest(), choices, findings);
+        new SourceEvents(tables, original, readFrom, compared, copy.highest(), choices, findings);
     this.writes =
         target == null || choices.mode() != Mode.IMPORT
             ? null
@@ -123,11 +141,11 @@ final class IdImport {
    *     have removed them
    */
   private IdResult storeFingerprint(IdResult result, long unreadTo) {
-    if (target != null
-        && writes != null
-        && result.equal()
-        && !findings.has(Kind.DUPLICATE)
-        && (writes.owns() || copy.holder() == Holder.IMPORT)) {
+    if (target == null || writes == null) {
+      return result;
+    }
+    boolean isOwnedByImport = writes.owns() || copy.holder() == Holder.IMPORT;
+    if (result.equal() && !findings.has(Kind.DUPLICATE) && isOwnedByImport) {
       target
           .fingerprints()
           .store(
@@ -139,6 +157,7 @@ final class IdImport {
     return result;
   }
 
+  /** Step 1. It consumes the source's events up to the target's end. */
   private boolean commonEventsAreEqual() {
     for (EventRow event = events.nextUpTo(copy.highest());
         event != null;
@@ -149,6 +168,7 @@ final class IdImport {
     }
     long to = copy.highest();
     if (copy.holder() == Holder.OTHER && !events.hasNext()) {
+      // The source ends here. The moved application's later events are no difference.
       to = Math.min(to, sourceHighest());
       targetHasLaterEvents = to < copy.highest();
     }
@@ -193,6 +213,7 @@ final class IdImport {
             .formatted(detail));
   }
 
+  /** Step 2. The common events are equal. */
   private IdResult importRest() {
     if (copy.holder() == Holder.OTHER) {
       if (!isSourceAhead()) {
@@ -229,6 +250,7 @@ final class IdImport {
     return choices.mode() == Mode.DRY_RUN ? result() : compareDigests();
   }
 
+  /** Whether the source has later events, deletions or snapshots than the target. */
   private boolean isSourceAhead() {
     long latest = copy.snapshots().isEmpty() ? -1 : copy.snapshots().lastKey();
     return events.hasNext()
@@ -238,11 +260,13 @@ final class IdImport {
   }
 
   private boolean isTargetAhead() {
+    boolean hasOwnSnapshotWithoutEvents =
+        copy.highest() == 0
+            && !original.snapshots().keySet().containsAll(copy.snapshots().keySet());
     return targetHasLaterEvents
         || copy.hasProperties()
         || copy.hiddenTo() > original.deletedTo()
-        || copy.snapshots().keySet().stream()
-            .anyMatch(nr -> copy.highest() == 0 && !original.snapshots().containsKey(nr));
+        || hasOwnSnapshotWithoutEvents;
   }
 
   /** Compares only what both sides have: the application may have deleted or replaced the rest. */
@@ -278,6 +302,7 @@ final class IdImport {
       write(stream -> stream.add(next));
     }
     long known = Math.max(copy.highest(), Math.max(events.lastRow(), original.deletedTo()));
+    // A snapshot may be beyond the last event. The actor goes on after it, so the stream must too.
     long highest = Math.max(known, original.coveredTo());
     events.checkGap(known + 1, highest);
     if (highest > copy.highest()) {
@@ -303,6 +328,7 @@ final class IdImport {
       long sequenceNr = key.getKey();
       boolean isNew = !key.getValue().equals(copy.snapshots().get(sequenceNr));
       times.put(sequenceNr, key.getValue());
+      // An import trusts an equal timestamp. The other modes also compare the bytes.
       if (!isNew && writes != null) {
         continue;
       }

@@ -57,6 +57,8 @@ final class IdListing implements AutoCloseable {
   private static final int NUMBER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
   private final Path directory;
+
+  /** One for each bucket. While facts are added, its monitor guards it and the bucket's file. */
   private final List<ByteArrayOutputStream> buffers =
       Stream.generate(ByteArrayOutputStream::new).limit(BUCKETS).toList();
 

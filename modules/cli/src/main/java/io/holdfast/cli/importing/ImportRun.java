@@ -24,11 +24,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists all ids, and imports or compares each. An import passes over unchanged ones. To be run
- * once.
+ * One run of {@link PekkoImportCommand} over all persistence ids. The <em>source</em> is the old
+ * tables, and the <em>target</em> is Holdfast's keyspace. To be run once.
+ *
+ * <ol>
+ *   <li><b>List.</b> Scan the keys of both sides into an {@link IdListing}, which groups them by
+ *       id.
+ *   <li><b>Select.</b> An import drops the ids that {@link Fingerprints} show to be unchanged. A
+ *       dry run and a verification keep them.
+ *   <li><b>Visit.</b> {@link IdImport} compares or imports each remaining id. If an id keeps
+ *       failing, it is reported, and the others go on.
+ *   <li><b>Report.</b> {@link Results} gets a {@link StopEstimate}, and after an import the feed's
+ *       end.
+ * </ol>
  */
 final class ImportRun {
-  private static final int RANGES = 64;
+  private static final int TOKEN_RANGES = 64;
   private static final int ATTEMPTS = 4;
 
   /** If this many ids fail one after the other, the cause is not in the ids. */
@@ -60,7 +71,7 @@ final class ImportRun {
   void run(PassRunner runner, long startNanos) {
     long began = System.nanoTime();
     long listingEnded;
-    Target written = choices.mode() == Mode.IMPORT ? target : null;
+    Target writtenTarget = choices.mode() == Mode.IMPORT ? target : null;
     try (IdListing listing = new IdListing();
         IdListing toVisit = new IdListing()) {
       scan(runner, "Listing snapshots and deletions", listing, tables::listDeletionsAndSnapshots);
@@ -70,25 +81,26 @@ final class ImportRun {
       listingEnded = System.nanoTime();
       forEachBucket(
           runner,
-          written == null ? "Reading" : "Importing",
+          writtenTarget == null ? "Reading" : "Importing",
           toVisit,
           ids -> ids.forEach(this::visit));
     } finally {
-      if (written != null) {
-        written.end();
+      if (writtenTarget != null) {
+        writtenTarget.end();
       }
     }
     long visitNanos = System.nanoTime() - listingEnded;
     long listingNanos = listingEnded - began;
-    if (written == null) {
+    if (writtenTarget == null) {
       results.expect(estimate.seconds(startNanos, listingNanos, /* repeatedNanos= */ 0), null);
       results.complete(Optional.empty());
     } else {
-      long repeatedNanos = estimate.repeatedNanos(visitNanos, written.fingerprints().stored());
+      long repeatedNanos =
+          estimate.repeatedNanos(visitNanos, writtenTarget.fingerprints().stored());
       results.expect(
           estimate.seconds(startNanos, listingNanos, repeatedNanos),
           estimate.millisPerId(visitNanos));
-      results.complete(written.feedEnd());
+      results.complete(writtenTarget.feedEnd());
     }
   }
 
@@ -107,7 +119,7 @@ final class ImportRun {
 
   private void select(ListedId listed, IdListing toVisit) {
     if (!listed.isInSource() && !listed.has(Fact.IMPORTED)) {
-      return;
+      return; // An id of the target that has nothing to do with this source.
     }
     estimate.listed(listed);
     if (listed.deletedTo() > 0) {
@@ -129,7 +141,9 @@ final class ImportRun {
 
   private void scan(
       PassRunner runner, String title, IdListing listing, BiConsumer<TokenRange, IdListing> list) {
-    runPass(runner, new Pass(title, RANGES, i -> list.accept(TokenRange.part(i, RANGES), listing)));
+    runPass(
+        runner,
+        new Pass(title, TOKEN_RANGES, i -> list.accept(TokenRange.part(i, TOKEN_RANGES), listing)));
   }
 
   private void runPass(PassRunner runner, Pass pass) {
@@ -153,7 +167,7 @@ final class ImportRun {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        attempt(listed, attempt > 1).ifPresent(results::add);
+        attempt(listed, /* isRetry= */ attempt > 1).ifPresent(results::add);
         estimate.visited();
         consecutiveFailures.set(0);
         return;
@@ -174,6 +188,11 @@ final class ImportRun {
     }
   }
 
+  /**
+   * Reads both sides of an id, and handles it. Empty if there is nothing to report.
+   *
+   * @param isRetry whether to read even the tables in which the listing has not found the id
+   */
   private Optional<IdResult> attempt(ListedId listed, boolean isRetry) {
     Copy copy = target == null ? Copy.withoutStream(new TreeMap<>()) : target.read(listed, isRetry);
     if (choices.mode() == Mode.IMPORT && !copy.isLogged()) {
@@ -196,6 +215,7 @@ final class ImportRun {
   private Optional<IdResult> withoutEvents(Original original, Copy copy) {
     String id = original.listed().id();
     boolean isGone = original.snapshots().isEmpty();
+    // If the copy has no events either, the id has only snapshots, or was deleted on both sides.
     if (!copy.hasEvents() && !isGone) {
       return Optional.of(IdImport.run(tables, target, choices, original, copy));
     } else if (!copy.hasEvents() && copy.snapshots().isEmpty()) {
@@ -214,7 +234,8 @@ final class ImportRun {
               Kind.REMOVED,
               detail + "import with --delete-removed to delete " + (isGone ? "it" : "them")));
     }
-    StreamWrites writes = new StreamWrites(requireNonNull(target), id, copy, copy.highest());
+    StreamWrites writes =
+        new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest());
     writes.delete();
     String deleted = detail + (isGone ? "it is" : "they are") + " deleted now";
     ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);

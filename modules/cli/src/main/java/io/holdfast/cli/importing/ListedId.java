@@ -11,13 +11,32 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 
-/** The facts that the listing has found about a persistence id. They may be outdated. */
+/**
+ * All that the <em>listing</em>, an import's scan of keys, has found about one persistence id in
+ * the old tables (the <em>source</em>) and in Holdfast (the <em>target</em>). It may be outdated,
+ * because the application may still run. {@link Fingerprints} decide from it whether the id has
+ * changed.
+ *
+ * <p>{@link IdListing} keeps facts in files, each as up to three numbers. The methods here give
+ * these numbers their meaning:
+ *
+ * <pre>
+ * fact              first                 second                third
+ * PARTITION         partition number      highest sequence nr   hash of the rows
+ * DELETION          deleted to
+ * SNAPSHOT          sequence nr           timestamp
+ * IMPORTED          hash of the owner
+ * FINGERPRINT       highest sequence nr   hash of the rows      hash of the state
+ * TARGET_SNAPSHOT   sequence nr           timestamp
+ * TARGET_PARTITION  highest sequence nr
+ * </pre>
+ */
 final class ListedId {
   private record Values(long second, long third) {}
 
   private final String id;
 
-  /** Each fact has three numbers, which {@link Fact} explains. The first one is the key. */
+  /** The facts of each kind, by their first number. */
   private final Map<Fact, NavigableMap<Long, Values>> facts = new EnumMap<>(Fact.class);
 
   ListedId(String id) {
@@ -97,7 +116,9 @@ final class ListedId {
         : new RowSum(fingerprint.getKey(), fingerprint.getValue().second());
   }
 
-  /** Only for an id with a fingerprint. */
+  /**
+   * The hash of the deletion and the owner at that earlier run. Only for an id with a fingerprint.
+   */
   long comparedState() {
     return entries(Fact.FINGERPRINT).lastEntry().getValue().third();
   }

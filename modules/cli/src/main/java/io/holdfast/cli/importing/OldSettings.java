@@ -17,6 +17,16 @@ import java.util.stream.Stream;
 /**
  * Finds the settings of the old plugin that need action. {@code docs/moving-in.md} has the same
  * table.
+ *
+ * <p>The old plugin is pekko-persistence-cassandra, and a dry run of the import prints the advice.
+ * A setting is found in two ways:
+ *
+ * <ul>
+ *   <li>By its path, with the {@link #RULES}: {@code
+ *       pekko.persistence.cassandra.journal.event-adapters} must move to {@code
+ *       holdfast.journal.event-adapters}.
+ *   <li>By its value: {@code pekko.persistence.journal.plugin} still names the old journal.
+ * </ul>
  */
 final class OldSettings {
   private static final String KEEP_DELETED = "feed.keep-deleted-events";
@@ -191,6 +201,7 @@ final class OldSettings {
       Matcher old = rule.old().matcher(path);
       if (old.lookingAt()) {
         String ours = store + "." + rule.old().matcher(old.group()).replaceFirst(rule.ours());
+        // A section has moved only if each of its settings has, such as event-adapters.orders.
         String replacing = rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours;
         if (rule.ours().isEmpty() || !isSet(replacing)) {
           actions.put(section + "." + old.group(), rule.action().replace("%s", ours));

@@ -6,8 +6,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * An id in the source, without its events. It is read before them.
+ * The deletion and the snapshots of a persistence id in the old tables (the <em>source</em>).
+ * {@link ImportRun} reads them just before {@link IdImport} reads the id's events.
  *
+ * @param listed the result of the scan at the beginning of the run, which may be outdated by now
+ * @param deletedTo the events up to here are deleted; 0 for none
  * @param snapshots their timestamps, by sequence number
  */
 record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapshots) {
@@ -31,12 +34,18 @@ record Original(ListedId listed, long deletedTo, NavigableMap<Long, Long> snapsh
         && tables.deletedTo(listed.id()) == 0;
   }
 
-  /** The end of the events for which a snapshot can stand; see {@link ListedId#latestSnapshot}. */
+  /**
+   * The sequence number up to which a snapshot makes up for missing events; -1 for none.
+   *
+   * <p>Suppose that the listing found snapshot 100, and the application has saved snapshot 200
+   * since. The result is 100: later events may only seem to be missing, in a partition that was
+   * begun after the listing.
+   */
   long coveredTo() {
     return Math.min(listed.latestSnapshot(), latestSnapshot());
   }
 
-  /** -1 for none. */
+  /** The sequence number of the latest snapshot; -1 for none. */
   long latestSnapshot() {
     return snapshots.isEmpty() ? -1 : snapshots.lastKey();
   }

@@ -22,7 +22,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Imports the tables of pekko-persistence-cassandra. */
+/**
+ * Imports the tables of pekko-persistence-cassandra (the <em>source</em>) into a keyspace of
+ * Holdfast (the <em>target</em>). It connects to both, lets an {@link ImportRun} do the work, and
+ * prints the report.
+ */
 @Command(
     name = "pekko-cassandra",
     description =
@@ -110,6 +114,8 @@ final class PekkoImportCommand extends HoldfastCommand {
                   ? null
                   : Target.start(new Reads(keyspace, rate), tables.name(), mode);
           Results results = new Results(mode, tables.name(), reportFile)) {
+        // The time to connect, for the estimate of the next run. It leaves out the wait for the
+        // operator's answer, and the setup of the keyspace.
         long startNanos = sourceNanos + System.nanoTime() - confirmed;
         if (target != null && mode == Mode.IMPORT) {
           target.fingerprints().advice().ifPresent(this::tell);

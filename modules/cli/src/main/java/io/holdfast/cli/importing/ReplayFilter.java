@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Chooses between writers that wrote to one id at the same time, as Pekko's replay filter does in
  * its default mode. A new writer replaces the event at its first sequence number, and later events
  * of the writers before it count no more. Not thread-safe.
+ *
+ * <p>For example, {@link SourceEvents} adds the rows A1, A2, B2, A3, B3 of the writers A and B. B2
+ * replaces A2, and makes A an <em>old</em> writer, so A3 is discarded. {@link #poll} returns A1,
+ * B2, B3. It holds the last event back, because the next row may replace it.
  */
 final class ReplayFilter {
   private static final int MAX_OLD_WRITERS = 10;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.importing;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Json;
 import io.holdfast.cli.importing.Choices.Mode;
@@ -17,26 +18,64 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Adds up the results of all ids, and writes each to the report file. Thread-safe. */
+/**
+ * Adds up an import's results for all persistence ids to an {@link ImportReport}, which explains
+ * the counters. It also writes each result to the file of {@code --report}, if there is one.
+ * Thread-safe.
+ */
 final class Results implements AutoCloseable {
   private final Mode mode;
   private final String source;
+
+  @GuardedBy("this")
   private final @Nullable BufferedWriter file;
+
+  @GuardedBy("this")
   private final List<ImportFinding> problems = new ArrayList<>();
+
+  @GuardedBy("this")
   private final List<ImportFinding> notes = new ArrayList<>();
+
+  @GuardedBy("this")
   private long findingsLeftOut;
+
+  @GuardedBy("this")
   private long ids;
+
+  @GuardedBy("this")
   private long idsUnchanged;
+
+  @GuardedBy("this")
   private long idsWithProblems;
+
+  @GuardedBy("this")
   private long idsContinued;
+
+  @GuardedBy("this")
   private long events;
+
+  @GuardedBy("this")
   private long snapshots;
+
+  @GuardedBy("this")
   private long eventsWritten;
+
+  @GuardedBy("this")
   private long snapshotsWritten;
+
+  @GuardedBy("this")
   private boolean anyFailed;
+
+  @GuardedBy("this")
   private boolean complete;
+
+  @GuardedBy("this")
   private @Nullable String offset;
+
+  @GuardedBy("this")
   private @Nullable Long expectedStopSeconds;
+
+  @GuardedBy("this")
   private @Nullable Long millisPerChangedId;
 
   Results(Mode mode, String source, @Nullable Path file) {
@@ -54,6 +93,7 @@ final class Results implements AutoCloseable {
     add(result);
   }
 
+  /** Records the {@link StopEstimate}: how long the application must stop for the last import. */
   synchronized void expect(long stopSeconds, @Nullable Long millisPerId) {
     expectedStopSeconds = stopSeconds;
     millisPerChangedId = millisPerId;
@@ -124,6 +164,7 @@ final class Results implements AutoCloseable {
     void to(BufferedWriter file) throws IOException;
   }
 
+  @GuardedBy("this")
   private void write(Output output) {
     try {
       if (file != null) {

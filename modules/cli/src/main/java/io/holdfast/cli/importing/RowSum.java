@@ -8,6 +8,10 @@ import java.nio.ByteBuffer;
  * A checksum of a set of an id's rows in the source's table of events. The order of the rows does
  * not matter.
  *
+ * <p>The source is the old journal of an import. Sums can be added: if the stored sum of the rows
+ * 1–100 plus that of 101–120 equals today's sum of all rows, then 1–100 are unchanged, and the
+ * import need not read their payloads again. See {@link Fingerprints}.
+ *
  * @param highest their highest sequence number; 0 for none
  * @param hash the sum of their hashes
  */
@@ -32,6 +36,7 @@ record RowSum(long highest, long hash) {
         Hashes.of(
             word(row, PARTITION_NR, 0),
             sequenceNr,
+            // This column is a time UUID, of two words.
             Hashes.of(word(row, TIMESTAMP, 0), word(row, TIMESTAMP, 1)),
             word(row, WRITE_TIME, 0)));
   }

@@ -24,6 +24,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The source has several rows for a sequence number if two writers wrote at once. Rows are read
  * partition by partition, and pass through a {@link ReplayFilter}, which chooses between them.
+ *
+ * <p>For example, writer A wrote 5 and 6, and then writer B wrote another 6:
+ *
+ * <ul>
+ *   <li>If B also wrote 7, the result is A5, B6, B7. B6 waits in {@link #rivals} until 7 is read.
+ *   <li>If nothing follows, the result is A5, A6, because the old journal ends its replay at A6.
+ * </ul>
+ *
+ * <p>The row that loses is reported as a duplicate. {@link IdImport} pulls the events with {@link
+ * #nextUpTo}. It stops writing after a <em>problem</em>, but not after a <em>note</em>.
  */
 final class SourceEvents {
   private static final boolean PROBLEM = true;
@@ -45,14 +55,17 @@ final class SourceEvents {
    */
   private final List<EventRow> rivals = new ArrayList<>();
 
+  /** The rest of the present partition; null before the first and after the last one. */
   private @Nullable Rows rows;
+
   private @Nullable EventRow next;
   private boolean ended;
   private RowSum sum;
 
-  /** The highest sequence number of all rows so far, and of those of earlier partitions. */
+  /** The highest sequence number of all rows so far. */
   private long lastRow;
 
+  /** The value of {@link #lastRow} when the present partition began. */
   private long lastOfEarlierPartitions;
 
   /**
@@ -118,15 +131,19 @@ final class SourceEvents {
     return next;
   }
 
+  private void openNextPartition() {
+    lastOfEarlierPartitions = lastRow;
+    ended = partitions.isEmpty();
+    rows = ended ? null : tables.events(id, partitions.remove(), from);
+    if (ended) {
+      rivals.forEach(this::discarded);
+    }
+  }
+
   private void readRow() {
     Row row = rows == null ? null : rows.next();
     if (row == null) {
-      lastOfEarlierPartitions = lastRow;
-      ended = partitions.isEmpty();
-      rows = ended ? null : tables.events(id, partitions.remove(), from);
-      if (ended) {
-        rivals.forEach(this::discarded);
-      }
+      openNextPartition();
       return;
     }
     long sequenceNr = tables.eventRows().sequenceNr(row);
@@ -139,6 +156,7 @@ final class SourceEvents {
       rivals.clear();
       checkGap(Math.max(previousNr, importedTo) + 1, sequenceNr - 1);
       if (lastRow > 0 && original.hasSnapshot(lastRow, sequenceNr - 1)) {
+        // A recovery from that snapshot begins at this row, and has seen no earlier writer.
         filter.forgetWriters();
       }
       lastRow = sequenceNr;
@@ -181,6 +199,7 @@ final class SourceEvents {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
     String missing = "events %s to %s are missing".formatted(first, last);
+    // After an event, each missing number costs a filler row. A gap at the beginning is skipped.
     boolean followsEvents = first > original.deletedTo() + 1;
     if (last > Limits.MAX_SEQUENCE_NR || (followsEvents && last - first >= Limits.MAX_GAP)) {
       findings.add(

@@ -12,9 +12,14 @@ import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.util.Objects;
 
-/** Computes {@link RowSum}s of the source's events, without fetching their content. Thread-safe. */
+/**
+ * Reads the keys of the old journal's events without their payloads, and adds them up to
+ * {@linkplain RowSum checksums}. An import compares these with its {@link Fingerprints}, to find
+ * changed ids cheaply. Thread-safe.
+ */
 final class SourceKeys {
 
+  /** The index of {@code persistence_id}, which follows {@link RowSum#COLUMNS}. */
   private static final int ID_COLUMN = 4;
 
   private final SourceSession session;
@@ -47,6 +52,7 @@ final class SourceKeys {
     Rows rows = session.readKeys(scan, range.after(), range.upTo());
     Row row = rows.next();
     while (row != null) {
+      // The rows of a partition are adjacent. Each turn of this loop adds up one partition.
       Row first = row;
       RowSum sum = RowSum.NONE;
       while (row != null
@@ -72,7 +78,11 @@ final class SourceKeys {
     return Objects.equals(one.getBytesUnsafe(column), other.getBytesUnsafe(column));
   }
 
-  /** Reads the listed partitions again, each up to its listed end at most. */
+  /**
+   * The checksum of an id's rows in a range of sequence numbers. It ignores rows beyond the end
+   * that {@link #list} found for their partition, so that the result can be compared with the
+   * listed sums.
+   */
   RowSum sum(ListedId listed, long after, long upTo) {
     RowSum sum = RowSum.NONE;
     for (long partition : listed.partitions()) {

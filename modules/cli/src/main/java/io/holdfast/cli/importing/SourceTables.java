@@ -19,7 +19,13 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The queries of the source. It never writes. Thread-safe. */
+/**
+ * An import's queries of the tables of pekko-persistence-cassandra: {@code messages} has the
+ * events, {@code metadata} says how far they are deleted, and {@code snapshots} has the snapshots.
+ * It never writes. Thread-safe.
+ *
+ * <p>An import first scans the keys of all ids (the <em>listing</em>), and then reads single ids.
+ */
 final class SourceTables {
   /**
    * How many partitions before a known one are probed. The old journal puts a batch that crosses a
@@ -125,6 +131,10 @@ final class SourceTables {
   /**
    * The partitions that may have events from a sequence number on, ascending. It also finds
    * partitions that the listing has missed because they were begun while it ran.
+   *
+   * <p>The listing goes by token. So it may pass the place of partition 3 before the application
+   * writes there, and later find partition 4. This method goes back from the highest listed
+   * partition, and probes such holes.
    *
    * @param onlyTheEnd whether the search, which goes backwards, ends at one without such events
    */

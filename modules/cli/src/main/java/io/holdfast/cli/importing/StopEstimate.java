@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Estimates how long the application must stop for the last import, from the times of this run.
  * That import connects, lists all ids, and visits those without a fingerprint. Its listing takes
  * longer than this run's, because the target then has more ids. Thread-safe.
+ *
+ * <p>For example, a first run scans the keys of (<em>lists</em>) 1,000 ids with 20 events each in
+ * 10 s. Its work is 1,000 × (5 + 20) = 25,000. The next run also finds these ids in Holdfast (the
+ * <em>target</em>), which adds 1,000 × 5. So its listing will take 12 s. {@link ImportRun} puts the
+ * estimate into the report.
  */
 final class StopEstimate {
   /** The work of listing an id on one side. The unit of work is the listing of one event. */
@@ -28,7 +33,10 @@ final class StopEstimate {
     (listed.has(Fact.IMPORTED) ? work : comingWork).add(ID_WORK);
   }
 
-  /** Counts an id that was read by itself. */
+  /**
+   * Counts an id whose events were read, because no {@linkplain Fingerprints fingerprint} spared
+   * that.
+   */
   void visited() {
     visits.increment();
   }

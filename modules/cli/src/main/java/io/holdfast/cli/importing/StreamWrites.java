@@ -17,7 +17,21 @@ import io.holdfast.internal.fence.Writer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes one id in the target. The first change takes its stream over. Not thread-safe. */
+/**
+ * Makes an import's changes to one persistence id in Holdfast. The first change of the stream takes
+ * it over. Not thread-safe.
+ *
+ * <p>{@link IdImport} calls {@link #add} for each new event, and at the end {@link #advanceTo},
+ * which writes the buffered rest. Events keep their sequence numbers, but a stream cannot have
+ * gaps. So missing numbers are used up in one of two ways:
+ *
+ * <ul>
+ *   <li>The old tables begin at event 501. No earlier event is to be kept, so 1–500 are
+ *       <em>skipped</em>: they count as deleted, and need no rows.
+ *   <li>The old tables have 1–7 and 10. Then 8 and 9 get <em>fillers</em>, which are rows without
+ *       an event.
+ * </ul>
+ */
 final class StreamWrites {
   private static final int MAX_EVENTS = 1_000;
   private static final int MAX_BYTES = 256 << 10;
@@ -33,7 +47,10 @@ final class StreamWrites {
   private final List<EventRow> waiting = new ArrayList<>();
   private long waitingBytes;
   private boolean owned;
+
+  /** The stream's highest sequence number, without the events that are still {@link #waiting}. */
   private long highest;
+
   private long deletedTo;
   private long written;
 
@@ -75,9 +92,9 @@ final class StreamWrites {
 
   void add(EventRow event) {
     long bytes = Limits.sizeOf(event);
-    if (waiting.size() == MAX_EVENTS
-        || waitingBytes + bytes > MAX_BYTES
-        || event.sequenceNr() != highest + waiting.size() + 1) {
+    boolean isBufferFull = waiting.size() == MAX_EVENTS || waitingBytes + bytes > MAX_BYTES;
+    boolean followsGap = event.sequenceNr() != highest + waiting.size() + 1;
+    if (isBufferFull || followsGap) {
       advanceTo(event.sequenceNr() - 1);
     }
     waiting.add(event);

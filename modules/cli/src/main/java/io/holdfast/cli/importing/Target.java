@@ -37,11 +37,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * The keyspace of Holdfast during a run. Thread-safe.
+ * The keyspace of Holdfast into which an import writes. {@link ImportRun} first calls {@link #list}
+ * for all token ranges, then {@link #read} for single ids, and after an import {@link #end}. Each
+ * run has a writer of its own. Thread-safe.
  *
- * <p>The ids of all writers that import one source end with the same <em>mark</em>, a hash of the
- * source's name. So the owner of a stream shows whether anybody else has used the stream since it
- * was imported.
+ * <p><b>Has anybody else used a stream?</b> The ids of all writers that import one source end with
+ * the same <em>mark</em>, a hash of the source's name. Nobody changes a stream without becoming its
+ * owner. So if the owner has the mark, nobody else has changed the stream since it was imported.
+ *
+ * <p><b>Does the feed have all its events?</b> That is certain if the owner is <em>finished</em>:
+ * it has ended its writer log itself. Otherwise this may have happened:
+ *
+ * <ol>
+ *   <li>Run 1 stores the events 1–50, and is killed before it logs them.
+ *   <li>Run 2 finds the same events on both sides, but must not pass over the id.
+ *   <li>The owner is not finished, so {@link #read} searches its log, and reports the batch as
+ *       unlogged.
+ *   <li>Run 2 calls {@link #own}, which logs the batch.
+ * </ol>
  */
 final class Target implements AutoCloseable {
   /** The mark replaces the last 48 bits of a time UUID, its field "node". */
@@ -129,7 +142,7 @@ final class Target implements AutoCloseable {
    * The {@link Copy#owner}. It is inverted if the owner has not ended in good order, so that no
    * fingerprint of {@link #self} matches. Without a feed, writers have no log to end.
    */
-  private long ownerOf(StreamOwnership row) {
+  private long ownerHash(StreamOwnership row) {
     long writers = 0;
     for (Owner owner : row.owners()) {
       writers += Hashes.of(owner.writer());
@@ -145,6 +158,9 @@ final class Target implements AutoCloseable {
     return Hashes.of(node.writer().id());
   }
 
+  /**
+   * Lists the fingerprints, ends of partitions, imported streams and snapshots of a token range.
+   */
   void list(TokenRange range, IdListing listing) {
     fingerprints.list(range, listing);
     reads.forEachPage(
@@ -160,7 +176,7 @@ final class Target implements AutoCloseable {
                 .owner()
                 .filter(this::isImported)
                 .ifPresent(
-                    row -> listing.add(stream.persistenceId(), Fact.IMPORTED, ownerOf(row), 0));
+                    row -> listing.add(stream.persistenceId(), Fact.IMPORTED, ownerHash(row), 0));
           }
         });
     reads.forEachPage(
@@ -191,10 +207,12 @@ final class Target implements AutoCloseable {
     if (imported && hasFinishedOwner(row)) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
-      if (highest > row.head() || highest == row.deletedTo()) {
+      boolean ownerWroteLastBatch = highest > row.head();
+      boolean hasNoEvents = highest == row.deletedTo();
+      if (ownerWroteLastBatch || hasNoEvents) {
         return new Copy(
             Holder.IMPORT,
-            ownerOf(row),
+            ownerHash(row),
             row.deletedTo(),
             KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
             highest,
@@ -206,11 +224,11 @@ final class Target implements AutoCloseable {
     SettledStream settled = node.node().settled(id);
     return new Copy(
         imported ? Holder.IMPORT : Holder.OTHER,
-        ownerOf(row),
+        ownerHash(row),
         settled.deletedTo(),
         KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         settled.sequenceNr(),
-        !imported || (settled.complete() && node.isLogged(id, settled)),
+        /* isLogged= */ !imported || (settled.complete() && node.isLogged(id, settled)),
         KeptDeletions.hasOtherProperties(settled.properties()),
         snapshots);
   }

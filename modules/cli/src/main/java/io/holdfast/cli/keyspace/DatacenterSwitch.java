@@ -24,6 +24,10 @@ import java.util.Optional;
  * <p>In a planned switch, all replicas of both data centres take part. A lost data centre has rows
  * that the others lack, and new events get the same versions. These rows must never come back. So
  * the data centre must have left the cluster, and a start is refused if it is there again.
+ *
+ * <p>For example, dc1 acknowledges event 8 of a stream, and fails before dc2 has it. After {@code
+ * switch-datacenter --lost}, dc2 stores another event 8. If dc1 returned, Cassandra would merge the
+ * two histories. So {@link #run} stores a setting that marks dc1 as lost.
  */
 public final class DatacenterSwitch {
   private final AllReplicas replicas;
@@ -80,6 +84,7 @@ public final class DatacenterSwitch {
       replicas.execute(SettingsTable.insert(keyspace, LOST + from, Instant.now().toString()));
     }
     replicas.execute(SettingsTable.change(keyspace, Schema.LOCAL_DATACENTER, from, to));
+    // The change is conditional. Read back whether another switch came first.
     String stored =
         StoredSettings.of(replicas.execute(SettingsTable.selectAll(keyspace)))
             .getOrDefault(Schema.LOCAL_DATACENTER, to);

@@ -27,12 +27,22 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Looks for running nodes of builds that do not support the latest schema version. Methods block.
+ * Looks for running nodes of builds that do not support the latest schema version. {@code schema
+ * migrate} does not raise the version while it finds one. Methods block.
  *
- * <p>The keyspace's version says which builds can have opened it, and so where to look. From
- * version 9 on, each node has a record. Builds before it leave nothing in the keyspace until they
- * write. An idle one is a member of the recorded nodes' cluster, or an {@link #idleOutsider}. Below
- * version 7 it leaves no trace at all, so any unknown Java client of Cassandra may be such a node.
+ * <p>A node that has written is among the {@link #writers}. The trace of an idle node depends on
+ * the version that its build supports:
+ *
+ * <ul>
+ *   <li>From 9 on, each node stores a <em>record</em> with its version and the members of its Pekko
+ *       cluster.
+ *   <li>An earlier node has no record, but the record of another node may name it as a member.
+ *   <li>Outside such a cluster, a node of version 7 or 8 is an {@link #idleOutsider}, which {@link
+ *       FormerProbe} detects.
+ *   <li>Below 7, it leaves no trace. So any unknown Java client of Cassandra may be such a node.
+ * </ul>
+ *
+ * <p>The keyspace's version says which builds can have opened it, and so which searches are needed.
  */
 public final class EarlierBuilds implements AutoCloseable {
   private final KeyspaceSession keyspace;
@@ -100,6 +110,9 @@ public final class EarlierBuilds implements AutoCloseable {
     }
   }
 
+  /**
+   * A sentence for each Java client of Cassandra that is neither this session nor a recorded node.
+   */
   private List<String> otherClients() {
     Set<String> known = new HashSet<>(List.of(NodesTable.clientIdOf(session)));
     scan(NodesTable.SCAN).forEach(row -> known.add(NodesTable.node(row).clientId()));

@@ -36,6 +36,10 @@ import java.util.function.BiFunction;
  * <p>A keyspace of an earlier build has no table for the lock. Nothing is locked there: each node
  * that knows the lock needs this table to start. A Cassandra node may also lack the table because
  * its schema lags, so the stored schema version decides whether the table may be missing.
+ *
+ * <p>Commands such as {@code prepare-restore} and {@code repair --stopped} use it through {@link
+ * io.holdfast.cli.common.StoppedNodes}. A <em>node</em> is a process of the application, unless it
+ * is called a Cassandra node.
  */
 public final class ExclusiveUse {
   private final LockRequests requests;
@@ -55,6 +59,7 @@ public final class ExclusiveUse {
     replicas.awaitSchema();
     LockRequests requests = new LockRequests(replicas.settings(), replicas::execute);
     boolean isLockKnown = requests.has(StoreLockTable.DEFINITION);
+    // The table should exist. Without this refusal, the command would change an unlocked store.
     if (!isLockKnown && !mayLackLock(requests, replicas.names())) {
       throw new IllegalArgumentException(
           ("a Cassandra node does not know the table store_lock of keyspace '%s'. Run the command"
@@ -162,12 +167,16 @@ public final class ExclusiveUse {
     return requests.has(table) ? requests.run(all) : List.of();
   }
 
-  /** See {@link StoreLock#lock}. */
+  /**
+   * Locks the store; see {@link StoreLock#lock}.
+   *
+   * @return whether an earlier run of the command held the lock; false does not mean a failure
+   */
   public boolean lock(String command, UUID generation) {
     return hasLock() && lock.lock(command, generation);
   }
 
-  /** See {@link StoreLock#stopWriters}. */
+  /** Tells all registered writers again to stop; see {@link StoreLock#stopWriters}. */
   void stopWriters() {
     ifLockExists(lock::stopWriters);
   }

@@ -26,7 +26,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a command for the store's lock. Tables may be missing, as during a restore.
+ * The CQL behind {@link StoreLock}, with which a command keeps the application's nodes out. The
+ * table {@code store_lock} has the lock's state in one row with the fixed key {@code STATE}. Its
+ * other rows register the nodes' writers, so that a command can stop them.
+ *
+ * <p>{@link ExclusiveUse} chooses whether requests go to a quorum or to all replicas. Tables may be
+ * missing, as during a restore.
  *
  * @param execute blocks, and returns all rows
  */
@@ -64,11 +69,14 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   public boolean replace(LockState expected, LockState next) {
     run(
         StoreLockTable.REPLACE_STATE,
+        // SET
         next.generation(),
         next.holder(),
         nullIfZero(next.minSchemaVersion()),
+        // WHERE
         STATE,
         STATE,
+        // IF
         expected.generation(),
         expected.holder(),
         nullIfZero(expected.minSchemaVersion()));
@@ -92,8 +100,17 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
   }
 
   /**
-   * An interrupted conditional write of the version may still take effect. Another one, which
-   * changes nothing, makes Paxos decide it. This works only in the quorum that the nodes use.
+   * Confirms with a conditional write, because a plain read may be overtaken:
+   *
+   * <ol>
+   *   <li>{@code schema migrate} shuts out builds below version 10, begins the conditional write
+   *       from 9 to 10, and is killed.
+   *   <li>{@code unlock} reads version 9, and would let those builds in again.
+   *   <li>A later round of Paxos completes the write of step 1.
+   * </ol>
+   *
+   * <p>Writing "9 if it is 9" makes Paxos decide the interrupted write first. This works only in
+   * the quorum that the nodes use.
    */
   @Override
   public boolean confirmSchemaVersion(int version) {

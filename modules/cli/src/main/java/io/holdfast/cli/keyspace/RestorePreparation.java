@@ -96,8 +96,9 @@ public final class RestorePreparation {
       replicas.beginSchemaChange(
           statement.replaceFirst(
               "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
-      // The notices that stop writers were dropped with the inboxes. That table is created first,
-      // so that it has the notices again before any event can be stored.
+      // The store's lock stops a frozen writer by a notice in its inbox, in the table revocations.
+      // The notices were dropped with that table. It is created first, so that it has them again
+      // before any event can be stored.
       if (statement.equals(plan.get(0))) {
         ExclusiveUse.of(replicas).stopWriters();
       }
@@ -106,6 +107,10 @@ public final class RestorePreparation {
     replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
   }
 
+  /**
+   * The statements that create the tables: those of an interrupted run, or new ones, which it
+   * stores.
+   */
   private List<String> plan() {
     Set<String> names = replicas.names();
     if (names.contains(PLAN)) {
@@ -143,6 +148,7 @@ public final class RestorePreparation {
                 .formatted(table, row.getString("name")));
       }
       String script = String.valueOf(row.getString("create_statement"));
+      // A dropped column appears as an ALTER TABLE after the CREATE TABLE. Each is sent alone.
       statements.addAll(List.of(script.split("(?<=;)\\s+(?=ALTER TABLE )", -1)));
     }
     return statements;

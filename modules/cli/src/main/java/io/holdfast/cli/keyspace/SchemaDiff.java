@@ -104,6 +104,7 @@ public final class SchemaDiff {
           existing.containsKey(SettingsTable.DEFINITION.name())
               ? await(diff.stored.read())
               : Map.of();
+      // Begin anew with the keyspace's own settings, which are known only now.
       Config agreed = KeyspaceSession.agreeing(config, store, stored);
       CassandraSettings settings = CassandraSettings.of(agreed, store);
       diff = new SchemaDiff(session, agreed, settings);
@@ -201,10 +202,17 @@ public final class SchemaDiff {
   }
 
   /**
-   * The tool may run without the nodes' configuration. If it stored a default that they do not
-   * have, they would be refused, and told to use the default. Stored events could then be missed:
-   * with another partition size, or with another consistency in several data centres. So these
-   * settings get no statement unless the configuration names them.
+   * Reports something that is missing, usually with the statement that adds it. A setting that the
+   * tool would have to guess gets no statement. Otherwise this could happen:
+   *
+   * <ol>
+   *   <li>Nodes have written events with a partition size of 500, but the stored setting is
+   *       missing.
+   *   <li>The tool runs without their configuration, and stores the default.
+   *   <li>The nodes are refused, and told to use the default. With it, they miss stored events.
+   * </ol>
+   *
+   * <p>With several data centres, the same holds for the consistency.
    */
   private void addMissing(Addition missing, boolean mayHaveEvents) {
     long datacenters =
@@ -231,6 +239,11 @@ public final class SchemaDiff {
     add(Kind.MISSING, missing.text(), missing.statement());
   }
 
+  /**
+   * Reports columns that are missing or have another type, and unknown tables and columns.
+   *
+   * @param additions the names that a start would add, which are reported already
+   */
   private void compareColumns(Map<String, String> existing, List<String> additions) {
     Set<String> known = new HashSet<>();
     for (TableDefinition table : Schema.TABLES) {

@@ -11,13 +11,20 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether the role may replace the tables of a keyspace, with statements that change
- * nothing. Cassandra checks the right before it looks for the table. Unlike a list of permissions,
- * this works with any authorizer, and also finds a guardrail that forbids {@code DROP}.
+ * Checks that the Cassandra role may drop and create the tables of a keyspace. {@link
+ * RestorePreparation} asks first, so that it does not drop tables and then fail to create them.
  *
- * <p>A right on each of the tables is as good as one on the keyspace, because a role gets all
- * rights on the tables that it creates. No statement can probe {@code DROP} on a table that exists,
- * so these rights are listed. {@code SELECT} needs no probe: reads come before the first change.
+ * <ol>
+ *   <li>For each right, send a <em>probe</em>: a statement that changes nothing, such as {@code
+ *       TRUNCATE} of a table that does not exist. Cassandra checks the right before it looks for
+ *       the table. Unlike a list of permissions, this works with any authorizer, and also finds a
+ *       guardrail that forbids {@code DROP}.
+ *   <li>If the role lacks a right on the keyspace, list its rights on the single tables; no
+ *       statement can probe {@code DROP} on a table that exists. A right on each of them is enough,
+ *       because a role gets all rights on the tables that it creates.
+ * </ol>
+ *
+ * <p>{@code SELECT} needs no probe: reads come before the first change.
  */
 final class SchemaRights {
   private static final String DROP_GUARDRAIL = "drop_truncate_table_enabled";
@@ -25,9 +32,10 @@ final class SchemaRights {
   /**
    * A statement that needs a right.
    *
-   * @param isValid whether it succeeds with the right; otherwise it fails for lack of its table
+   * @param succeedsIfAllowed whether it succeeds with the right; otherwise it fails for lack of its
+   *     table
    */
-  private record Probe(String right, String cql, boolean isValid) {
+  private record Probe(String right, String cql, boolean succeedsIfAllowed) {
     boolean isDenied(AllReplicas replicas) {
       try {
         replicas.execute(cql);
@@ -35,7 +43,7 @@ final class SchemaRights {
       } catch (IllegalArgumentException refused) {
         if (refused.getCause() instanceof UnauthorizedException) {
           return true;
-        } else if (!isValid && refused.getCause() instanceof InvalidQueryException) {
+        } else if (!succeedsIfAllowed && refused.getCause() instanceof InvalidQueryException) {
           return false;
         }
         throw new IllegalArgumentException(
@@ -61,10 +69,14 @@ final class SchemaRights {
     String create = "CREATE TABLE IF NOT EXISTS " + keyspace + "." + existing;
     List<String> denied =
         Stream.of(
-                new Probe("CREATE", create + " (id int PRIMARY KEY)", /* isValid= */ true),
-                new Probe("DROP", "DROP TABLE IF EXISTS " + absent, /* isValid= */ true),
-                new Probe("ALTER", "ALTER TABLE " + absent + " WITH comment = ''", false),
-                new Probe("MODIFY", "TRUNCATE " + absent, /* isValid= */ false))
+                new Probe(
+                    "CREATE", create + " (id int PRIMARY KEY)", /* succeedsIfAllowed= */ true),
+                new Probe("DROP", "DROP TABLE IF EXISTS " + absent, /* succeedsIfAllowed= */ true),
+                new Probe(
+                    "ALTER",
+                    "ALTER TABLE " + absent + " WITH comment = ''",
+                    /* succeedsIfAllowed= */ false),
+                new Probe("MODIFY", "TRUNCATE " + absent, /* succeedsIfAllowed= */ false))
             .filter(probe -> probe.isDenied(replicas))
             .map(Probe::right)
             .toList();

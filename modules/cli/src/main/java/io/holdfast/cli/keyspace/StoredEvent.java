@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row of {@code events} without its content, whether it is complete or not.
  *
+ * <p>The tool uses it to inspect rows that a normal read would refuse. A row's <em>header</em>
+ * names its batch, its writer and its columns. An <em>epoch</em> is one writer's ownership of the
+ * stream, and the write timestamp of its rows.
+ *
  * @param epoch the epoch in which the row was written; 0 for a row without a header
  * @param batchFirstSequenceNr the first sequence number of the row's batch; the row's own one if it
  *     has no header
@@ -76,7 +80,9 @@ public record StoredEvent(
         missing.stream().map(ContentColumn::toString).collect(Collectors.toUnmodifiableSet()),
         missing.isEmpty() ? change(row, header).orElse(null) : null,
         subject(row),
-        missing.isEmpty() && !ContentColumn.PAYLOAD.isIn(row) && !ContentColumn.JSON.isIn(row));
+        /* isFiller= */ missing.isEmpty()
+            && !ContentColumn.PAYLOAD.isIn(row)
+            && !ContentColumn.JSON.isIn(row));
   }
 
   private static StoredEvent withoutHeader(

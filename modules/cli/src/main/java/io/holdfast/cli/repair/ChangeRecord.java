@@ -3,6 +3,7 @@ package io.holdfast.cli.repair;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeRecord implements AutoCloseable {
   private final String keyspace;
+
+  @GuardedBy("this")
   private final @Nullable Writer file;
 
   /**
@@ -49,7 +52,7 @@ final class ChangeRecord implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (file != null) {
       try {
         file.close();

@@ -15,27 +15,34 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Empties a table whose rows can be computed from events. After a restore, it may be ahead of the
- * events: a saved state would then stand for other events with the same versions, and no deletion
- * would find a copy.
+ * Empties a cache of events for {@code repair --restored}. A backup may have the cache from a later
+ * moment than the events. Suppose that a restored stream ends at version 7:
+ *
+ * <ul>
+ *   <li>{@code stream_snapshots} has its state at version 9. After two new appends, that state
+ *       would be taken for the result of the new events.
+ *   <li>{@code event_copies}, the feed's cache, has the lost events 8 and 9. No deletion of the
+ *       stream would find these copies.
+ * </ul>
  */
 record EmptyTable(
     String name,
     Function<KeyspaceReader, CompletionStage<Boolean>> isEmpty,
     Function<Tables, CompletionStage<Void>> truncation)
     implements Mend {
-  private static final TokenRange RING = TokenRange.part(0, 1);
+  private static final TokenRange ALL_TOKENS = TokenRange.part(0, 1);
 
   /** One for each such table that has rows. Blocks. */
   static List<EmptyTable> plan(Reads reads) {
     return Stream.of(
             new EmptyTable(
                 "event_copies",
-                keyspace -> keyspace.scanCopies(RING).next().thenApply(List::isEmpty),
+                keyspace -> keyspace.scanCopies(ALL_TOKENS).next().thenApply(List::isEmpty),
                 tables -> tables.copies().truncate()),
             new EmptyTable(
                 "stream_snapshots",
-                keyspace -> keyspace.scanStreamSnapshots(RING).next().thenApply(List::isEmpty),
+                keyspace ->
+                    keyspace.scanStreamSnapshots(ALL_TOKENS).next().thenApply(List::isEmpty),
                 tables -> tables.streamSnapshots().truncate()))
         .filter(table -> table.hasRows(reads))
         .toList();

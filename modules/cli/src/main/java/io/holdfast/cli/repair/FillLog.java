@@ -15,6 +15,9 @@ import java.util.UUID;
  * rows that are lost for good, as after the restore of a backup. The new rows repeat the {@link
  * LogRow#settledTo} of the row before the gap, so they declare no further batch acknowledged.
  *
+ * <p>For example, a restored log has the rows 1–4 and 7–9. Readers go row by row, so they fail at
+ * 5. {@code repair --restored} inserts 5 and 6.
+ *
  * @param findings one gap
  */
 record FillLog(List<Finding> findings) implements Mend {
@@ -30,8 +33,15 @@ record FillLog(List<Finding> findings) implements Mend {
     LogRow before =
         node.change(() -> node.storage().readLog(writer, gap.first() - 1)).stream()
             .findFirst()
-            // The rows before the gap were deleted, which happens only to decided rows.
-            .orElseGet(() -> empty(gap.first() - 1, gap.first(), 0, Instant.EPOCH));
+            // The rows before the gap were deleted, which happens only after all their
+            // batches are known to be acknowledged or void.
+            .orElseGet(
+                () ->
+                    empty(
+                        gap.first() - 1,
+                        /* settledTo= */ gap.first(),
+                        /* deletableTo= */ 0,
+                        Instant.EPOCH));
     for (long position = gap.first(); position <= gap.last(); position++) {
       LogRow row = empty(position, before.settledTo(), before.deletableTo(), before.loggedAt());
       node.change(() -> node.storage().insertLogRow(writer, row));

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * but only the events 3–7 exist. The new row is deleted up to 2, and has the head 7. Its owner is
  * the later one of the row's owner and the last batch's writer.
  *
+ * <p>The row is the stream's {@link StreamOwnership}, and its <em>head</em> is the highest sequence
+ * number when its owner took over. {@link Planner} chooses this change for {@code repair
+ * --restored}.
+ *
  * @param findings all of the stream that say so, by kind and number
  * @param found the stream's row when the change was planned; empty if there is none, but events
  */
@@ -56,6 +60,8 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
       }
     }
     long newDeletedTo = deletedTo;
+    // Find the real end without the row's head, which may be wrong. The last batch stays only if it
+    // is whole, and not a part of an uncommitted transaction.
     Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, newDeletedTo));
     Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
     boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());

@@ -20,6 +20,19 @@ import java.util.Set;
  * Treats the lost last events of a stream as if they had never been acknowledged. Only for a time
  * in which no node runs: nodes keep events, and states made from them, in memory.
  *
+ * <p>An operator asks for it with {@code repair --give-up-events}. For example, the last batch had
+ * the events 8–10, and row 9 is lost. The batch is <em>torn</em>, so no node can take the stream
+ * over. {@link #apply} then:
+ *
+ * <ol>
+ *   <li>deletes the data that is derived from the events: the stream's snapshots, and the feed's
+ *       copies;
+ *   <li>marks the batch in the writer log, so that readers of the feed skip it;
+ *   <li>removes the rows 8 and 10. The next append gets version 8.
+ * </ol>
+ *
+ * <p>A batch that has lost all its rows needs no step 3.
+ *
  * @param found the stream's row when the change was planned
  * @param end the last sequence number that stays
  * @param torn the last batch, if it has lost only some of its data
@@ -32,11 +45,15 @@ record GiveUpEvents(
     Optional<Lost> torn,
     Set<LoggedBatch> logged)
     implements Mend {
+  /** Epochs are at least this far apart: a claim deletes rows with the timestamp between them. */
+  private static final int EPOCH_STEP = 2;
+
   static final Set<FindingKind> LOSSES =
       Set.of(FindingKind.MISSING_EVENTS, FindingKind.PARTIAL_BATCH, FindingKind.INCOMPLETE_EVENTS);
 
   /**
-   * Empty if the stream goes on after lost events, unless other events have taken their versions.
+   * Plans the change, if each loss is at the stream's end, or is <em>replaced</em>: a later batch
+   * has taken the lost versions, so only the log's entry is wrong. Empty if a gap would remain.
    */
   static Optional<GiveUpEvents> plan(
       Reads reads, Report report, List<Finding> findings, StreamOwnership row) {
@@ -111,7 +128,11 @@ record GiveUpEvents(
       // epoch, put the head before the torn batch, and then claim the stream.
       StreamOwnership ended =
           new StreamOwnership(
-              found.owner(), found.epoch() + 2, end, found.deletedTo(), found.properties());
+              found.owner(),
+              found.epoch() + EPOCH_STEP,
+              end,
+              found.deletedTo(),
+              found.properties());
       node.change(() -> storage.takeOwnership(id, ended, found));
       ReadBack.takenOver(node.reads(), findings, found);
       node.change(() -> node.writer().recover(id));

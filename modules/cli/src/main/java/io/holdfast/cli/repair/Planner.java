@@ -34,6 +34,22 @@ import java.util.stream.Collectors;
  *
  * <p>{@link #plan} groups the findings by their remedy, and by stream. A method for each remedy
  * then checks whether it is safe, and either adds a {@link Mend} or leaves the findings.
+ *
+ * <p>The options of {@link RepairCommand} decide how much may be done:
+ *
+ * <ul>
+ *   <li>While nodes run, only changes that lose nothing. For example, a takeover of a stream
+ *       removes the <em>leftovers</em> of a crash, such as rows of deleted events.
+ *   <li>{@code --stopped} also deletes unusable snapshots, and an earlier owner's events that have
+ *       come back. With the operator's {@link Consent}, it gives up lost data.
+ *   <li>{@code --restored} also accepts that a backup has its tables from different moments. If the
+ *       events end at 7 and the stream's row says 9, the stream is <em>unfit</em>, and {@link
+ *       FitStream} corrects the row. If a writer log lists 8–9, that batch is <em>lost</em>, and
+ *       {@link VoidBatches} makes the feed skip it.
+ * </ul>
+ *
+ * <p>A stream's <em>row</em> is its {@link StreamOwnership}. The <em>head</em> in it is the
+ * stream's highest sequence number when the present owner took over.
  */
 final class Planner {
   /**
@@ -160,6 +176,7 @@ final class Planner {
     if (restored) {
       logGaps.forEach(gap -> mends.add(new FillLog(List.of(gap))));
       unfit.forEach(this::fitStream);
+      // After giveUp and fitStream, which fill notToVoid.
       voidLostBatches();
       endLogs();
     } else {
@@ -237,7 +254,8 @@ final class Planner {
         findings.stream()
             .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > known);
     boolean isInLogs = lostStreams.contains(persistenceId);
-    if (!fits || (found.isPresent() && !isInLogs && !hasMoreLost)) {
+    boolean isSurelyInNoLog = !isInLogs && !hasMoreLost;
+    if (!fits || (found.isPresent() && isSurelyInNoLog)) {
       mends.add(new FitStream(findings, found));
     } else if (!isInLogs) {
       leave(findings, "left for the next repair, since so many events are missing");
@@ -351,8 +369,8 @@ final class Planner {
   }
 
   /**
-   * Why events cannot rebuild the snapshots after the kept one; empty if they can. A filler may
-   * stand for imported state, and so may a snapshot before the first event.
+   * Why events cannot rebuild the snapshots after the kept one; empty if they can. A filler (a row
+   * without an event) may stand for imported state, and so may a snapshot before the first event.
    *
    * @param snapshots the latest first
    */
@@ -369,10 +387,12 @@ final class Planner {
     StoredSnapshot latest = snapshots.get(0);
     boolean precedesEvents =
         kept.isEmpty() && snapshots.get(snapshots.size() - 1).sequenceNr() == 0;
-    return precedesEvents
+    boolean lacksEvents =
+        precedesEvents
             || latest.sequenceNr() > highest
             || countEvents(latest.persistenceId(), from + 1, latest.sequenceNr())
-                < latest.sequenceNr() - from
+                < latest.sequenceNr() - from;
+    return lacksEvents
         ? Optional.of(
             "the snapshot at %s may hold state that no event has".formatted(latest.sequenceNr()))
         : Optional.empty();

@@ -10,7 +10,15 @@ import io.holdfast.internal.fence.StreamOwnership;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads a stream after a change. Each method throws a {@link HiddenChangeException}, or passes. */
+/**
+ * Checks that a {@link Mend} of a stream has taken effect. Cassandra also acknowledges a write that
+ * is hidden by data with a later write time, so only a read can tell. Each method throws a {@link
+ * HiddenChangeException}, or passes.
+ *
+ * <p>An <em>epoch</em> is the write time of one owner's rows, and grows with each takeover. A
+ * takeover removes two kinds of <em>leftovers</em>: the rows of deleted events, whatever their
+ * epoch, and the rows that an earlier owner wrote after it had lost the stream.
+ */
 final class ReadBack {
   private ReadBack() {}
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
@@ -12,18 +13,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Makes the planned changes, several at a time. To be run once. */
+/**
+ * Makes the changes that {@link Planner} has chosen, several at a time. Each goes from {@code
+ * PLANNED} over {@code BEGUN} to {@code DONE}, {@code SKIPPED} or {@code FAILED}, and each step is
+ * noted in the {@link ChangeRecord}. To be run once.
+ */
 final class Repair {
   private final Reads reads;
   private final ChangeRecord record;
 
-  /** One for each change. Guarded by this object. */
+  /** One for each change. */
+  @GuardedBy("this")
   private final List<Result> results = new ArrayList<>();
 
   Repair(Reads reads, List<Mend> mends, ChangeRecord record) {
     this.reads = reads;
     this.record = record;
-    mends.forEach(mend -> results.add(new Result(mend, State.PLANNED, "")));
+    for (Mend mend : mends) {
+      results.add(new Result(mend, State.PLANNED, ""));
+    }
   }
 
   synchronized List<Result> results() {

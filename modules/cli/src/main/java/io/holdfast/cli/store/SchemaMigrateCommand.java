@@ -24,6 +24,10 @@ import picocli.CommandLine.Option;
  * Brings the live tables to this version, and shows the differences that are left. The first step
  * adds what is missing, while nodes of an earlier build may run. The second one raises the schema
  * version, after they have ended. So a run takes only one step, unless all nodes are stopped.
+ *
+ * <p>A rolling upgrade thus runs this command, replaces the nodes, and runs it again. Each run also
+ * applies <em>tunings</em>: better options of tables, which suit all builds. Nothing is changed
+ * while a difference needs an operator, such as a missing keyspace.
  */
 @Command(
     name = "migrate",
@@ -80,6 +84,7 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
         SchemaDiff.remove(connection().config(), connection().store(), tunings);
       }
     }
+    // Compares again, and prints the remaining differences as `schema diff` does.
     int code = super.call();
     return code == ExitCode.FINE && (requiresLatest || areNodesStopped) ? requireLatest() : code;
   }
@@ -103,6 +108,9 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     confirmation.require(changes.toString(), this::tell);
   }
 
+  /**
+   * First shuts out earlier builds with the store's lock, in case one of their nodes was not seen.
+   */
   private void raiseVersion(List<Difference> changes) {
     try (KeyspaceReader keyspace = connection().open()) {
       ExclusiveUse.of(keyspace).requireLatestVersion();

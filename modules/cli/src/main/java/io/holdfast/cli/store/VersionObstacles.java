@@ -15,6 +15,16 @@ import java.util.function.Consumer;
 /**
  * Finds the reasons not to raise the schema version. A script asks right after it has ended the
  * last node of an earlier build, so this waits for the traces of such a node to disappear.
+ *
+ * <p>{@code schema migrate} raises the version only if none is found. The search polls until one of
+ * these holds:
+ *
+ * <ul>
+ *   <li>A writer of an earlier build has a new heartbeat. It is alive, so waiting is of no use.
+ *   <li>A process of an earlier build is still listed after {@link #REMOVAL}.
+ *   <li>Neither a process nor a writer is left. Only then does the slow search for idle nodes
+ *       outside the cluster run.
+ * </ul>
  */
 final class VersionObstacles {
   /** The time in which a cluster removes a member that has left, and its nodes record that. */

@@ -15,6 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
+/**
+ * Derives a stream's past owners from its events. Each event has its writer and its <em>epoch</em>,
+ * the time at which that writer took the stream. So a new epoch begins a new line of the history.
+ */
 @Command(
     name = "history",
     description =
@@ -64,9 +68,11 @@ final class HistoryCommand extends OneStreamCommand {
                 isLast ? settled.sequenceNr() : begins.get(i + 1).sequenceNr() - 1));
       }
     }
-    // Add the present owner if it has no events. With several bids, the row names the latest one,
-    // which need not have won. That bid is shown only if there are no events at all.
-    if (present.epoch() > epoch && (present.owners().size() == 1 || epoch == 0)) {
+    // If several writers have competed for the stream, its row names the latest one, which need not
+    // have won. That writer is shown only if there are no events at all.
+    boolean isOwnerCertain = present.owners().size() == 1;
+    boolean ownerHasNoEvents = present.epoch() > epoch;
+    if (ownerHasNoEvents && (isOwnerCertain || epoch == 0)) {
       tenures.add(new Tenure(writers.owner(present.owner(), present.epoch()), null, null));
     }
     return tenures;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,11 @@ final class Ranking {
       Comparator.comparingLong(Ranked::rank).thenComparingLong(Ranked::version);
 
   private final int capacity;
+
+  @GuardedBy("this")
   private final Map<String, Ranked> streams = new HashMap<>();
+
+  @GuardedBy("this")
   private final TreeSet<Ranked> lowestFirst =
       new TreeSet<>(BY_RANK.thenComparing(Ranked::stream, Comparator.reverseOrder()));
 

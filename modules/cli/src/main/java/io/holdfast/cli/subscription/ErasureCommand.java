@@ -22,6 +22,11 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
+/**
+ * Shows whether read models have forgotten a person. {@code holdfast erase} destroys the key of a
+ * <em>subject</em>, and gives the erasure a number in the {@link ErasureLog}. If that is 7, each
+ * instance of a subscription must report that its {@code onErased} has handled 7 or a later one.
+ */
 @Command(
     name = "erasure",
     description =
@@ -77,6 +82,7 @@ final class ErasureCommand extends KeyspaceCommand {
         : ExitCode.NEGATIVE;
   }
 
+  /** False for a name that is renamed or being deleted, because its instances never run again. */
   private static boolean isKept(Subscription subscription) {
     Retirement.Stage stage =
         Retirement.in(subscription.build()).map(Retirement::stage).orElse(null);
@@ -92,7 +98,9 @@ final class ErasureCommand extends KeyspaceCommand {
       Optional<Mark> handled =
           Answers.get(new ErasureReport(store, name, instance).read(found.generation()));
       hasCallback |= handled.isPresent();
-      if (Answers.get(log.verified(handled.orElse(Mark.NONE))).number() < erasure.mark().number()) {
+      // After a restore, the reported number may belong to another erasure. It then counts as none.
+      long handledTo = Answers.get(log.verified(handled.orElse(Mark.NONE))).number();
+      if (handledTo < erasure.mark().number()) {
         waiting.add(instance);
       }
     }

@@ -30,6 +30,7 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
           "There is no subscription '%s' in keyspace '%s'. There are: %s"
               .formatted(name, keyspace.keyspace(), all.keySet()));
     }
+    // A deletion or a renaming leaves its mark in the place of the subscription's build.
     Optional<Retirement> retirement =
         Retirement.in(subscription == null ? null : subscription.build());
     if (retirement.isPresent() && needsService()) {
@@ -40,6 +41,7 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
     }
   }
 
+  /** Whether the subscription must exist in Cassandra. */
   boolean needsRow() {
     return true;
   }

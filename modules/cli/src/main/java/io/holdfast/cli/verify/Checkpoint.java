@@ -18,6 +18,10 @@ import java.util.UUID;
 /**
  * The file with which an interrupted verification goes on. It is replaced as a whole. It has the
  * {@link Knowledge} so far, and names passes by their index in {@code Verification.passes}.
+ *
+ * <p>With {@code --checkpoint}, {@link Verification} loads it at the start, saves it each minute
+ * and after a failure, and deletes it at the end. A pass consists of numbered <em>parts</em>, such
+ * as token ranges, and the finished ones are not run again.
  */
 final class Checkpoint {
   /** Changes whenever the passes or their parts do. Files of releases must stay readable. */
@@ -33,6 +37,8 @@ final class Checkpoint {
   private static final Set<Integer> COARSE_PASSES = Set.of(2, 6, 8, 9, 10);
 
   private static final int FINER = 16;
+  private static final int VERSION_WITHOUT_COPIES_PASS = 4;
+  private static final int FIRST_VERSION_WITH_FINE_PARTS = 7;
 
   /**
    * The content of the file.
@@ -103,12 +109,19 @@ final class Checkpoint {
     return Optional.of(progress(content, knowledge));
   }
 
-  /** The file's progress in the passes and parts of this build. */
+  /**
+   * The file's progress in the passes and parts of this build.
+   *
+   * <p>For example, the finished part 2 of a coarse pass becomes the parts 32–47.
+   */
   private static State progress(Content content, Knowledge knowledge) {
-    if (content.version() == 4 && content.pass() >= COPIES_PASS) {
+    if (content.version() == VERSION_WITHOUT_COPIES_PASS && content.pass() >= COPIES_PASS) {
       return new State(knowledge, COPIES_PASS, new BitSet());
     }
-    int factor = content.version() < 7 && COARSE_PASSES.contains(content.pass()) ? FINER : 1;
+    int factor =
+        content.version() < FIRST_VERSION_WITH_FINE_PARTS && COARSE_PASSES.contains(content.pass())
+            ? FINER
+            : 1;
     BitSet done = new BitSet();
     BitSet.valueOf(content.done()).stream()
         .forEach(part -> done.set(part * factor, (part + 1) * factor));

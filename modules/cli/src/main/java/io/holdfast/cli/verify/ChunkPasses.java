@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.verify;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader.StoredChunks;
@@ -13,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds chunks of snapshots that do not exist. The first pass notes all snapshots that have chunks.
- * The second one reads of which snapshots chunks are stored. A snapshot that is deleted between the
- * two is known, so its chunks are no finding.
+ * Finds orphaned chunks: parts of a large snapshot whose own row does not exist. The first pass
+ * notes all snapshots that have chunks. The second one reads of which snapshots chunks are stored.
+ * A snapshot that is deleted between the two is known, so its chunks are no finding.
  */
 final class ChunkPasses {
   /**
@@ -27,6 +28,8 @@ final class ChunkPasses {
 
   private final Reads reads;
   private final Knowledge knowledge;
+
+  @GuardedBy("this")
   private @Nullable Boolean anyChunks; // null until it is read
 
   ChunkPasses(Reads reads, Knowledge knowledge) {

@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Scans all events, and then all streams, by ranges of the ring. The rows of each partition go into
  * a {@link PartitionRows}, which {@link StreamCheck} judges when the partition has ended. Suspects
  * are collected, and {@linkplain Reads#confirm confirmed} together.
+ *
+ * <p>These are two passes of a {@link Verification}. A <em>suspect</em> has looked wrong once,
+ * perhaps because of a write in flight. The scan also compares each batch with the {@link
+ * Knowledge} of earlier passes: a writer log should list it, and an encrypted event should have its
+ * key.
  */
 final class EventPasses {
 
@@ -46,6 +51,10 @@ final class EventPasses {
         "Events", reads, reads.keyspace()::scanEvents, range -> new RangeScan().run(range));
   }
 
+  /**
+   * Scans one range of tokens. A partition is first {@code current}, then {@code ended} until the
+   * page is done, and then either forgotten or among the {@code suspects}.
+   */
   private final class RangeScan {
     private final List<PartitionRows> ended = new ArrayList<>();
     private final Set<Place> suspects = new LinkedHashSet<>();
@@ -101,6 +110,7 @@ final class EventPasses {
       for (PartitionRows partition : ended) {
         Optional<StreamOwnership> owner =
             Optional.ofNullable(owners.get(partition.persistenceId()));
+        // One read of the owner serves as "before" and "after". The confirmation reads it twice.
         if (!check.check(partition, owner, owner).isEmpty()) {
           suspects.add(Place.of(partition));
         }
@@ -135,6 +145,16 @@ final class EventPasses {
 
   /**
    * Notes whether a batch has all its rows, and whether it should be in a log and seems not to be.
+   *
+   * <p>A batch names the next free position of its writer's log. Suppose that the log had the rows
+   * 20–99 when the verification began, and does not list the batch:
+   *
+   * <ul>
+   *   <li>Position 10 is fine: {@code feed.retention} has deleted that row.
+   *   <li>Position 50 is suspect, and {@link UnloggedPass} judges the batch.
+   *   <li>At position 130, the batch is new, or the log has lost its end. {@link WriterPass} checks
+   *       that, too.
+   * </ul>
    */
   private void noteBatch(StoredEvent last, boolean whole) {
     Batch batch = Batch.of(last);

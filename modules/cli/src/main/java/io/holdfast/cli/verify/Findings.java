@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.verify;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.cli.verify.FindingKind.Level;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,13 +18,17 @@ final class Findings {
 
   private record Place(FindingKind kind, String subject) {}
 
+  @GuardedBy("this")
   private final Map<Place, List<Finding>> findings = new HashMap<>();
+
+  @GuardedBy("this")
   private final Map<Level, Integer> counts = new EnumMap<>(Level.class);
 
   void addAll(Collection<Finding> more) {
     more.forEach(this::add);
   }
 
+  /** Merges the finding with its neighbours: missing events 3–4 and 5–7 become one finding, 3–7. */
   synchronized void add(Finding finding) {
     Level level = finding.kind().level;
     if (count(level) >= MAX) {
@@ -49,6 +54,7 @@ final class Findings {
     return findings.containsKey(new Place(FindingKind.CHANGED_EVENTS, persistenceId));
   }
 
+  @GuardedBy("this")
   private int count(Level level) {
     return counts.getOrDefault(level, 0);
   }

@@ -11,6 +11,15 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * The state that the passes of a verification hand on to later ones. Thread-safe.
  *
+ * <ol>
+ *   <li>{@link LogPasses} fills the Bloom filter {@code logged} from the writer logs.
+ *   <li>{@link EventPasses} fills the filter {@code stored}. It notes the events that do not fit
+ *       the logs in {@code unlogged}, {@code laterPositions} and {@code unknownWriters}.
+ *   <li>{@link LogPasses} checks the logs against {@code stored}, and fills {@code lost} for a
+ *       repair.
+ *   <li>{@link UnloggedPass} and {@link WriterPass} judge the notes of step 2.
+ * </ol>
+ *
  * @param logEnds for each writer, the first position of its log that had no row when the
  *     verification began. Only earlier rows are compared with the events
  * @param laterPositions for each writer, the highest position of its log that its events name, if

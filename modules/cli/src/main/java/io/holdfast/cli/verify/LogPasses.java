@@ -18,8 +18,17 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Compares the writer logs with the events. The first pass, before the events are read, notes which
- * batches are logged. The last one, after that, looks for logged batches that have no rows.
+ * The passes of a {@link Verification} that read the writer logs, in which writers list their
+ * batches for the feed. Logs and events are compared through the two Bloom filters of {@link
+ * Knowledge}:
+ *
+ * <ol>
+ *   <li>{@link #note()} and {@link #latest} put each logged batch into the filter {@code logged}.
+ *   <li>{@link EventPasses} scans the events, and puts each whole batch into the filter {@code
+ *       stored}.
+ *   <li>{@link #compare} reads the logs again. A batch that is neither in {@code stored} nor
+ *       deleted is a <em>suspect</em>. Its rows are read, and those that stay missing are reported.
+ * </ol>
  */
 final class LogPasses {
   private static final int MAX_SUSPECTS = 1_000;
@@ -93,11 +102,12 @@ final class LogPasses {
       logs.read(
           part,
           (row, decided) -> {
+            // An undecided batch may never have been acknowledged, so it need not have rows.
             if (decided) {
               compare(row);
             }
           },
-          (first, last) -> {});
+          (first, last) -> {}); // Step 1 has reported the gaps.
       confirm();
     }
 

@@ -17,6 +17,16 @@ import java.util.UUID;
  * Reads a part of a writer's log, with the same rules as readers of the feed. Only a later row
  * <em>decides</em> which batches of a row are void, so {@link MergedLogs} holds each row back until
  * then. At a gap or at the log's end, the rows that still wait are passed on as undecided.
+ *
+ * <p>A batch is <em>void</em> if it was logged but not acknowledged. For example, {@link LogPasses}
+ * asks for the rows 1–6, and row 4 is missing. Each row decides the one before:
+ *
+ * <ol>
+ *   <li>The rows 1 and 2 are passed on as decided, without their void batches.
+ *   <li>The read at 4 finds nothing, so row 3 is passed on as undecided.
+ *   <li>Row 4 is still missing a moment later, and is reported as a gap.
+ *   <li>Reading begins anew at 5. Row 7 is read only to decide row 6.
+ * </ol>
  */
 final class LogReader {
   /**
@@ -54,7 +64,7 @@ final class LogReader {
     void accept(long first, long last);
   }
 
-  /** This many entries of a row cost as much as an event. */
+  /** For the rate limit, this many entries count as one row. */
   private static final int ENTRIES_TO_A_ROW = 10;
 
   private final Reads reads;

@@ -11,11 +11,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the rows of one partition of a stream in order, and collects suspicions: gaps, incomplete,
- * changed or misplaced rows, and falling epochs. A deletion or an unacknowledged write may explain
- * them, which {@link StreamCheck} decides. A row without a header has the epoch 0.
+ * changed or misplaced rows, and falling epochs. {@link StreamCheck} then decides whether a
+ * deletion or an unacknowledged write explains them. Only the first and the last row are kept.
+ *
+ * <p>Each row's <em>header</em> names the range of its batch, which was one atomic write. Suppose
+ * that the batches were 1–3, 4–5 and 6–7. Without row 2, there is a {@code PARTIAL_BATCH}, because
+ * the gap is within a neighbour's batch. Without 4 and 5, there are {@code MISSING_EVENTS}.
+ *
+ * <p>A row's <em>epoch</em> identifies the owner that wrote it. Each new owner has a higher one, so
+ * epochs never fall along a stream. A row without a header has the epoch 0.
  */
 final class PartitionRows {
   private static final int MAX_FINDINGS = 100;
+  private static final long BROKEN = 0;
 
   private final Partitions partitions;
   private final BatchEnds ends;
@@ -26,8 +34,8 @@ final class PartitionRows {
   private long lastEpochBegins;
   private long lastBatchBegins;
 
-  /** From where on all rows of the present batch were there and complete; 0 if one was not. */
-  private long unbrokenFrom;
+  /** From where on all rows of the present batch were there and complete; or {@link #BROKEN}. */
+  private long unbrokenFrom = BROKEN;
 
   /** Is told of each batch that ends without a gap. */
   interface BatchEnds {
@@ -59,6 +67,7 @@ final class PartitionRows {
       suspect(finding(FindingKind.CHANGED_EVENTS, row, change));
     }
     if (row.epoch() > 0) {
+      // All rows of a batch belong in the partition of its first row.
       if (row.writer() != null
           && partitions.after(row.batchFirstSequenceNr() - 1) != row.partitionNr()) {
         suspect(finding(FindingKind.MISPLACED_EVENTS, row, "in partition " + row.partitionNr()));
@@ -75,6 +84,7 @@ final class PartitionRows {
     last = row;
   }
 
+  /** Notes where the row's batch begins, and tells {@link #ends} if the row completes it. */
   private void trackBatch(@Nullable StoredEvent previous, StoredEvent row, boolean follows) {
     boolean sameBatch = previous != null && isSameBatch(previous, row);
     lastBatchBegins =
@@ -82,14 +92,14 @@ final class PartitionRows {
             ? Math.min(lastBatchBegins, row.batchFirstSequenceNr())
             : row.batchFirstSequenceNr();
     if (!row.isComplete()) {
-      unbrokenFrom = 0;
+      unbrokenFrom = BROKEN;
     } else if (previous == null || row.sequenceNr() == row.batchFirstSequenceNr()) {
       unbrokenFrom = row.sequenceNr();
     } else if (!follows || !sameBatch) {
-      unbrokenFrom = 0;
+      unbrokenFrom = BROKEN;
     }
-    if (unbrokenFrom > 0 && row.sequenceNr() == row.batchLastSequenceNr()) {
-      ends.accept(row, unbrokenFrom == row.batchFirstSequenceNr());
+    if (unbrokenFrom > BROKEN && row.sequenceNr() == row.batchLastSequenceNr()) {
+      ends.accept(row, /* whole= */ unbrokenFrom == row.batchFirstSequenceNr());
     }
   }
 

@@ -66,6 +66,8 @@ final class SnapshotPass {
    * @param owner empty if the actor's events are in another journal
    */
   private Optional<Finding> check(StoredSnapshot snapshot, Optional<StreamOwnership> owner) {
+    // The stream's row vouches for the numbers up to its head or its deletion. Only a later
+    // snapshot needs a read of the stream's end, which a changed event may hide.
     if (owner.isPresent()
         && !findings.hasChangedEvents(snapshot.persistenceId())
         && snapshot.sequenceNr() > Math.max(owner.get().head(), owner.get().deletedTo())) {

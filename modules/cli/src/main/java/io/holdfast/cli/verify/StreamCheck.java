@@ -27,6 +27,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The last batch of a stream may be one that was never acknowledged. It is judged as a claim
  * would judge it. {@link LogPasses} finds batches of which no row is left.
+ *
+ * <p>The stream's row has its owner's <em>epoch</em>, which is the write time of that owner's
+ * events, and the <em>head</em>, which is the last event before the owner's takeover
+ * (<em>claim</em>). With {@code deletedTo} 2, head 7 and epoch 50:
+ *
+ * <ul>
+ *   <li>the events 1–2 should have no rows;
+ *   <li>3–7 must exist, with epochs below 50;
+ *   <li>any later ones must have the epoch 50, and no gaps.
+ * </ul>
+ *
+ * <p>{@link EventPasses} calls {@link #check} for each partition that it scans, and {@link
+ * #confirm} for those that looked wrong.
  */
 final class StreamCheck {
   /** Names a partition of {@code events}. */
@@ -131,6 +144,7 @@ final class StreamCheck {
               rows.first().sequenceNr(),
               Math.min(last, deletedBefore)));
     }
+    // After a takeover during the read, the head and the epoch may be newer than the rows.
     boolean ownerStayed = before.map(StreamOwnership::epoch).equals(Optional.of(owner.epoch()));
     if (last <= owner.deletedTo()) {
       if (ownerStayed && owner.deletedTo() < owner.head()) {
@@ -144,10 +158,8 @@ final class StreamCheck {
     boolean endsEarly = rows.last().batchLastSequenceNr() > last;
     // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
     // has found it, later events follow, or a claim would fail on it.
-    boolean lastBatchCounts =
-        (suspicions.isEmpty() && !endsEarly)
-            || rows.lastBatchBegins() <= owner.head()
-            || goesOn(rows);
+    boolean looksIntact = suspicions.isEmpty() && !endsEarly;
+    boolean lastBatchCounts = looksIntact || rows.lastBatchBegins() <= owner.head() || goesOn(rows);
     if (!lastBatchCounts
         && reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent()) {
       lastBatchCounts = true;
@@ -228,14 +240,18 @@ final class StreamCheck {
     long afterHead =
         Math.max(rows.first().sequenceNr(), Math.max(owner.head(), owner.deletedTo()) + 1);
     if (epoch == 0) {
-      return Optional.empty();
+      return Optional.empty(); // No row has a header.
     } else if (owner.hasEpoch(epoch)) {
+      // The epoch begins too early, or too late. If it begins in its place, the second range is
+      // empty.
       return epochBegins <= owner.head()
           ? finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, Math.min(last, owner.head()))
           : finding(FindingKind.FOREIGN_EPOCH, rows, afterHead, epochBegins - 1);
     } else if (epoch > owner.epoch()) {
       return finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, last);
     }
+    // A former owner's rows, which the claim should have deleted. A falling epoch has its own
+    // finding.
     return rows.strange().stream().anyMatch(o -> o.kind() == FindingKind.EPOCHS_OUT_OF_ORDER)
         ? Optional.empty()
         : finding(FindingKind.UNCLEARED_EVENTS, rows, afterHead, last);

@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Compares the offsets of durable subscriptions with the writer logs. */
+/**
+ * Finds durable subscriptions whose offsets are beyond the writer logs. An offset has a position in
+ * each log. For example, a subscription has read a log up to row 90, but a restored backup has only
+ * 70 rows. Such a subscription would miss events.
+ */
 final class SubscriptionPass {
   private final Reads reads;
   private final Findings findings;
@@ -26,6 +30,7 @@ final class SubscriptionPass {
     this.findings = findings;
   }
 
+  /** A pass of one part. It repeats {@link #find} for a moment, to rule out writes in flight. */
   Pass subscriptions() {
     return new Pass(
         "Subscriptions",
@@ -52,7 +57,7 @@ final class SubscriptionPass {
     }
     Logs logs = new Logs(reads.get(KeyspaceReader::readWriters));
     return places.stream()
-        .filter(place -> logs.isBehind(place.offset()))
+        .filter(place -> logs.endBefore(place.offset()))
         .map(
             place ->
                 new Finding(
@@ -64,6 +69,7 @@ final class SubscriptionPass {
         .toList();
   }
 
+  /** The instance's stored offset. One from before the last reset or rescaling does not count. */
   private String offset(String name, SubscriptionRow subscription, int instance) {
     return reads
         .get(keyspace -> keyspace.readInstance(name, instance))
@@ -86,7 +92,7 @@ final class SubscriptionPass {
       }
     }
 
-    boolean isBehind(String offset) {
+    boolean endBefore(String offset) {
       try {
         return FeedPosition.of(FeedOffset.parse(offset))
             .checkedFor(reads.keyspace().storeId().orElse(""))

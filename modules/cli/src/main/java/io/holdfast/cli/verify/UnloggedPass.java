@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 
 /**
  * Judges the batches that the scan of events found in no writer log. At a stream's end, they are
- * harmless: the next claim adopts all batches after the last logged one. Elsewhere, the feed will
- * never have them. For example, if only b of the batches a, b, c, d is logged, then c and d are
- * unadopted, and a is damage. So each stream's batches are judged from the last to the first.
+ * harmless: the stream's next owner <em>adopts</em> (puts into its own log) all batches after the
+ * last logged one. Elsewhere, the feed will never have them. For example, if only b of the batches
+ * a, b, c, d is logged, then c and d are unadopted, and a is damage. So each stream's batches are
+ * judged from the last to the first.
  */
 final class UnloggedPass {
   private final Reads reads;
@@ -36,6 +37,7 @@ final class UnloggedPass {
     this.logs = logs;
   }
 
+  /** A pass of one part. It repeats {@link #find} for a moment, to rule out writes in flight. */
   Pass unlogged() {
     return new Pass(
         "Unlogged events",
@@ -65,8 +67,8 @@ final class UnloggedPass {
     for (Batch batch : lastFirst) {
       String id = batch.persistenceId();
       long after = batch.lastSequenceNr() + 1;
-      Optional<StoredEvent> next =
-          unadoptedFrom.getOrDefault(id, 0L) == after ? Optional.empty() : read(id, after, after);
+      boolean onlyUnadoptedFollow = unadoptedFrom.getOrDefault(id, 0L) == after;
+      Optional<StoredEvent> next = onlyUnadoptedFollow ? Optional.empty() : read(id, after, after);
       boolean isAtEnd = next.isEmpty();
       if (isAtEnd) {
         unadoptedFrom.put(id, batch.firstSequenceNr());
@@ -101,8 +103,11 @@ final class UnloggedPass {
   }
 
   private boolean isStored(Batch batch, StreamOwnership owner) {
-    return owner.deletedTo() < batch.lastSequenceNr()
-        && (batch.lastSequenceNr() <= owner.head() || owner.hasEpoch(batch.epoch()))
+    boolean isDeleted = batch.lastSequenceNr() <= owner.deletedTo();
+    boolean wasKeptByTakeover = batch.lastSequenceNr() <= owner.head();
+    boolean isOfPresentOwner = owner.hasEpoch(batch.epoch());
+    return !isDeleted
+        && (wasKeptByTakeover || isOfPresentOwner)
         && read(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr())
             .filter(row -> row.epoch() == batch.epoch())
             .isPresent();

@@ -17,7 +17,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Checks the list of writers, and the ends of their logs. */
+/**
+ * Checks the list of writers, and the ends of their logs.
+ *
+ * <p>Each writer has a log of its batches, and takes the next number on the list, where readers of
+ * the feed find it. This pass of a {@link Verification} reports gaps in the numbers, logs that have
+ * lost their end, logs of dead writers that nobody has ended, and logs whose writer is not listed.
+ */
 final class WriterPass {
   /** Other writers end a log after three days, and look for such logs each hour. */
   private static final Duration SILENCE = Duration.ofDays(3).plusHours(2);
@@ -30,6 +36,7 @@ final class WriterPass {
     this.knowledge = knowledge;
   }
 
+  /** A pass of one part. It repeats {@link #find} for a moment, to rule out writes in flight. */
   Pass writers() {
     return new Pass(
         "Writers",
