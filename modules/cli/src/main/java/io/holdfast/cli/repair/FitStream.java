@@ -61,7 +61,7 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     }
     long newDeletedTo = deletedTo;
     // Find the real end without the row's head, which may be wrong. The last batch stays only if it
-    // is whole, and not a part of an uncommitted transaction.
+    // is found, and is not a part of an uncommitted transaction.
     Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, newDeletedTo));
     Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
     boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());
