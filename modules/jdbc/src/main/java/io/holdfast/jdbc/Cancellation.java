@@ -10,6 +10,11 @@ import java.util.List;
 /**
  * Ends the transaction of a call that is given up, and frees its connection. Drivers ignore
  * interrupts, and so may the handler. Thread-safe.
+ *
+ * <p>For example, the handler's {@code UPDATE} hangs, and the subscription gives the call up at its
+ * {@code handlerTimeout}. The transaction still locks the offset, so no retry could succeed.
+ * Therefore another thread calls {@link #cancel}. Each {@link Transaction} has one of these
+ * objects, adds its statements to it, and calls {@link #prevent} when it has ended.
  */
 final class Cancellation {
   private final Connection connection;
@@ -29,7 +34,9 @@ final class Cancellation {
   }
 
   /**
-   * @param abort reaches the statements that a framework has created
+   * Tries all three ways to end the transaction, because drivers differ in which of them work.
+   *
+   * @param abort see {@link Dialect#abort}. It also reaches statements that a framework has created
    */
   synchronized void cancel(JdbcWork abort) {
     if (!isOver) {

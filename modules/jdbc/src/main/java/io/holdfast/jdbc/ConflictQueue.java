@@ -12,6 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Lets the instances on a node take turns. Batches that change the same rows deadlock again and
  * again, and cannot run at the same time anyway. So after a conflict, they run one by one for a
  * while. This affects speed only. Thread-safe.
+ *
+ * <p>For example, instance 0 updates the rows A and B, while instance 1 updates B and A. The
+ * database rolls one of them back, and {@link Database} calls {@link #conflicted}. For the next 30
+ * seconds, it runs each batch through {@link #take}. Then the batches run side by side again.
  */
 final class ConflictQueue {
   private static final Duration PERIOD = Duration.ofSeconds(30);
@@ -23,6 +27,7 @@ final class ConflictQueue {
   private final Semaphore turn = new Semaphore(1, true);
   private volatile long untilNanos = System.nanoTime();
 
+  /** Whether batches must take turns now, because of a recent conflict. */
   boolean areTaken() {
     return System.nanoTime() - untilNanos < 0;
   }

@@ -38,6 +38,16 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>Batches of several instances run side by side, and in turns after a conflict; see {@link
  * ConflictQueue}. Replays and handovers lock all offsets. Thread-safe.
+ *
+ * <p>{@link LedgerTransactions} supplies the work, and picks the method:
+ *
+ * <ul>
+ *   <li>{@link #read}, {@link #write} and {@link #move} run only Holdfast's own statements.
+ *   <li>{@link #batch} runs the handler for one <em>instance</em>, a worker with its own streams
+ *       and offset. {@link #retry} does so for an event that has failed before.
+ *   <li>{@link #exclusively} serves replays of parked events, and <em>handovers</em>, in which the
+ *       number of instances changes. {@link #rebuild} empties the read model.
+ * </ul>
  */
 final class Database {
   private interface Runner {
@@ -86,11 +96,14 @@ final class Database {
     return facts.restores.isInDoubt();
   }
 
-  /** Looks at tables that have changed, and stores their stamp once they may be used. */
+  /**
+   * Checks tables that a restore may have replaced. Once the {@link RestoreRule} allows them,
+   * stores their stamp, so that other nodes trust them, too. {@link OffsetMemory#watch} calls this.
+   */
   void followRestore() {
     Work stamp =
         transaction -> {
-          transaction.ledger().contents();
+          transaction.ledger().contents(); // Fails while the rule suspects a restore.
           new RestoreEvidence(transaction.ledger()).storeStamp();
         };
     if (isInDoubt() && attemptPlain(stamp).isEmpty()) {
@@ -115,17 +128,7 @@ final class Database {
    */
   void prepare(boolean mayBegin) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
-      write(
-          transaction -> {
-            if (transaction.ledger().dialect().hasRestoreSession()) {
-              throw LedgerSchema.restoring();
-            }
-          });
-      Optional<Failure> refusal = attemptPlain(t -> LedgerSchema.create(t.ledger()));
-      // Another instance may have created them at the same time.
-      if (refusal.isPresent() && !hasTables()) {
-        throw LedgerSchema.unreadable(refusal.get().cause());
-      }
+      createTables();
     }
     Work check =
         transaction -> {
@@ -135,9 +138,8 @@ final class Database {
           }
         };
     Optional<Failure> failure = attemptPlain(check);
-    if (failure.isPresent()
-        && failure.get().cause() instanceof OutageException
-        && definition.createsTables()) {
+    boolean areUnfit = failure.isPresent() && failure.get().cause() instanceof OutageException;
+    if (areUnfit && definition.createsTables()) {
       upgrade().get();
       failure = attemptPlain(check);
     }
@@ -145,6 +147,21 @@ final class Database {
       throw mayBegin && lacksTable(failure.get())
           ? LedgerSchema.unreadable(failure.get().cause())
           : classify(failure.get(), bookkeeping());
+    }
+  }
+
+  /** Creates the tables, unless they may be missing only because a restore has dropped them. */
+  private void createTables() throws Exception {
+    write(
+        transaction -> {
+          if (transaction.ledger().dialect().hasRestoreSession()) {
+            throw LedgerSchema.restoring();
+          }
+        });
+    Optional<Failure> refusal = attemptPlain(t -> LedgerSchema.create(t.ledger()));
+    // Another instance may have created them at the same time.
+    if (refusal.isPresent() && !hasTables()) {
+      throw LedgerSchema.unreadable(refusal.get().cause());
     }
   }
 
@@ -199,8 +216,17 @@ final class Database {
   }
 
   /**
-   * A statement that times out is either too slow for its event, or has waited for a lock. So the
-   * next attempt waits for no lock, and only a timeout in such an attempt counts.
+   * Decides whether a statement's timeout counts against the event. The statement is either too
+   * slow for its event, or has waited for a lock:
+   *
+   * <ol>
+   *   <li>The handler's {@code UPDATE} exceeds its query timeout of 2 s. The reason is unknown, so
+   *       this is an outage.
+   *   <li>The next attempt waits for no lock. If a lock is in the way, it fails with a conflict,
+   *       which is an outage again.
+   *   <li>If it times out once more, the statement itself is slow, and the failure counts. MySQL
+   *       always waits a little, so there the server's count of lock waits must also be unchanged.
+   * </ol>
    */
   private void judgingTimeouts(int instance, Work work, Runner through) throws Exception {
     boolean avoidsLocks = cancelled.remove(instance);
@@ -266,6 +292,7 @@ final class Database {
     return true;
   }
 
+  /** Adds the change of an offset to some work. A first offset is refused if all have vanished. */
   private Work advancing(OffsetChange change, Work work) {
     return transaction -> {
       if (change.before().isEmpty()) {
@@ -305,7 +332,7 @@ final class Database {
   /** Runs a transaction with the failures of {@link JdbcReadModel#rebuild}. */
   void rebuild(Work work) {
     try {
-      prepare(true);
+      prepare(/* mayBegin= */ true);
     } catch (Exception e) {
       throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
     }
@@ -427,6 +454,9 @@ final class Database {
     return OffsetMemory.missing();
   }
 
+  /**
+   * Names the sessions that lock the offsets. On PostgreSQL, it also ends those of silent nodes.
+   */
   private String confrontHolders(WaitLimits limits) {
     List<String> found = new ArrayList<>();
     Optional<Failure> unknown =

@@ -20,10 +20,15 @@ final class DatabaseFacts {
 
   final RestoreRule restores = new RestoreRule();
 
-  /** Whether the last session was "serializable" by default. It affects speed only. */
+  /**
+   * Whether the last session had the isolation level "serializable" by default. If so, the next
+   * transactions avoid reads that would conflict at that level. It affects speed only.
+   */
   volatile boolean isSerializable;
 
   private volatile @Nullable Schema schema;
+
+  /** The read model's subscription; null until it has started. */
   private volatile @Nullable Host host;
 
   void attach(Host subscription) {
@@ -35,7 +40,10 @@ final class DatabaseFacts {
     return subscription != null && subscription.isClosed();
   }
 
-  /** Blocks while it asks the subscription. */
+  /**
+   * A number that changes with each call of {@code resume()}, by which an operator tells the {@link
+   * RestoreRule} that a restore has ended. Empty while paused. Blocks while it reads Cassandra.
+   */
   OptionalLong lastResume() {
     Host subscription = host;
     if (subscription == null) {
@@ -53,7 +61,14 @@ final class DatabaseFacts {
     schema = new Schema(name, quote + name.replace(quote, quote + quote) + quote + ".");
   }
 
-  /** Adds the {@link #schema} to Holdfast's tables in a statement, and to catalog lookups. */
+  /**
+   * Adds the {@link #schema} to Holdfast's tables in a statement, and to catalog lookups.
+   *
+   * <p>So the statement finds the same tables, whichever default schema its session has. For
+   * example, {@code FROM holdfast_offsets} becomes {@code FROM "shop".holdfast_offsets}. The table
+   * {@code 0_holdfast} exists in MariaDB and MySQL only. {@code to_regclass} is PostgreSQL's lookup
+   * of a table by its name, and {@code $schema$} quotes a string there.
+   */
   String qualify(String sql) {
     Schema found = schema;
     return found == null

@@ -16,6 +16,18 @@ import javax.sql.DataSource;
 /**
  * The steps of one transaction that standard JDBC lacks. This class itself serves unknown
  * databases, which keep their own limits and whose tables are not checked.
+ *
+ * <p>Each {@link Transaction} gets a new dialect from {@link #of}, calls {@link #begin} first, and
+ * {@link #end} after its commit or rollback. The methods that subclasses override have three tasks:
+ *
+ * <ul>
+ *   <li>They bound the waits for locks, and end the transaction of a <em>silent</em> node: one that
+ *       has frozen or lost its network while it holds locks.
+ *   <li>They check the definitions of Holdfast's tables: {@link #repairs} and {@link #upgrades}.
+ *   <li>They detect the restore of a backup, for the {@link RestoreRule}. The <em>stamp</em> is a
+ *       set of numbers from the catalog that change when the tables are created anew. The <em>first
+ *       table</em> is the one that a dump of MariaDB or MySQL replaces before all others.
+ * </ul>
  */
 class Dialect {
   final Pipeline pipeline;
@@ -95,6 +107,7 @@ class Dialect {
     return List.of();
   }
 
+  /** Reads the present stamp from the catalog. */
   Tables tables() throws SQLException {
     return Tables.UNSTAMPED;
   }

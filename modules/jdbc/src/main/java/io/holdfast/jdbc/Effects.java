@@ -16,6 +16,13 @@ import java.util.Set;
  *
  * <p>An event is new if it is above the last handled version of its stream. This holds because no
  * event is applied while the ledger has an earlier one as parked.
+ *
+ * <p>For example, a stream is handled up to version 4, and the feed delivers 4 and 5. The handler
+ * gets only 5. If 5 is parked instead, that is, stored for a later replay, then 6 is refused.
+ * Otherwise the handled version would be 6, and the replay of 5 would be skipped as a repeat.
+ *
+ * @param mayHaveParked false if the {@link Ledger} is known to list no parked event, which saves a
+ *     query
  */
 record Effects(
     Transaction transaction,
@@ -37,6 +44,7 @@ record Effects(
     applyNew(events);
   }
 
+  /** Unlists an event if it is its stream's first parked one. Fails if an earlier one is parked. */
   private void unparkIfFirst(String stream, long version) throws SQLException {
     List<Long> parked = ledger().parked(stream, version);
     if (parked.equals(List.of(version))) {
@@ -47,8 +55,11 @@ record Effects(
   }
 
   /**
-   * Applies the parts of a parked event. If the ledger does not list it, the offset is before it,
-   * or a rebuild has left it out.
+   * Applies a parked event. Does nothing if the ledger does not list it: then the offset is before
+   * it, or a rebuild has left it out.
+   *
+   * @param parts the event, or the events into which an upcaster has split it. None if it was
+   *     deleted or discarded, so that it only leaves the list
    */
   void replay(String stream, long version, List<FeedEvent> parts) throws Exception {
     if (parts.isEmpty()) {
@@ -76,9 +87,11 @@ record Effects(
     List<StreamDomainEvent<?>> fresh = new ArrayList<>();
     for (FeedEvent given : events) {
       StreamDomainEvent<?> event = given.event();
-      if (event.version()
-          > after.getOrDefault(event.streamId(), before.getOrDefault(event.streamId(), 0L))) {
+      long handled =
+          after.getOrDefault(event.streamId(), before.getOrDefault(event.streamId(), 0L));
+      if (event.version() > handled) {
         fresh.add(event);
+        // The parts of a split event share a version, so only the last one may raise it.
         if (given.last()) {
           after.put(event.streamId(), event.version());
         }

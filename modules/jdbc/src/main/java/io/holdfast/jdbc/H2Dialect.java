@@ -10,6 +10,9 @@ import javax.sql.DataSource;
 
 /** H2. Its lock timeout belongs to the session, so each transaction sets it and puts it back. */
 final class H2Dialect extends Dialect {
+  /**
+   * Yields an {@code ALTER} for each key column that ignores case, and each too short text column.
+   */
   private static final String UNFIT_COLUMNS =
       """
       SELECT 'ALTER TABLE ' || name || ' ALTER ' || LOWER(column_name) || ' SET DATA TYPE '

@@ -23,13 +23,26 @@ import org.jspecify.annotations.Nullable;
  * before those of the ledger. {@code 0_holdfast} sorts first, and so shows that a restore has
  * begun. That table also stores its own stamp, because {@code holdfast_streams} is empty for a
  * moment when the dump reaches it.
+ *
+ * <p>For example, a dump has the application's table {@code accounts}:
+ *
+ * <ol>
+ *   <li>The restore drops {@code 0_holdfast}. That waits for the transactions in flight, which have
+ *       called {@link #holdFirstTable}.
+ *   <li>It replaces {@code accounts}, while {@code holdfast_offsets} still has the newer offsets.
+ *       No event may be applied now.
+ *   <li>The next transaction finds a new creation time of {@code 0_holdfast}, and the rule lets it
+ *       fail until the restore has ended.
+ * </ol>
  */
 abstract class InnoDbDialect extends Dialect {
   /** Identifies a server. The id alone would not: the nodes of a Galera cluster may share it. */
   static final String SERVER = "CRC32(CONCAT(@@global.server_id, '/', @@hostname))";
 
+  /** The key of {@code 0_holdfast} in a stamp. */
   private static final String FIRST_TABLE = "#" + LedgerSchema.FIRST_TABLE;
 
+  /** Lacks the name of its last variable, which is {@link #silenceVariable}. */
   private static final String SESSION =
       "SELECT CONNECTION_ID(), "
           + SERVER
@@ -78,7 +91,9 @@ abstract class InnoDbDialect extends Dialect {
    */
   record Session(long id, String server, String schema, String limits) {}
 
+  /** The setting for how long the server waits for a silent node, one that sends no statement. */
   private final String silenceVariable;
+
   private volatile @Nullable Session session;
 
   InnoDbDialect(Connection connection, DatabaseFacts facts, String silenceVariable) {
@@ -173,6 +188,7 @@ abstract class InnoDbDialect extends Dialect {
   @Override
   final void holdFirstTable() throws SQLException {
     if (facts.restores.trust().tables().stamp().containsKey(FIRST_TABLE)) {
+      // Even a query without rows holds the table's metadata lock until the transaction ends.
       execute("SELECT 1 FROM " + LedgerSchema.FIRST_TABLE + " WHERE 1 = 0");
     }
   }

@@ -27,6 +27,11 @@ import java.util.stream.Stream;
  * handled version of each stream, and the events that are parked. Every transaction that writes
  * locks offsets first. {@link LedgerSchema} has the tables, and {@link Versions} explains batches.
  *
+ * <p>An <em>instance</em> is one of the workers that share the streams. A <em>batch</em> here is a
+ * row of {@code holdfast_batches}, into which one transaction has packed the versions of all its
+ * streams. The helpers {@code query} and {@code update} bind the read model's name to the first
+ * {@code ?} of a statement, so their callers pass only the further values.
+ *
  * @param name the {@linkplain LedgerSchema#key key} of the read model
  */
 record Ledger(Dialect dialect, String name) {
@@ -61,6 +66,7 @@ record Ledger(Dialect dialect, String name) {
    */
   record Summary(int batches, long lastId, boolean hasParked) {}
 
+  /** Learns whether an offset was the expected one, and so was replaced. */
   interface Outcome {
     void accept(boolean isStored);
   }
@@ -189,7 +195,8 @@ record Ledger(Dialect dialect, String name) {
 
   /**
    * Looks for one row, and locks nothing beside it. Roll back if it is missing, because PostgreSQL
-   * has then inserted it.
+   * has then inserted it. There an insert stands in for the query, which at the level
+   * "serializable" would conflict with the writes of other read models.
    */
   boolean hasBatch(Share share, long id) throws SQLException {
     if (isPostgres()) {

@@ -28,6 +28,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * The transactions of a read model on one node. All methods block; a subscription has threads for
  * that. Thread-safe.
+ *
+ * <p>The subscription calls these methods, and {@link LedgerStore} says when. Each
+ * <em>instance</em> of the subscription handles a <em>share</em> of the streams, and has one
+ * offset. The usual transaction is a <em>batch</em>:
+ *
+ * <ol>
+ *   <li>It locks the instance's offset, and fails unless that is the expected one.
+ *   <li>It checks that the {@link Versions} in memory, the last handled version of each stream, are
+ *       current. For that it reads a <em>summary</em> of the rows in which they are stored.
+ *   <li>{@link Effects} gives the new events to the handler, and records their versions.
+ *   <li>It stores the new offset, and commits.
+ * </ol>
+ *
+ * <p>A <em>replay</em> applies a parked event, and locks all offsets. A <em>retry</em> does so for
+ * an event that still has attempts left, and locks only the offset of its instance. This class
+ * decides what a transaction does; {@link Database} runs it, and classifies its failure.
  */
 final class LedgerTransactions implements LedgerStore {
   private static final CompletionStage<Done> DONE = completedStage(Done.getInstance());
@@ -92,6 +108,7 @@ final class LedgerTransactions implements LedgerStore {
   public CompletionStage<?> handle(FeedBatch batch) throws Exception {
     OffsetChange change = batch.offset().orElseThrow();
     giveWayToRetry(change.instance());
+    // Without events, only the offset moves: in an idle instance, or in a change of their number.
     if (batch.events().isEmpty()) {
       if (change.before().isEmpty()) {
         database.prepare(memory.mayBegin(database)); // A handover may come before any open.
@@ -115,6 +132,7 @@ final class LedgerTransactions implements LedgerStore {
     return DONE;
   }
 
+  /** Fails if the event's personal data was erased since its read. An offset must be locked. */
   private void requireUnerased(List<FeedEvent> parts) {
     Blocking.await(requireNonNull(attached).requireUnerased(parts));
   }

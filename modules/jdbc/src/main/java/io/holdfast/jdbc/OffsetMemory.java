@@ -19,6 +19,16 @@ import scala.concurrent.ExecutionContext;
  *
  * <p>Single instances may lack an offset, because a backup may be from a time with fewer of them.
  * The versions of the streams then keep events from being applied twice. Thread-safe.
+ *
+ * <p>An example:
+ *
+ * <ol>
+ *   <li>Node A has applied 1,000 events. It has seen an offset, so it is a <em>witness</em>.
+ *   <li>A restore drops Holdfast's tables. The application's tables still have their rows.
+ *   <li>Node B starts, and finds no offset, just as in a new database.
+ *   <li>Before it creates tables, B calls {@link #mayBegin}, which finds the witness. So B waits
+ *       for the offsets, and does not apply the 1,000 events again.
+ * </ol>
  */
 final class OffsetMemory {
   interface Query {
@@ -31,6 +41,9 @@ final class OffsetMemory {
   private volatile @Nullable OffsetWitnesses witnesses;
   private volatile boolean hasAsked;
 
+  /**
+   * Connects to the other nodes at the start. This node becomes a witness once it sees an offset.
+   */
   void meet(OffsetWitnesses others) {
     witnesses = others;
     seen.minimalCompletionStage().thenRun(others::join);

@@ -15,16 +15,24 @@ import javax.sql.DataSource;
  * PostgreSQL. All settings end with the transaction.
  *
  * <p>Its own timeout for idle transactions misses a node that freezes in the middle of a batch of
- * statements. So the node that waits for an offset ends a silent holder.
+ * statements. So the node that waits for an offset ends a silent holder. With the default {@link
+ * WaitLimits}:
  *
- * <p>The {@link RestoreRule}'s stamp is the OID of {@code holdfast_offsets}, which is the same on a
- * standby.
+ * <ol>
+ *   <li>Node A locks an offset, and freezes. Node B takes its work over.
+ *   <li>B waits 5 s for the lock, fails, and calls {@link #confrontHolders}. It repeats this.
+ *   <li>When the server has waited 30 s for A, that call ends A's session, which frees the lock.
+ * </ol>
+ *
+ * <p>The stamp, by which the {@link RestoreRule} notices that a restore has created the tables
+ * anew, is the OID of {@code holdfast_offsets}, which is the same on a standby.
  *
  * <p>At the level "serializable", each read locks a page or a table, and conflicts with the writes
  * of other read models there. The check of {@code ON CONFLICT} takes no such lock. So at that level
  * it replaces the reads of the tables that each batch writes.
  */
 final class PostgresDialect extends Dialect {
+  /** Identifies a transaction by its server process and start time, since a process runs many. */
   private static final String PID_AND_START = "%s || '/' || extract(epoch FROM %s)";
 
   /**
@@ -59,12 +67,17 @@ final class PostgresDialect extends Dialect {
   private static final String SCHEMA =
       "SELECT nspname FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE pg_class.oid = to_regclass('holdfast_offsets')";
 
+  /** Checks for a restore or a restart within the update of an offset, without another query. */
   private static final String IN_TRUSTED_TABLES = " AND " + TOKEN + " = ?";
 
   private static final String REPLACE_OFFSET =
       "UPDATE holdfast_offsets SET feed_offset = ? WHERE read_model = ? AND instance_nr = ? AND feed_offset = ?";
 
-  /** If the row is missing, the statement counts none, and its transaction is rolled back. */
+  /**
+   * Does the same as {@link #REPLACE_OFFSET} without a read, for the level "serializable". It
+   * counts 1 if the offset was replaced. If the row is missing, it inserts an empty offset and
+   * counts 0, so its transaction is rolled back.
+   */
   private static final String REPLACE_UNREAD_OFFSET =
       """
       WITH changed AS (
@@ -97,7 +110,10 @@ final class PostgresDialect extends Dialect {
   /** PostgreSQL itself looks for each deadlock only after a second. */
   private static final int DEADLOCK_MILLIS = 200;
 
+  /** This transaction's {@link #PID_AND_START}, by which {@link #abort} finds it. */
   private volatile String identity = "";
+
+  /** Whether this transaction probably runs at the level "serializable". */
   private boolean avoidsReads;
 
   PostgresDialect(Connection connection, DatabaseFacts facts) {

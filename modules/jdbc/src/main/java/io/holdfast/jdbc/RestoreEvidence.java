@@ -12,8 +12,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Answers the questions of the {@link RestoreRule} within a transaction. Each part of the stamp is
- * a row of {@code holdfast_streams}, under a key that no stream has. Earlier releases ignore them.
+ * Reads the facts from which the {@link RestoreRule} decides whether a backup is being restored
+ * into the database. It lives for one transaction.
+ *
+ * <p>The main fact is the <em>stamp</em>: numbers from the database's catalog that change when
+ * Holdfast's tables are created anew, such as {@code #holdfast_offsets = 16401} for that table's
+ * OID in PostgreSQL. {@link #storeStamp} copies them into ordinary rows. A restore brings those
+ * rows into new tables, so the stored stamp then differs from the catalog's.
+ *
+ * <p>The stamp has no table of its own. Each part is stored like the version of a stream, in a row
+ * of {@code holdfast_streams}, under a key that no stream has. Earlier releases ignore these rows.
  */
 record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
   private static final Set<String> STAMP_KEYS =
@@ -25,7 +33,7 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
           "#holdfast_batches",
           "#holdfast_parked");
 
-  /** The version of a part that the stamp no longer has. */
+  /** Overwrites a part that the stamp no longer has. Reads leave such a row out. */
   private static final Long REMOVED = 0L;
 
   @Override
@@ -48,6 +56,7 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
   /** Stores the stamp of the tables, which the rule must have allowed in this transaction. */
   void storeStamp() throws SQLException {
     Map<String, Long> stamp = ledger.dialect().facts.restores.trust().tables().stamp();
+    // A database without stamps, such as H2, needs neither a read nor a write.
     Map<String, Long> stored = stamp.isEmpty() ? stamp : storedStamp();
     if (!stored.equals(stamp)) {
       Map<String, Long> rows = new TreeMap<>(); // Instances lock the rows in the same order.

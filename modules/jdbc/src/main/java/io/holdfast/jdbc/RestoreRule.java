@@ -20,19 +20,38 @@ import org.jspecify.annotations.Nullable;
  * <p>Tables with another stamp are used only when their restore has certainly ended: {@code
  * pg_restore} was connected and has left, the server has started since their creation, or an
  * operator has called {@code resume()} after this node first saw them. Thread-safe.
+ *
+ * <p>An example with PostgreSQL, where the stamp is the OID of {@code holdfast_offsets}:
+ *
+ * <ol>
+ *   <li>The table has OID 100. The node trusts it, and stores 100 in the read model's rows.
+ *   <li>An operator restores a dump with {@code psql}. The new table has OID 200, and its offsets
+ *       are back, but the application's tables are still empty. An event that was applied now would
+ *       update no row, and be lost.
+ *   <li>A transaction calls {@link #require}, which finds 200 in the catalog and 100 in the rows.
+ *       It records a {@link Sighting}, and fails. So does each retry.
+ *   <li>The restore ends, and the operator calls {@code resume()}. The next call trusts OID 200,
+ *       and the node stores that stamp.
+ * </ol>
  */
 final class RestoreRule {
   /** The part of a stamp that names the server, if its replicas create their own tables. */
   static final String SERVER = "#server";
 
   /**
+   * Holdfast's tables, as the database's catalog describes them now.
+   *
    * @param token differs whenever the tables must be checked again
    * @param stamp empty if the database cannot tell one creation from another
    */
   record Tables(String token, Map<String, Long> stamp) {
     static final Tables UNSTAMPED = new Tables("", Map.of());
 
-    /** Whether these are the tables of an earlier stamp, perhaps with one more, or a replica. */
+    /**
+     * Whether an earlier stamp gives no reason to suspect a restore. Either all its parts are
+     * unchanged, though a table may have been added. Or it comes from another server, as after a
+     * failover to a replica, so that the numbers cannot be compared.
+     */
     boolean follow(Map<String, Long> earlier) {
       Long server = earlier.get(SERVER);
       return stamp.entrySet().containsAll(earlier.entrySet())
@@ -83,7 +102,9 @@ final class RestoreRule {
   /** The first look at tables that somebody else has created. */
   private record Sighting(Map<String, Long> stamp, OptionalLong lastResume, boolean sawPgRestore) {}
 
+  /** Stands for "nothing checked yet": no real tables have its token. */
   private final Trust initial = new Trust(new Tables("none", Map.of()));
+
   private volatile Trust trust = initial;
   private volatile boolean isInDoubt;
 
@@ -103,6 +124,7 @@ final class RestoreRule {
     isInDoubt = false;
   }
 
+  /** Makes {@link Database#followRestore} check the tables at each poll, until they are stamped. */
   void doubt() {
     isInDoubt = true;
   }
@@ -126,11 +148,8 @@ final class RestoreRule {
     }
     Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
     // No restore is suspected if a node has stamped these very tables, or no stamp contradicts.
-    boolean isFamiliar =
-        (!stored.isEmpty() && stored.equals(found.stamp))
-            || (found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored)
-                && found.follow(known.tables.stamp)
-                && !known.isLost());
+    boolean isStamped = !stored.isEmpty() && stored.equals(found.stamp);
+    boolean isFamiliar = isStamped || fitsEarlierStamps(found, stored, known, evidence);
     if (!isFamiliar || known != initial) {
       doubt();
     }
@@ -152,6 +171,14 @@ final class RestoreRule {
       throw new OutageException("Holdfast's tables have changed while they were checked", null);
     }
     trust = new Trust(found);
+  }
+
+  /** Whether neither the stamp in the database nor this node's memory suggests a restore. */
+  private static boolean fitsEarlierStamps(
+      Tables found, Map<String, Long> stored, Trust known, Evidence evidence) throws SQLException {
+    return found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored)
+        && found.follow(known.tables.stamp)
+        && !known.isLost();
   }
 
   /** Trusts tables without offsets, because a rebuild fills them. */

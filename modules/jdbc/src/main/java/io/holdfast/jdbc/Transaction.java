@@ -23,6 +23,19 @@ import org.jspecify.annotations.Nullable;
  * another one. So a unique mark is written into an offset before that code runs, and the last
  * statement replaces the mark with the real offset. If the mark is gone, nothing is committed. For
  * example, the offset goes from {@code 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
+ *
+ * <p>Without the mark, a handler that catches a deadlock and goes on would commit the new offset
+ * with only the second half of its changes.
+ *
+ * <p>{@link Database} creates one object for each attempt, and calls {@link #runWith}. The runner,
+ * which may be a framework's, then calls back:
+ *
+ * <ol>
+ *   <li>{@link #work} sets the time limits, and runs the {@link Work}. That writes the mark with
+ *       {@link #advance}, and runs the application's code with {@link #call}.
+ *   <li>{@link #beforeCommit} replaces the mark.
+ *   <li>{@link #afterCompletion} gives the connection its former settings.
+ * </ol>
  */
 final class Transaction implements TransactionRunner.Participant {
   private static final int VALIDATION_SECONDS = 5;
@@ -68,12 +81,22 @@ final class Transaction implements TransactionRunner.Participant {
 
   private @Nullable Connection connection;
   private @Nullable Ledger ledger;
+
+  /** The change from the mark to the new offset; null until {@link #advance}. */
   private @Nullable OffsetChange markToFinal;
+
+  /** The offset before the mark; the mark itself if the instance had none. */
   private String unmarked = "";
+
   private boolean hasOffset;
   private boolean hasCalledApplication;
   private boolean isCommitting;
+
+  /**
+   * The party to blame if the transaction fails now. Only the application's failures park events.
+   */
   private Culprit culprit = Culprit.DATABASE;
+
   private @Nullable Exception firstFailure;
 
   Transaction(
@@ -145,6 +168,7 @@ final class Transaction implements TransactionRunner.Participant {
 
   /** Runs the application's code. An offset must be locked. */
   void call(JdbcWork code) throws Exception {
+    // A replay or a rebuild has locked all offsets, and marked none. Any of them can hold the mark.
     if (markToFinal == null) {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));

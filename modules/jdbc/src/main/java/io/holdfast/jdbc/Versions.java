@@ -20,6 +20,17 @@ import org.jspecify.annotations.Nullable;
  * that it wrote; a rollback, a restore, and a transaction of anybody else all change that.
  * Otherwise it moves the rows' versions to {@code holdfast_streams}, and begins anew. It also moves
  * them when they become too many.
+ *
+ * <p>{@link Effects} uses the versions to skip events that the feed repeats. An example:
+ *
+ * <ol>
+ *   <li>Two transactions store the rows 71 ({@code a 5, b 2}) and 72 ({@code a 6}).
+ *   <li>The next one passes the table's summary to {@link #of}: 2 rows, and the last id is 72. That
+ *       matches the memory, so version 6 of stream a needs no query.
+ *   <li>It stores row 73 ({@code a 7}), but is rolled back. The memory now wrongly says 7.
+ *   <li>The next summary does not match the 3 remembered rows. So the memory is dropped, and the
+ *       rows are <em>unpacked</em>: {@code holdfast_streams} gets a = 6 and b = 2.
+ * </ol>
  */
 final class Versions {
   private static final int MAX_ROWS = 100;
@@ -38,6 +49,7 @@ final class Versions {
   /** Random, so that others' rows have other ids; 62 bits, so that counting up cannot overflow. */
   private long lastId = UUID.randomUUID().getLeastSignificantBits() >>> 2;
 
+  /** The number of packed rows. Their ids are consecutive, and end with {@link #lastId}. */
   private int rows;
 
   private Versions(Ledger.Share share) {

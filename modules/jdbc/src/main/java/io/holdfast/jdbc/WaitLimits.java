@@ -10,11 +10,23 @@ import java.util.stream.Stream;
  * The bounds of the waits in a transaction. They decide only when it is tried again, never whether
  * an event takes effect.
  *
+ * <p>{@link Database} picks the limits by the kind of transaction, and {@link Transaction} sets
+ * them on the connection. Without a {@code handlerTimeout}, they are:
+ *
+ * <pre>
+ * kind          work                            lock   answer   silence
+ * bookkeeping   Holdfast's statements alone      5 s    30 s     30 s
+ * batch         the handler gets new events      5 s    5 min    30 s
+ * exclusive     a replay, or a rescaling        60 s    5 min    30 s
+ * retry         a failed event is tried again   60 s    5 min    30 s
+ * rebuild       the read model is emptied       60 s    1 h      30 s
+ * </pre>
+ *
  * @param lock how long a statement waits for a lock
  * @param answer how long the node waits for the server, unless the driver has a socket timeout
  * @param silence how long the server waits for a node that holds locks
- * @param readsCommitted whether the transaction needs that isolation level, whatever its session
- *     has. It then sees all that was committed while it waited, and fails for no conflict of reads
+ * @param readsCommitted whether the transaction needs "read committed", whatever its session has.
+ *     It then sees all that was committed while it waited, and fails for no conflict of reads
  */
 record WaitLimits(Duration lock, Duration answer, Duration silence, boolean readsCommitted) {
   private static final Duration LOCK = Duration.ofSeconds(5);

@@ -9,7 +9,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stored events of one stream that a call waits for.
+ * Stored events of one stream that a call of {@code awaitHandled} waits for. Each reset begins a
+ * new <em>generation</em> of the subscription. The call names it, or an instance that has not
+ * noticed the reset yet would answer "handled" for events that it must handle again.
  *
  * @param fromVersion the first of them
  * @param toVersion the last of them

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The events that an instance has not handled yet, up to a maximum number.
+ * The events that an instance has not handled yet, up to a maximum number. The status shows them as
+ * its lag, and {@code awaitHandled} and {@code awaitCaughtUp} learn from them what to wait for.
  *
  * @param events those of each stream that has any, by stream id. The time is that of the last one
  */

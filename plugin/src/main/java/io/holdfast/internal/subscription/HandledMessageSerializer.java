@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * that of the stream protocol: the test has the bytes.
  */
 final class HandledMessageSerializer extends WireSerializer {
-  /**
-   * @param generation see {@link AwaitedEvents#generation}
-   */
   record QuestionBody(
       long number,
       String stream,

@@ -83,18 +83,14 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
-    return find(from)
-        .thenApply(
-            beginning -> {
-              synchronized (this) {
-                subscriptions.computeIfAbsent(
-                    name,
-                    added ->
-                        new Subscription(
-                            instances, SubscriptionStore.newOwner(), beginning, false, 0, 0));
-                return get(name);
-              }
-            });
+    return find(from).thenApply(beginning -> addIfAbsent(name, instances, beginning));
+  }
+
+  private synchronized Subscription addIfAbsent(String name, int instances, FeedOffset beginning) {
+    subscriptions.computeIfAbsent(
+        name,
+        added -> new Subscription(instances, SubscriptionStore.newOwner(), beginning, false, 0, 0));
+    return get(name);
   }
 
   private CompletionStage<FeedOffset> find(FeedOffset from) {
@@ -210,40 +206,26 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
-    return find(to)
-        .thenAccept(
-            beginning -> {
-              synchronized (this) {
-                Subscription old = get(name);
-                if (old.isRescaling()) {
-                  throw old.stillRescaling();
-                }
-                subscriptions.put(
-                    name,
-                    new Subscription(
-                        old.instances(),
-                        SubscriptionStore.newOwner(),
-                        beginning,
-                        old.paused(),
-                        old.firstInstances(),
-                        0));
-              }
-            });
+    return find(to).thenAccept(beginning -> beginAgain(name, beginning));
+  }
+
+  private synchronized void beginAgain(String name, FeedOffset beginning) {
+    Subscription old = get(name);
+    if (old.isRescaling()) {
+      throw old.stillRescaling();
+    }
+    UUID generation = SubscriptionStore.newOwner();
+    subscriptions.put(
+        name,
+        new Subscription(
+            old.instances(), generation, beginning, old.paused(), old.firstInstances(), 0));
   }
 
   @Override
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
     Subscription old = stored(name).orElseGet(() -> get(name));
     pauseStamps.merge(name, 1L, Long::sum);
-    subscriptions.put(
-        name,
-        new Subscription(
-            old.instances(),
-            old.generation(),
-            old.beginning(),
-            paused,
-            old.firstInstances(),
-            old.nextInstances()));
+    subscriptions.put(name, changed(old, paused, old.nextInstances()));
     return completedFuture(null);
   }
 
@@ -255,17 +237,14 @@ public final class MemorySubscriptions implements SubscriptionStore {
         old.generation().equals(before.generation())
             && old.nextInstances() == before.nextInstances();
     if (isSame) {
-      subscriptions.put(
-          name,
-          new Subscription(
-              old.instances(),
-              old.generation(),
-              old.beginning(),
-              old.paused(),
-              old.firstInstances(),
-              next));
+      subscriptions.put(name, changed(old, old.paused(), next));
     }
     return completedFuture(isSame);
+  }
+
+  private static Subscription changed(Subscription old, boolean paused, int next) {
+    return new Subscription(
+        old.instances(), old.generation(), old.beginning(), paused, old.firstInstances(), next);
   }
 
   @Override

@@ -71,7 +71,6 @@ public final class SubscriptionRegistry {
             Measurements.get(system)::report);
   }
 
-  /** The subscriptions to one store. */
   public static SubscriptionRegistry get(ActorSystem<?> system, EventStore store) {
     Map<Object, SubscriptionRegistry> byStore = Id.INSTANCE.apply(system).byStore;
     String config = store.config();

@@ -36,9 +36,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   private final Feed feed;
   private final WayBack wayBack;
 
-  /**
-   * @param store the path of the store's sections in the system's configuration
-   */
+  /** Opens the store whose sections have this path in the system's configuration. */
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
     this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
@@ -178,14 +176,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning) {
+    UUID generation = before.generation();
+    int next = before.nextInstances();
     return definitions(
-        table ->
-            table.rescale(
-                name,
-                before.generation(),
-                before.partitions(),
-                before.nextInstances(),
-                beginning.toString()));
+        table -> table.rescale(name, generation, before.partitions(), next, beginning.toString()));
   }
 
   @Override
@@ -274,21 +268,16 @@ public final class CassandraSubscriptions implements SubscriptionStore {
       UUID owner,
       Progress progress,
       FeedOffset offset) {
-    return instances(
-        table ->
-            table.checkpoint(
-                name,
-                instance,
-                before,
-                owner,
-                new InstanceRow.Progress(
-                    progress.generation(),
-                    offset.toString(),
-                    progress.state(),
-                    progress.attempts(),
-                    progress.error(),
-                    progress.at(),
-                    progress.pulse())));
+    InstanceRow.Progress row =
+        new InstanceRow.Progress(
+            progress.generation(),
+            offset.toString(),
+            progress.state(),
+            progress.attempts(),
+            progress.error(),
+            progress.at(),
+            progress.pulse());
+    return instances(table -> table.checkpoint(name, instance, before, owner, row));
   }
 
   @Override

@@ -49,11 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class LogRetention {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
 
-  /**
-   * The offset from which an instance of a subscription continues.
-   *
-   * @param reportedAt when the instance last reported its progress; empty if it never did
-   */
+  /** The offset from which an instance continues, and the time of its last report, if any. */
   private record Place(
       String subscription, int instance, LogPositions positions, Optional<Instant> reportedAt) {}
 
@@ -75,9 +71,6 @@ public final class LogRetention {
   @GuardedBy("this")
   private Moment lastRun;
 
-  /**
-   * @param sections the store's sections
-   */
   public LogRetention(CassandraStorage storage, Section sections) {
     FeedSettings settings = FeedSettings.of(sections);
     this.storage = storage;
@@ -183,13 +176,8 @@ public final class LogRetention {
     return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
         // A handler that stores its own offset may name a place that is not resolved yet.
         .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
-        .map(
-            positions ->
-                new Place(
-                    name,
-                    instance,
-                    positions.orElseThrow().beforeAwaited(),
-                    progress.map(Progress::at)))
+        .map(positions -> positions.orElseThrow().beforeAwaited())
+        .map(needed -> new Place(name, instance, needed, progress.map(Progress::at)))
         .toList();
   }
 
@@ -238,6 +226,7 @@ public final class LogRetention {
               begins.put(id, begin.position());
               boolean isDeleted =
                   formerBegin != null && formerBegin == begin.position() && needed > formerBegin;
+              // The writer has ended, and no more rows can go, so later runs skip its log.
               if (isDeleted && begin.isLast() && writer.end().isPresent()) {
                 begins.remove(id);
                 return storage

@@ -34,6 +34,10 @@ import java.util.stream.IntStream;
  * event has failed that often, and is still retried. Users see neither it nor the rows behind it as
  * parked.
  *
+ * <p>For example, a subscription starts with 2 instances, and changes to 4. Instance 3 then finds
+ * its events in partition 1. So {@link #withInstance} gives a row the number of its partition
+ * before a write, and that of its present instance in a listing.
+ *
  * @param definition any definition that the subscription has had. Events are listed with its
  *     numbers of instances
  * @param confirmName follows each read and each new row, and fails after a {@link Retirement}.

@@ -11,9 +11,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mark that takes a subscription's name out of service. It stands in place of the stored build,
- * so every node stops its instances. Nodes of earlier releases cannot parse it, and never replace
- * it.
+ * A mark that takes a subscription's name out of service, while {@code SubscriptionNames} deletes
+ * or renames it. The mark is stored as {@code ! STAGE token copy other build} in the column that
+ * otherwise names the build whose nodes may run the subscription. So every node stops its
+ * instances. Nodes of earlier releases cannot parse it, and never replace it.
  *
  * @param token identifies the deletion or the renaming
  * @param copy tells the row under the new name from one that a late caller inserts again

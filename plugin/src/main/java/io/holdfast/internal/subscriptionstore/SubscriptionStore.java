@@ -267,11 +267,7 @@ public interface SubscriptionStore {
   /** Whether every node that can run on the store reads the pulses of reports. */
   CompletionStage<Boolean> hasPulses();
 
-  /**
-   * Renews all reports that name a pulse.
-   *
-   * @param kept how long the beat must stay stored
-   */
+  /** Renews all reports that name a pulse. The beat must stay stored for the time {@code kept}. */
   CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept);
 
   /**

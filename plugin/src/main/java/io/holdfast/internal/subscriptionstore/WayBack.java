@@ -19,6 +19,11 @@ import java.util.function.Supplier;
  * Keeps a downgrade possible: each Holdfast release that the schema version allows must understand
  * the rows of subscriptions. An operation that such a release could not follow fails with effect
  * {@code NONE}. Thread-safe.
+ *
+ * <p>{@link CassandraSubscriptions} asks before it writes. For example, an upcaster splits event 7
+ * into three parts, and two are handled. A release for schema version 7 cannot parse that offset
+ * <em>within an event</em>. So the offset before event 7 is stored, and a restart repeats two
+ * parts.
  */
 final class WayBack {
   private final CassandraStorage storage;
@@ -51,7 +56,9 @@ final class WayBack {
   CompletionStage<FeedOffset> ofProgress(
       FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
     // An offset "awaits" the log entries that its reader has passed while they were undecided.
-    if (!isFinal && !FeedPosition.of(offset).withoutAwaited().equals(offset)) {
+    // Earlier releases cannot parse that, and without the entries their events would be missed.
+    boolean awaitsEntries = !FeedPosition.of(offset).withoutAwaited().equals(offset);
+    if (awaitsEntries && !isFinal) {
       return stored.get();
     }
     return mayStore(offset)
@@ -73,12 +80,8 @@ final class WayBack {
 
   private CompletionStage<Boolean> mayStore(FeedOffset offset) {
     return FeedPosition.of(offset).isWithinEvent()
-        ? allows(SchemaVersion::storesParts)
+        ? storage.with(tables -> tables.allows(SchemaVersion::storesParts))
         : completedFuture(true);
-  }
-
-  private CompletionStage<Boolean> allows(Predicate<SchemaVersion> feature) {
-    return storage.with(tables -> tables.allows(feature));
   }
 
   private CompletionStage<Void> require(Predicate<SchemaVersion> feature, String name) {

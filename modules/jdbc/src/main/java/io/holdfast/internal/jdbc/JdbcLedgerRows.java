@@ -16,19 +16,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes and renames the rows of read models in Holdfast's tables. Thread-safe. */
+/**
+ * Deletes and renames the rows that a read model has in Holdfast's SQL tables, its <em>ledger</em>.
+ * The application's own tables stay as they are. Thread-safe.
+ *
+ * <p>{@link SubscriptionNames} calls this, for {@code JdbcReadModel} and for the command-line tool.
+ * Before a change, it has stored a <em>mark</em> in Cassandra, which stops the read model's
+ * <em>instances</em>: the workers that share its streams, each with one row in {@code
+ * holdfast_offsets}. A slow instance may still be in a transaction. So each change is one
+ * transaction with these steps, here for a read model with 2 instances:
+ *
+ * <ol>
+ *   <li>Lock the offsets that exist, say that of instance 0. This waits for its transaction.
+ *   <li>Insert an offset for instance 1, which has stored none yet. A missing row cannot be locked,
+ *       but now that instance's own first insert has to wait.
+ *   <li>Confirm that the mark is still in Cassandra, and roll back if not. Another caller may have
+ *       finished the deletion meanwhile, and the rows may be those of a new read model with this
+ *       name.
+ *   <li>Delete or rename the rows in all four tables.
+ * </ol>
+ */
 public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   private static final List<String> TABLES =
       List.of("holdfast_offsets", "holdfast_batches", "holdfast_streams", "holdfast_parked");
 
   /** These set the isolation level of one transaction with the standard statement. */
-  private static final Set<String> WITH_OWN_LEVEL = Set.of("PostgreSQL", "MariaDB", "MySQL");
+  private static final Set<String> PRODUCTS_WITH_SET_TRANSACTION =
+      Set.of("PostgreSQL", "MariaDB", "MySQL");
 
-  /** The states of a missing table or right. */
+  /** The SQLSTATEs of a missing table and of a missing grant begin with this. */
   private static final String NO_ACCESS = "42";
 
-  private static final int LOCK_SECONDS = 60;
-  private static final int CHANGE_SECONDS = 3_600;
+  private static final String INSTANCES =
+      "SELECT instance_nr FROM holdfast_offsets WHERE read_model = ? ORDER BY instance_nr";
+
+  private static final int QUERY_TIMEOUT_SECONDS = 60;
+  private static final int UPDATE_TIMEOUT_SECONDS = 3_600;
 
   public interface Connections {
     Connection open() throws SQLException;
@@ -43,7 +66,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     return transaction(
         connection -> {
           try {
-            return !instancesOf(connection, name, "").isEmpty();
+            return hasOffsets(connection, name);
           } catch (SQLException e) {
             if (String.valueOf(e.getSQLState()).startsWith(NO_ACCESS)) {
               throw SubscriptionNames.rejected(
@@ -60,7 +83,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   public CompletionStage<Void> delete(Held subscription) {
     return transaction(
             connection -> {
-              Set<Integer> locked = instancesOf(connection, subscription.name(), " FOR UPDATE");
+              Set<Integer> locked = lockOffsets(connection, subscription.name());
               lockAbsentAndConfirm(connection, subscription, locked);
               deleteRows(connection, subscription.name());
               return true;
@@ -73,15 +96,17 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     String from = subscription.name();
     return transaction(
             connection -> {
-              Set<Integer> locked = instancesOf(connection, from, " FOR UPDATE");
-              if (!instancesOf(connection, to, "").isEmpty()) {
+              Set<Integer> locked = lockOffsets(connection, from);
+              if (hasOffsets(connection, to)) {
                 return false; // An earlier call has moved them.
               } else if (locked.isEmpty()) {
                 throw SubscriptionNames.rejected(
                     from, "this database has none of its offsets. Name the right one");
               }
               lockAbsentAndConfirm(connection, subscription, locked);
-              deleteRows(connection, to); // A name without offsets may have left a stamp.
+              // Even a name without offsets may have rows in holdfast_streams: those with which
+              // RestoreRule detects a restore. Their keys would collide with the renamed ones.
+              deleteRows(connection, to);
               for (String table : TABLES) {
                 update(
                     connection,
@@ -102,8 +127,8 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   }
 
   /**
-   * Keeps out the instances that have no row to lock yet: inserts their rows, so that their own
-   * first insert cannot succeed. The offset "n/" means "where the subscription began".
+   * Steps 2 and 3. An offset has the form "instances/place". The inserted ones, such as "2/", have
+   * no place, which means "where the subscription began". So they are still right after a renaming.
    */
   private static void lockAbsentAndConfirm(
       Connection connection, Held subscription, Set<Integer> locked) throws SQLException {
@@ -120,13 +145,19 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     Blocking.await(subscription.confirm().get());
   }
 
-  private static Set<Integer> instancesOf(Connection connection, String name, String lock)
+  private static boolean hasOffsets(Connection connection, String name) throws SQLException {
+    return !queryInstances(connection, INSTANCES, name).isEmpty();
+  }
+
+  /** Step 1. Returns the numbers of the instances that have an offset. */
+  private static Set<Integer> lockOffsets(Connection connection, String name) throws SQLException {
+    return queryInstances(connection, INSTANCES + " FOR UPDATE", name);
+  }
+
+  private static Set<Integer> queryInstances(Connection connection, String sql, String name)
       throws SQLException {
-    try (PreparedStatement query =
-        connection.prepareStatement(
-            "SELECT instance_nr FROM holdfast_offsets WHERE read_model = ? ORDER BY instance_nr"
-                + lock)) {
-      query.setQueryTimeout(LOCK_SECONDS);
+    try (PreparedStatement query = connection.prepareStatement(sql)) {
+      query.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
       query.setString(1, LedgerKeys.of(name));
       Set<Integer> found = new HashSet<>();
       try (ResultSet rows = query.executeQuery()) {
@@ -141,7 +172,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
   private static void update(Connection connection, String sql, Object... values)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setQueryTimeout(CHANGE_SECONDS);
+      statement.setQueryTimeout(UPDATE_TIMEOUT_SECONDS);
       for (int i = 0; i < values.length; i++) {
         statement.setObject(i + 1, values[i]);
       }
@@ -149,6 +180,7 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     }
   }
 
+  /** Runs the work with a connection of its own, on a thread that may block. */
   private <T> CompletionStage<T> transaction(Work<T> work) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -170,7 +202,8 @@ public record JdbcLedgerRows(Connections connections) implements LedgerRows {
     }
     try {
       // Otherwise MariaDB and MySQL would lock the rows of all read models that they scan.
-      if (WITH_OWN_LEVEL.contains(connection.getMetaData().getDatabaseProductName())) {
+      if (PRODUCTS_WITH_SET_TRANSACTION.contains(
+          connection.getMetaData().getDatabaseProductName())) {
         update(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
       }
       T result = work.run(connection);

@@ -20,8 +20,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * The properties of a subscription that a deployment may change. One build is stored, and only its
- * nodes pass events.
+ * One version of the application, as far as a subscription is concerned: the events that it selects
+ * and can decode. In a rolling deployment, an old node would skip an event that only the new filter
+ * selects. So the subscription's row stores one build, and only its nodes handle events. {@code
+ * HostingRule} chooses that build with the comparisons here.
  *
  * @param id the same for builds that agree in all other components but the sources
  * @param filter see {@link FeedFilter#conditions}

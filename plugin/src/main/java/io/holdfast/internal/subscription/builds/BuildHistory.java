@@ -4,11 +4,13 @@ package io.holdfast.internal.subscription.builds;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,6 +59,7 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
       stillAwaited.add(stored);
     }
     stillAwaited.removeIf(next::covers);
+    // The build moves to the end of the order, unless it must stay before one that it awaits.
     if (stillAwaited.isEmpty()) {
       hashes(next).forEach(nextOrder::remove);
     }
@@ -108,27 +111,19 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
   public static CompletionStage<Void> acceptRollback(SubscriptionStore store, String name) {
     return store
         .read(name)
-        .thenCompose(
-            now -> {
-              Build.Stored stored =
-                  Build.Stored.in(now)
-                      .filter(found -> !found.lineage().awaited().isEmpty())
-                      .orElseThrow(
-                          () ->
-                              new IllegalArgumentException(
-                                  "there is no rollback to accept: it is accepted already, or the old build has not taken over yet. That happens when the last new node has left"));
-              return store.setBuild(
-                  name,
-                  now.build(),
-                  new Build.Stored(
-                          stored.build(),
-                          stored.node(),
-                          stored.phase(),
-                          SubscriptionStore.newOwner(),
-                          stored.lineage().accepting(stored.build()),
-                          stored.hasLedger())
-                      .text());
-            })
+        .thenCompose(now -> store.setBuild(name, now.build(), withRollbackAccepted(now).text()))
         .thenCompose(isStored -> isStored ? completedFuture(null) : acceptRollback(store, name));
+  }
+
+  private static Build.Stored withRollbackAccepted(Subscription now) {
+    Build.Stored stored = Build.Stored.in(now).orElse(null);
+    if (stored == null || stored.lineage().awaited().isEmpty()) {
+      throw new IllegalArgumentException(
+          "there is no rollback to accept: it is accepted already, or the old build has not taken over yet. That happens when the last new node has left");
+    }
+    UUID token = SubscriptionStore.newOwner();
+    BuildHistory history = stored.lineage().accepting(stored.build());
+    return new Build.Stored(
+        stored.build(), stored.node(), stored.phase(), token, history, stored.hasLedger());
   }
 }

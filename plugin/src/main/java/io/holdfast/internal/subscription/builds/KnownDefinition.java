@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A subscription's definition as one node has last read it. Thread-safe. */
+/**
+ * A subscription's row as this node has last read it, and its meaning for the node's own build.
+ * Concurrent callers share a read. Thread-safe.
+ */
 public final class KnownDefinition {
   private record Parsed(@Nullable String text, Optional<Build.Stored> build, Selection selection) {}
 
@@ -20,10 +23,6 @@ public final class KnownDefinition {
   private volatile Subscription latest;
   private volatile @Nullable Parsed parsed;
 
-  /**
-   * @param build this node's
-   * @param read reads the stored definition
-   */
   public KnownDefinition(
       EventConsumer consumer,
       Build build,

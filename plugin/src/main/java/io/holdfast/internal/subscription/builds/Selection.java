@@ -32,12 +32,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The events that a subscription must not skip: those of its own filter, and those of the builds
- * that its {@link BuildHistory} awaits. An event that only such a build selects or knows is
- * <em>deferred</em>: parked until the stored build or the awaited ones change.
+ * Decides which events a subscription handles, skips or <em>defers</em> after a rollback to an
+ * older {@link Build} of the application. Usually there is none, and only the own filter counts.
  *
- * <p>The feed is read with one filter that includes all others. A decoded event does not show why
- * it was selected, so a doubtful one is read again with each filter. Thread-safe.
+ * <ol>
+ *   <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B
+ *       is now <em>awaited</em>: the {@link BuildHistory} expects it to come back.
+ *   <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
+ *   <li>{@link #sort} lets orders through, and defers each event that only B selects or knows. It
+ *       stays parked until the stored build or the awaited ones change.
+ * </ol>
+ *
+ * <p>A decoded event does not show why it was selected, so a doubtful one is read again with each
+ * filter. <em>Parts</em> are the events into which an upcaster splits a stored one. Thread-safe.
  */
 public final class Selection {
   /** The result of reading one event with one filter. */
@@ -65,15 +72,12 @@ public final class Selection {
   private final List<String> builds;
 
   private final Class<?> payloadType;
-  private final Set<String> abandoned;
+  private final Set<String> abandonedTypeHashes;
 
   /** The rows whose events are known to be deferred. */
   private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
 
-  /**
-   * @param build this node's
-   * @param stored empty if the subscription's row names no build
-   */
+  /** Compares this node's build with the one in the subscription's row, if that names any. */
   Selection(EventConsumer consumer, Build build, Optional<Build.Stored> stored) {
     Build running = stored.map(Build.Stored::build).orElse(build);
     this.store = consumer.store();
@@ -82,7 +86,7 @@ public final class Selection {
     BuildHistory history =
         stored.map(Build.Stored::lineage).orElseGet(() -> BuildHistory.beginningWith(build));
     this.awaited = history.awaited();
-    this.abandoned = history.abandonedBy(running);
+    this.abandonedTypeHashes = history.abandonedBy(running);
     this.knownTypes = store.knownTypes();
     this.awaitedFilters = awaited.stream().map(other -> including(List.of(other), build)).toList();
     this.widest =
@@ -163,16 +167,17 @@ public final class Selection {
 
   /** Like {@link #defers}, for a row that is looked at again and again. */
   public CompletionStage<Boolean> hasDeferred(ParkedEvent row) {
-    return deferredRows.contains(row.generation())
-        ? completedFuture(true)
-        : defers(row.streamId(), row.version())
-            .thenApply(
-                defers -> {
-                  if (defers) {
-                    deferredRows.add(row.generation());
-                  }
-                  return defers;
-                });
+    if (deferredRows.contains(row.generation())) {
+      return completedFuture(true);
+    }
+    return defers(row.streamId(), row.version())
+        .thenApply(
+            defers -> {
+              if (defers) {
+                deferredRows.add(row.generation());
+              }
+              return defers;
+            });
   }
 
   /**
@@ -201,7 +206,7 @@ public final class Selection {
         || payloadType.equals(Object.class)
         || event.payload() instanceof ErasedPayload
         || !(knownTypes.containsKey(event.type())
-            || abandoned.contains(Build.typeHash(event.type(), 1)));
+            || abandonedTypeHashes.contains(Build.typeHash(event.type(), 1)));
   }
 
   public CompletionStage<Boolean> defers(String stream, long version) {
@@ -272,14 +277,14 @@ public final class Selection {
     return own.includes(event.streamId(), event.type(), event.tags()) && !isUnknown(event);
   }
 
+  /** Drops the parts that only the wider filter has selected. An unreadable event stays whole. */
   private static List<Delivery> ownParts(List<Delivery> whole, Found found) {
     List<Delivery> kept = new ArrayList<>(whole);
-    kept.removeIf(
-        part ->
-            found.unreadableType().isEmpty()
-                && (part instanceof Delivery.Given
-                    ? !found.has(part.part())
-                    : found.parts().isEmpty()));
+    if (found.unreadableType().isEmpty()) {
+      kept.removeIf(
+          part ->
+              part instanceof Delivery.Given ? !found.has(part.part()) : found.parts().isEmpty());
+    }
     if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
       FeedOffset end = whole.get(whole.size() - 1).offset();
       kept.set(kept.size() - 1, new Delivery.Given(asLastPart(last.event(), end)));
@@ -301,10 +306,7 @@ public final class Selection {
   public CompletionStage<List<FeedEvent>> stored(String stream, long version, FeedOffset offset) {
     // The filter may select only some parts of the event.
     EventQuery types = new EventQuery(List.of(new EventQuery.Item(own.eventTypes(), Set.of())));
-    return store
-        .readStream(
-            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(types))
-        .thenApply(read -> FeedEvent.sharing(offset, read.events()));
+    return matching(types, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
   }
 
   private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {
@@ -328,9 +330,12 @@ public final class Selection {
     EventQuery query =
         new EventQuery(
             alternatives.map(tag -> new EventQuery.Item(filter.eventTypes(), tag)).toList());
-    return store
-        .readStream(
-            stream, ReadStreamOptions.all().fromVersion(version).toVersion(version).matching(query))
-        .thenApply(read -> read.events());
+    return matching(query, stream, version);
+  }
+
+  private CompletionStage<List<StreamDomainEvent<?>>> matching(
+      EventQuery query, String stream, long version) {
+    ReadStreamOptions oneEvent = ReadStreamOptions.all().fromVersion(version).toVersion(version);
+    return store.readStream(stream, oneEvent.matching(query)).thenApply(read -> read.events());
   }
 }

@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the {@link HostingRule} decides about the stored build. Thread-safe.
+ * Carries out what the {@link HostingRule} decides about the stored {@link Build}: the version of
+ * the application that may handle events. Each write gives it a new <em>token</em>. Thread-safe.
  *
  * <p>A build must not be replaced as gone just when one of its nodes starts. So a starting node
  * first makes its build visible to the members, and then changes the stored token. A replacing node
@@ -110,15 +111,14 @@ public final class BuildElection {
 
   /** Records the stop of a build's last node. Members must no longer find the build here. */
   public CompletionStage<Boolean> leave() {
-    return local
-        .read()
-        .thenCompose(
-            now ->
-                local
-                    .storedBuild(now)
-                    .map(
-                        row -> decide(now, evidence -> rule().atStop(row, evidence), Evidence.NONE))
-                    .orElse(completedFuture(true)));
+    return local.read().thenCompose(this::recordStop);
+  }
+
+  private CompletionStage<Boolean> recordStop(Subscription now) {
+    Optional<Stored> row = local.storedBuild(now);
+    return row.isEmpty()
+        ? completedFuture(true)
+        : decide(now, evidence -> rule().atStop(row.get(), evidence), Evidence.NONE);
   }
 
   /** Returns false if the row has changed meanwhile. */
@@ -159,7 +159,11 @@ public final class BuildElection {
     };
   }
 
-  /** Whether another build lives, judged by changes of its token and of instance 0's report. */
+  /**
+   * Whether another build lives. {@code SEEN} if instance 0 has reported since the last call.
+   * {@code NONE} after an orderly stop, or if neither that report nor the token has changed for
+   * three heartbeat intervals. Otherwise {@code UNCERTAIN}.
+   */
   private synchronized Life life(Stored other, Optional<Progress> report) {
     if (other.phase() == Build.Phase.STOPPED
         && report.stream().allMatch(last -> last.state().equals(State.STOPPED.name()))) {

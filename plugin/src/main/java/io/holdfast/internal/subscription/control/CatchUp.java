@@ -69,11 +69,6 @@ public final class CatchUp {
     this.began = clocks.now();
   }
 
-  /**
-   * Begins a call.
-   *
-   * @param started completes when the subscription is started
-   */
   public static CompletionStage<Void> await(
       String subscription,
       CompletionStage<LocalSubscription> started,
@@ -137,7 +132,6 @@ public final class CatchUp {
 
   private CompletionStage<Optional<Duration>> catchUpFromStore(
       LocalSubscription local, Subscription now, int instance, Optional<Progress> reported) {
-    Duration pause = local.settings().pollInterval();
     CompletionStage<Optional<Position>> read = local.progress().read(now, instance, reported);
     // A read that waits for the handler must not keep the caller from learning the lag.
     clocks.onTimeout(
@@ -153,14 +147,11 @@ public final class CatchUp {
     return read.handle(
             (position, failure) -> {
               if (failure != null) {
-                return notYet(
-                    pause,
-                    State.RETRYING,
-                    null,
-                    "its database fails: " + FailureText.of(Stages.unwrap(failure)));
+                String cause = FailureText.of(Stages.unwrap(failure));
+                return pollAgain(local, State.RETRYING, "its database fails: " + cause);
               }
               return position.isEmpty()
-                  ? notYet(pause, State.STOPPED, null, "its number of instances is changing")
+                  ? pollAgain(local, State.STOPPED, "its number of instances is changing")
                   : EventsAhead.read(local.reads(now, instance), position.get().offset())
                       .thenCompose(
                           ahead ->
@@ -176,11 +167,13 @@ public final class CatchUp {
       Optional<Progress> reported,
       Position from,
       EventsAhead ahead) {
+    // The list is incomplete if there are too many events, or if one is unreadable.
     if (ahead.lag().atLeast()) {
       return behind(local, instance, reported, ahead.lag());
     }
     State state = state(local, reported);
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
+    // The chains run in parallel. Of 100, the first awaits the streams 0, 100, 200, … in turn.
     int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
     Function<Integer, CompletionStage<Void>> awaitChain =
         chain ->
@@ -217,11 +210,7 @@ public final class CatchUp {
             details ->
                 details.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : notYet(
-                        local.settings().pollInterval(),
-                        state(local, reported),
-                        null,
-                        details.get()));
+                    : pollAgain(local, state(local, reported), details.get()));
   }
 
   private static State state(LocalSubscription local, Optional<Progress> reported) {
@@ -233,11 +222,8 @@ public final class CatchUp {
     State state = state(local, reported);
     HandledAnswer.Behind behind =
         new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
-    return notYet(
-        local.settings().heartbeatInterval(),
-        state,
-        lag,
-        "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+    obstacle = late(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+    return completedFuture(Optional.of(local.settings().heartbeatInterval()));
   }
 
   /**
@@ -263,10 +249,9 @@ public final class CatchUp {
             hasCaughtUp ->
                 hasCaughtUp
                     ? completedFuture(Optional.empty())
-                    : notYet(
-                        local.settings().pollInterval(),
+                    : pollAgain(
+                        local,
                         state,
-                        null,
                         "instance %s has parked events to replay".formatted(instance)));
   }
 
@@ -281,10 +266,10 @@ public final class CatchUp {
                     : failedFuture(failure));
   }
 
-  private CompletionStage<Optional<Duration>> notYet(
-      Duration pause, State state, @Nullable Lag lag, String details) {
-    obstacle = late(state, lag, details);
-    return completedFuture(Optional.of(pause));
+  private CompletionStage<Optional<Duration>> pollAgain(
+      LocalSubscription local, State state, String details) {
+    obstacle = late(state, /* lag= */ null, details);
+    return completedFuture(Optional.of(local.settings().pollInterval()));
   }
 
   private NotHandledException late(State state, @Nullable Lag lag, String details) {
@@ -303,13 +288,8 @@ public final class CatchUp {
 
   private void giveUp() {
     NotHandledException known = obstacle;
-    result.completeExceptionally(
-        known != null
-            ? known
-            : late(
-                State.UNKNOWN,
-                null,
-                "the subscription is not started yet, or a database does not answer"));
+    String guess = "the subscription is not started yet, or a database does not answer";
+    result.completeExceptionally(known != null ? known : late(State.UNKNOWN, null, guess));
   }
 
   private @Nullable Void fail(Throwable failure) {

@@ -38,7 +38,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   private final ActorSystem<?> system;
   private final SubscriptionActors actors;
-  private final String process;
+  private final String namePrefix;
   private final Optional<Cluster> cluster;
   private final boolean isHost;
   private final Duration keepAlive;
@@ -46,18 +46,15 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   /** The addresses of the nodes that offer this node's build. */
   private volatile Set<String> offering = Set.of();
 
-  /**
-   * @param process the name of the subscription's processes in the cluster
-   */
   ClusterMembers(
       ActorSystem<?> system,
       SubscriptionActors actors,
-      String process,
+      String namePrefix,
       boolean inMemory,
       Duration pollInterval) {
     this.actors = actors;
     this.system = system;
-    this.process = process;
+    this.namePrefix = namePrefix;
     Config config = system.settings().config();
     String provider = config.getString("pekko.actor.provider");
     boolean isAlone =
@@ -79,12 +76,12 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   /** The name of an actor that each node with the subscription has, in all releases. */
   String callerName() {
-    return process + ":calls";
+    return namePrefix + ":calls";
   }
 
   /** An asterisk would match other names. */
   private String actorName(String part) {
-    return process.replace("*", "%2A") + ":" + part;
+    return namePrefix.replace("*", "%2A") + ":" + part;
   }
 
   void offeredBy(Set<String> addresses) {
@@ -156,9 +153,10 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   public CompletionStage<Boolean> anyRuns(int instance) {
     return anyHasActor(
         reachable(),
-        List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(process, instance)));
+        List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(namePrefix, instance)));
   }
 
+  /** Whether another node is a witness: it has seen an offset in the read model's database. */
   @Override
   public CompletionStage<Boolean> exist() {
     return view().isUp()

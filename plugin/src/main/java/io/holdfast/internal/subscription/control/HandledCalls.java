@@ -122,34 +122,24 @@ final class HandledCalls {
     }
   }
 
-  /**
-   * @param isWanted false if the filter excludes the stream, so that the events need only be stored
-   */
+  /** Events that are not wanted, because the filter excludes their stream, need only be stored. */
   private CompletionStage<Void> submit(
       AwaitedEvents events,
       Duration timeout,
       boolean isWanted,
       Supplier<CompletionStage<Long>> streamVersion) {
     if (isWanted && waiting.size() >= MAX_CALLS) {
-      return CompletableFuture.failedFuture(
-          failure(
-              Reason.TOO_MANY_CALLS,
-              events,
-              String.format(
-                  Locale.ROOT,
-                  "%,d calls wait on this node already, the maximum; try again later",
-                  MAX_CALLS),
-              null));
+      String details =
+          String.format(
+              Locale.ROOT,
+              "%,d calls wait on this node already, the maximum; try again later",
+              MAX_CALLS);
+      return CompletableFuture.failedFuture(failure(Reason.TOO_MANY_CALLS, events, details, null));
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
+    String stopped = "it is stopped on this node, or the actor system has ended";
     Runnable end =
-        () ->
-            result.completeExceptionally(
-                failure(
-                    Reason.UNAVAILABLE,
-                    events,
-                    "it is stopped on this node, or the actor system has ended",
-                    null));
+        () -> result.completeExceptionally(failure(Reason.UNAVAILABLE, events, stopped, null));
     waiting.add(end);
     if (ended.isDone()) {
       end.run();
@@ -214,12 +204,7 @@ final class HandledCalls {
   }
 
   private NotHandledException noActor(AwaitedEvents events, Duration timeout) {
-    return WaitingCalls.timedOut(
-        consumer.name(),
-        events,
-        timeout,
-        State.UNKNOWN,
-        null,
-        "the subscription is not started yet, or Cassandra does not answer");
+    String details = "the subscription is not started yet, or Cassandra does not answer";
+    return WaitingCalls.timedOut(consumer.name(), events, timeout, State.UNKNOWN, null, details);
   }
 }

@@ -21,7 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nodes may disagree for a moment. So an instance begins only when all reachable members have
  * answered that they have none with its number, and no lost node may still run it. This avoids
- * repeated events; the owner in the instance's row keeps the offset safe without it.
+ * repeated events; the owner in the instance's row keeps the offset safe without it. An example:
+ *
+ * <ol>
+ *   <li>Node B joins, and instance 2 falls to it. B <em>reserves</em> it before it asks the others,
+ *       so two nodes that ask at the same time cannot both begin.
+ *   <li>Node A still runs it. B drops its reservation, and tries again at each poll.
+ *   <li>If a member cannot be asked, the instance's last report must also show that it has stopped.
+ * </ol>
  */
 public final class Hosting {
   /** The instances on this node. */
@@ -98,6 +105,7 @@ public final class Hosting {
       recentlyBegun.clear();
       instances.counted(read.instances());
     }
+    // After interrupt(), the handler's present calls get one more poll interval to complete.
     if (!Objects.equals(read.interruption(), definition.interruption())) {
       loop.after(
           local.settings().pollInterval(),

@@ -24,6 +24,11 @@ import java.util.stream.IntStream;
  *   <li>The instances are spread over the members that have the stored build.
  * </ul>
  *
+ * <p>For example, build B knows one more event type than A, so it <em>exceeds</em> A. The first
+ * node of B stores it, and gets all instances. A node of A that restarts gives way. After a
+ * rollback, A is stored again when B's last node is gone. {@link BuildElection} carries the
+ * decisions out.
+ *
  * @param namesService whether the configuration names the service
  */
 record HostingRule(Build own, boolean namesService, Members.View members) {
@@ -121,11 +126,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
    */
   Decision atPoll(Stored row, boolean isHeartbeatDue, Evidence evidence) {
     if (isOwn(row)) {
-      boolean isOutdated =
-          members.isUp()
-              ? row.phase() == Build.Phase.STOPPED
-                  || (row.phase() == Build.Phase.JOINING && row.node().equals(members.self()))
-              : isHeartbeatDue;
+      boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
+      boolean saysStopped = row.phase() == Build.Phase.STOPPED;
+      boolean isOutdated = members.isUp() ? saysStopped || saysJoining : isHeartbeatDue;
       return isOutdated ? store(phase()) : new Keep();
     } else if (!members.isUp() || !members.isHost()) {
       return new Keep();

@@ -21,7 +21,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
-/** The actor of a node's {@link Hosting}. The instances are its children. */
+/**
+ * The actor of a node's {@link Hosting}. The instances are its children. A child is at first only a
+ * name, which shows other nodes that its number is reserved. {@code BEGIN} makes it an instance.
+ */
 final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   private enum Begin implements Message, NoSerializationVerificationNeeded {
     BEGIN

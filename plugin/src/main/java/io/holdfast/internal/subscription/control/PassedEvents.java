@@ -31,8 +31,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Finds the parked events that their instances have passed. Only those may be replayed: after a
- * reset or a rebuild, the instances get the others again by themselves.
+ * Tells a {@link Replay} which parked events are <em>passed</em>: before their instance's stored
+ * offset. Only those may be replayed. For example, event 70 is parked, and a reset moves the offset
+ * back to 50. Now 70 is <em>ahead</em>: the instance will get it again, and a replay would double
+ * it.
  */
 final class PassedEvents {
   private static final Backoff PAUSES = Backoff.ofMillis(100, 100);

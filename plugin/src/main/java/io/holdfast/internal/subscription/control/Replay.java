@@ -71,23 +71,18 @@ final class Replay {
 
   CompletionStage<ReplayedEvents> of(List<ParkedEvent> events) {
     requireMayGoOn(definition);
-    return new PassedEvents(local)
-        .among(
-            keepsOrder
-                ? events.stream()
-                    .sorted(Comparator.comparing(ParkedEvent::streamId).thenComparing(IN_STREAM))
-                    .toList()
-                : events)
-        .thenCompose(
-            passed -> {
-              CompletionStage<ReplayedEvents> all = completedFuture(NONE);
-              for (ParkedEvent event : passed) {
-                all =
-                    all.thenCompose(
-                        before -> replayIfParked(event).thenApply(next -> sum(before, next)));
-              }
-              return all;
-            });
+    Comparator<ParkedEvent> byStream = Comparator.comparing(ParkedEvent::streamId);
+    List<ParkedEvent> ordered =
+        keepsOrder ? events.stream().sorted(byStream.thenComparing(IN_STREAM)).toList() : events;
+    return new PassedEvents(local).among(ordered).thenCompose(this::replayEach);
+  }
+
+  private CompletionStage<ReplayedEvents> replayEach(List<ParkedEvent> passed) {
+    CompletionStage<ReplayedEvents> all = completedFuture(NONE);
+    for (ParkedEvent event : passed) {
+      all = all.thenCompose(before -> replayIfParked(event).thenApply(next -> sum(before, next)));
+    }
+    return all;
   }
 
   private static ReplayedEvents sum(ReplayedEvents one, ReplayedEvents other) {
@@ -121,25 +116,25 @@ final class Replay {
     lease.check();
     return rows.rowsOf(listed)
         .thenCompose(
-            found -> found.isEmpty() ? completedFuture(NONE) : replayIfNext(listed, found));
+            ownRows -> ownRows.isEmpty() ? completedFuture(NONE) : replayIfNext(listed, ownRows));
   }
 
   private CompletionStage<ReplayedEvents> replayIfNext(
-      ParkedEvent parked, List<ParkedEvent> found) {
+      ParkedEvent parked, List<ParkedEvent> ownRows) {
     return isNext(parked)
-        .thenCompose(isNext -> isNext ? handleOrDefer(parked, found) : completedFuture(FAILED));
+        .thenCompose(isNext -> isNext ? handleOrDefer(parked, ownRows) : completedFuture(FAILED));
   }
 
   private CompletionStage<ReplayedEvents> handleOrDefer(
-      ParkedEvent parked, List<ParkedEvent> found) {
+      ParkedEvent parked, List<ParkedEvent> ownRows) {
     return selection
         .defers(parked.streamId(), parked.version())
         .thenCompose(
             defers ->
                 !defers
-                    ? handle(parked, found)
+                    ? handle(parked, ownRows)
                     : ParkedRows.isRetried(parked)
-                        ? replaceRows(parked, found, /* attempts= */ 0, selection.reason())
+                        ? replaceRows(parked, ownRows, /* attempts= */ 0, selection.reason())
                         : completedFuture(FAILED));
   }
 
@@ -164,7 +159,7 @@ final class Replay {
         .orElse(first);
   }
 
-  private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> found) {
+  private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> ownRows) {
     return readUnerased(parked)
         .thenCombine(
             local.read(),
@@ -174,24 +169,24 @@ final class Replay {
                   .filter(event -> new Delivery.Given(event).isParkedAs(parked))
                   .toList();
             })
-        .thenCompose(events -> callHandler(parked, found, events))
+        .thenCompose(events -> callHandler(parked, ownRows, events))
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
-                    ? keepParked(parked, found, Blame.EVENT, unreadable)
+                    ? keepParked(parked, ownRows, Blame.EVENT, unreadable)
                     : failedFuture(failure));
   }
 
   private CompletionStage<ReplayedEvents> callHandler(
-      ParkedEvent parked, List<ParkedEvent> found, List<FeedEvent> parts) {
+      ParkedEvent parked, List<ParkedEvent> ownRows, List<FeedEvent> parts) {
     ProgressStore store = local.progress();
     List<FeedEvent> wanted = selection.forHandler(parts);
     return (retries ? store.retry(parked, wanted) : store.replay(parked, wanted))
         .thenCompose(
             commit ->
                 commit instanceof ProgressStore.Commit.Refused refused
-                    ? keepParked(parked, found, refused.blame(), refused.cause())
-                    : remove(found).thenApply(done -> parts.isEmpty() ? GONE : HANDLED));
+                    ? keepParked(parked, ownRows, refused.blame(), refused.cause())
+                    : remove(ownRows).thenApply(done -> parts.isEmpty() ? GONE : HANDLED));
   }
 
   private CompletionStage<Boolean> isNext(ParkedEvent event) {
@@ -211,17 +206,21 @@ final class Replay {
             });
   }
 
-  /** Records a failure: in a new row if it is the first or last attempt, otherwise in memory. */
+  /**
+   * Records a failure. With 10 attempts, the first failure of an automatic replay stores a row with
+   * -1, which means "still retried". Failures 2–9 are counted in memory. The tenth stores a row
+   * with 10, which waits for an operator, and which later failures leave as it is. Outages do not
+   * count.
+   */
   private CompletionStage<ReplayedEvents> keepParked(
-      ParkedEvent parked, List<ParkedEvent> found, Blame blame, Throwable failure) {
-    ParkedEvent retried = found.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
+      ParkedEvent parked, List<ParkedEvent> ownRows, Blame blame, Throwable failure) {
+    ParkedEvent retried = ownRows.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
     boolean counts = blame != Blame.OUTAGE && !local.isNodeStopping();
     int attempts = (retried == null ? 0 : local.retries().attempts(retried)) + (counts ? 1 : 0);
-    boolean wasGivenUp = found.stream().allMatch(row -> row.attempts() > 0);
-    boolean isRetriedAgain =
-        !wasGivenUp
-            && (retries || retried != null)
-            && (!counts || (blame == Blame.EVENT && attempts < local.settings().maxAttempts()));
+    boolean wasGivenUp = ownRows.stream().allMatch(row -> row.attempts() > 0);
+    boolean hasAttemptsLeft = blame == Blame.EVENT && attempts < local.settings().maxAttempts();
+    boolean isAutomatic = retries || retried != null;
+    boolean isRetriedAgain = !wasGivenUp && isAutomatic && (!counts || hasAttemptsLeft);
     String error = FailureText.of(failure);
     if (retries) {
       local.meters().failed();
@@ -239,11 +238,11 @@ final class Replay {
         failure);
     return wasGivenUp || !counts
         ? completedFuture(FAILED)
-        : replaceRows(parked, found, isRetriedAgain ? -attempts : attempts, error);
+        : replaceRows(parked, ownRows, isRetriedAgain ? -attempts : attempts, error);
   }
 
   private CompletionStage<ReplayedEvents> replaceRows(
-      ParkedEvent parked, List<ParkedEvent> found, int attempts, String error) {
+      ParkedEvent parked, List<ParkedEvent> ownRows, int attempts, String error) {
     return rows.park(
             new ParkedEvent(
                 parked.instance(),
@@ -254,11 +253,11 @@ final class Replay {
                 error,
                 parked.parkedAt(),
                 local.node().ids().get()))
-        .thenCompose(done -> remove(found))
+        .thenCompose(done -> remove(ownRows))
         .thenApply(done -> FAILED);
   }
 
-  private CompletionStage<Void> remove(List<ParkedEvent> found) {
-    return rows.removeRows(found).thenRun(() -> found.forEach(local.retries()::forget));
+  private CompletionStage<Void> remove(List<ParkedEvent> ownRows) {
+    return rows.removeRows(ownRows).thenRun(() -> ownRows.forEach(local.retries()::forget));
   }
 }

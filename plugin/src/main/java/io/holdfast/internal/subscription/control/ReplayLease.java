@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -81,13 +82,11 @@ final class ReplayLease {
 
   private CompletionStage<Void> acquire() {
     Retrying retrying = new Retrying(clocks, PAUSES);
+    Supplier<CompletionStage<Boolean>> takeIfFree = () -> take(/* holder= */ null);
     return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
         .<Boolean>until(
             began,
-            () ->
-                retrying.run(
-                    () -> take(/* holder= */ null),
-                    (failures, failure) -> failures <= MAX_FAILURES && !isOver),
+            () -> retrying.run(takeIfFree, (failures, last) -> failures <= MAX_FAILURES && !isOver),
             isHeld -> isHeld || isOver)
         .exceptionally(
             failure -> {
@@ -129,9 +128,7 @@ final class ReplayLease {
             });
   }
 
-  /**
-   * @throws UnavailableException if no further event may be replayed
-   */
+  /** Throws an {@link UnavailableException} if no further event may be replayed. */
   void check() {
     if (isOver) {
       throw ended();

@@ -43,7 +43,10 @@ public record StatusReader(LocalSubscription local) {
                     .thenApply(all -> new SubscriptionStatus(local.name(), now.paused(), all)));
   }
 
-  /** A subscription that looks idle may wait for events that it never gets. */
+  /**
+   * A subscription that looks idle may have a <em>blind spot</em>: its filter names streams whose
+   * events it never gets. The explanation then appears as the error of each instance.
+   */
   private CompletionStage<List<InstanceStatus>> withBlindSpot(
       List<InstanceStatus> all, Subscription now) {
     if (all.stream().anyMatch(one -> one.error().isPresent() || one.lag().events() > 0)) {

@@ -35,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -81,10 +82,8 @@ public final class SubscriptionControl {
   }
 
   /**
-   * Starts a subscription, and does not wait for Cassandra.
-   *
-   * @param from where the subscription begins if it is not stored yet
-   * @throws IllegalStateException if it is started on this actor system already
+   * Starts a subscription, and does not wait for Cassandra. It begins at {@code from} if it is not
+   * stored yet. Throws an {@link IllegalStateException} if it runs on this actor system already.
    */
   public static SubscriptionControl start(
       ActorSystem<?> system, EventConsumer consumer, FeedOffset from) {
@@ -141,14 +140,13 @@ public final class SubscriptionControl {
 
   private CompletionStage<Void> awaitRescaled(
       LocalSubscription local, int instances, Moment began) {
+    Supplier<CompletionStage<Boolean>> isRescaled =
+        () ->
+            local
+                .read()
+                .handle((now, failure) -> failure == null && now.nextInstances() != instances);
     return new Polling(local.clocks(), RESCALE_PAUSES, RESCALE_TIMEOUT, Runnable::run)
-        .until(
-            began,
-            () ->
-                local
-                    .read()
-                    .handle((now, failure) -> failure == null && now.nextInstances() != instances),
-            isDone -> isDone || local.isNodeStopping())
+        .until(began, isRescaled, isDone -> isDone || local.isNodeStopping())
         .thenAccept(
             isDone -> {
               if (!isDone) {

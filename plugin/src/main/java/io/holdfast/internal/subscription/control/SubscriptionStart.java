@@ -39,15 +39,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a subscription and starts its instances. While Cassandra does not answer, this is tried
- * again without a timeout. It also undoes the start.
+ * The life of a subscription on this node, for {@link SubscriptionControl}. The first two states
+ * retry without a timeout while Cassandra does not answer.
+ *
+ * <ol>
+ *   <li><b>Registering:</b> stores the subscription's row, unless it exists.
+ *   <li><b>Electing:</b> starts the <em>marker</em>, an empty actor whose name shows other nodes
+ *       which build (version of the application) runs here. Then the {@link BuildElection} decides
+ *       which build may handle events.
+ *   <li><b>Started:</b> the {@link InstanceKeeper} runs this node's share of the instances.
+ *   <li><b>Stopping:</b> after {@link #stop}, a deletion, a renaming or a refused start, {@link
+ *       #undo} ends the handler's calls and the actors, and frees the name for another start.
+ * </ol>
  */
 final class SubscriptionStart {
-  /**
-   * A subscription that is started on this node.
-   *
-   * @param caller the actor for calls of {@code awaitHandled}
-   */
+  /** The result of a start. The {@code caller} actor serves {@code awaitHandled}. */
   record Started(LocalSubscription local, ActorRef<LoopActor.Message> caller) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStart.class);
@@ -74,7 +80,7 @@ final class SubscriptionStart {
   private final CompletableFuture<Started> started = new CompletableFuture<>();
 
   /** The kinds of failures that were logged. Attempts never overlap, so this needs no lock. */
-  private final Set<List<Class<?>>> logged = new HashSet<>();
+  private final Set<List<Class<?>>> loggedFailures = new HashSet<>();
 
   private SubscriptionStart(
       ActorSystem<?> system,
@@ -88,9 +94,6 @@ final class SubscriptionStart {
     this.from = from;
   }
 
-  /**
-   * @throws IllegalStateException if the subscription is started on this actor system already
-   */
   static SubscriptionStart begin(
       ActorSystem<?> system,
       EventConsumer consumer,
@@ -163,27 +166,29 @@ final class SubscriptionStart {
 
   private void run() {
     retried(() -> registry.store().register(consumer.name(), consumer.instances(), from))
-        .thenCompose(this::start)
+        .thenCompose(this::electAndHost)
         .whenComplete(
             (running, failure) -> {
               if (failure != null) {
                 refuse(Stages.unwrap(failure));
-                return;
+              } else {
+                runUntilStopAsked(running);
               }
-              if (!logged.isEmpty()) {
-                LOG.info("Subscription '{}' is started", consumer.name());
-              }
-              started.complete(running);
-              var unused =
-                  stopAsked
-                      .thenAccept(
-                          why ->
-                              LOG.info(
-                                  "Subscription '{}' stops on this node: {}", consumer.name(), why))
-                      .thenComposeAsync(logged -> undo(), SharedThreads.workers())
-                      .thenRun(() -> running.local().meters().unattended(Duration.ZERO))
-                      .whenComplete((done, unexpected) -> stopped.complete(null));
             });
+  }
+
+  private void runUntilStopAsked(Started running) {
+    if (!loggedFailures.isEmpty()) {
+      LOG.info("Subscription '{}' is started", consumer.name());
+    }
+    started.complete(running);
+    var unused =
+        stopAsked
+            .thenAccept(
+                why -> LOG.info("Subscription '{}' stops on this node: {}", consumer.name(), why))
+            .thenComposeAsync(logged -> undo(), SharedThreads.workers())
+            .thenRun(() -> running.local().meters().unattended(Duration.ZERO))
+            .whenComplete((done, unexpected) -> stopped.complete(null));
   }
 
   private <T> CompletionStage<T> retried(Supplier<CompletionStage<T>> step) {
@@ -211,7 +216,7 @@ final class SubscriptionStart {
         next = next.getCause()) {
       kind.add(next.getClass());
     }
-    if (logged.add(kind)) {
+    if (loggedFailures.add(kind)) {
       LOG.warn(
           "Subscription '{}' cannot be started yet; it is tried again: {}",
           consumer.name(),
@@ -219,25 +224,19 @@ final class SubscriptionStart {
     }
   }
 
-  private CompletionStage<Started> start(Subscription stored) {
+  private CompletionStage<Started> electAndHost(Subscription stored) {
     requireSameInstances(stored);
     LocalSubscription local = registry.local(system, consumer, stored);
-    // Requests are answered by that phase, and streams can still be used.
+    String process = registry.processName(consumer.name());
+    // In this phase, the application has answered its requests, and handlers can still use streams.
     Cancellable atShutdown =
         CoordinatedShutdown.get(system)
-            .addCancellableTask(
-                CoordinatedShutdown.PhaseServiceStop(),
-                registry.processName(consumer.name()),
-                local::close);
+            .addCancellableTask(CoordinatedShutdown.PhaseServiceStop(), process, local::close);
     endWork = () -> closeThenInterrupt(local).thenRun(atShutdown::cancel);
     local.retired().thenAccept(stopAsked::complete);
+    boolean inMemory = consumer.store().config().isEmpty();
     ClusterMembers members =
-        new ClusterMembers(
-            system,
-            actors,
-            registry.processName(consumer.name()),
-            consumer.store().config().isEmpty(),
-            registry.settings().pollInterval());
+        new ClusterMembers(system, actors, process, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
@@ -248,7 +247,7 @@ final class SubscriptionStart {
     return retried(election::start)
         .thenApply(
             done -> {
-              local.meters(); // They show zeros on a node without instances.
+              local.meters(); // Registers them, so that a node without instances shows zeros.
               local.progress().meet(members);
               marker.ifPresent(actor -> offer(local, members, election, actor));
               return new Started(
@@ -256,7 +255,10 @@ final class SubscriptionStart {
             });
   }
 
-  /** Offers this node for instances, until it stops. */
+  /**
+   * Publishes the marker, so that other nodes leave a share of the instances to this one. {@link
+   * LocalSubscription#close} runs {@code leave}, which withdraws the marker, and waits for that.
+   */
   private void offer(
       LocalSubscription local,
       ClusterMembers members,
@@ -296,20 +298,16 @@ final class SubscriptionStart {
 
   /** Checked only until the first rescale. After that, the stored number overrides the code's. */
   private void requireSameInstances(Subscription stored) {
-    if (stored.firstInstances() == 0
-        && !stored.isRescaling()
-        && stored.instances() != consumer.instances()) {
+    boolean wasNeverRescaled = stored.firstInstances() == 0 && !stored.isRescaling();
+    int actual = stored.instances();
+    int wanted = consumer.instances();
+    if (wasNeverRescaled && actual != wanted) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,
           ("subscription '%s' has %s instances, and cannot be started with %s. Start it with %s"
                   + " and call rescale, or give the one with %s"
                   + " another name; that begins at its own from(…)")
-              .formatted(
-                  consumer.name(),
-                  stored.instances(),
-                  consumer.instances(),
-                  stored.instances(),
-                  consumer.instances()));
+              .formatted(consumer.name(), actual, wanted, actual, wanted));
     }
   }
 }

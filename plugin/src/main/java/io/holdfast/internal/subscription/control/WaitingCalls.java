@@ -33,18 +33,14 @@ final class WaitingCalls {
     void ask(int instance, long number, AwaitedEvents events, Duration waitTime);
   }
 
-  /**
-   * A call.
-   *
-   * @param result completes when the events are handled; fails with {@link NotHandledException}
-   */
+  /** Its result completes when the events are handled, or fails with a NotHandledException. */
   record Call(AwaitedEvents events, Duration timeout, CompletableFuture<Void> result)
       implements LoopActor.Message, NoSerializationVerificationNeeded {}
 
   private static final class Waiting {
     final Call call;
-    EventLoop.@Nullable Timer deadline;
-    EventLoop.@Nullable Timer next;
+    EventLoop.Timer deadline = () -> {};
+    EventLoop.Timer next = () -> {};
     HandledAnswer.@Nullable Behind lastReport;
 
     Waiting(Call call) {
@@ -90,12 +86,8 @@ final class WaitingCalls {
 
   private void remove(long number, Waiting waiting) {
     calls.remove(number);
-    if (waiting.deadline != null) {
-      waiting.deadline.cancel();
-    }
-    if (waiting.next != null) {
-      waiting.next.cancel();
-    }
+    waiting.deadline.cancel();
+    waiting.next.cancel();
   }
 
   /** An instance runs on another node now. */

@@ -51,11 +51,7 @@ public record ErasureHandling(
     CompletionStage<?> onErased(String subject, Optional<OffsetChange> offset) throws Exception;
   }
 
-  /**
-   * Follows the erasures of a store.
-   *
-   * @throws IllegalStateException if the store encrypts nothing for subjects
-   */
+  /** Throws an {@link IllegalStateException} if the store encrypts nothing for subjects. */
   public static ErasureHandling of(EventStore store, Callback callback) {
     if (!(store.subjects() instanceof StoreSubjects subjects)) {
       throw new IllegalStateException(

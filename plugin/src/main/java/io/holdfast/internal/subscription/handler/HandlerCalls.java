@@ -26,6 +26,10 @@ import java.util.concurrent.FutureTask;
  * Calls a subscription's handler on threads that do no other work, and gives up calls that hang.
  * Each call in progress has a thread, so a handler that blocks delays only its own instance. Calls
  * with the same {@link Turn} run one after the other. Thread-safe.
+ *
+ * <p>A call waits for its turn, runs the handler's method, and then waits for the stage that this
+ * has returned. A timeout, an operator or a stop may <em>give it up</em>: its result fails, and its
+ * thread is interrupted. A thread that ignores the interrupt is <em>lost</em> until it returns.
  */
 public final class HandlerCalls {
   /** The subscription no longer waits for a call. */
@@ -54,7 +58,7 @@ public final class HandlerCalls {
   private static final Executor THREADS =
       Executors.newCachedThreadPool(SharedThreads.named("holdfast-handler-"));
 
-  private static final ThreadLocal<CompletionStage<?>> RUNNING = new ThreadLocal<>();
+  private static final ThreadLocal<CompletionStage<?>> RESULT_OF_RUNNING_CALL = new ThreadLocal<>();
 
   /** Reads are shared, so each must end. The handler's timeout may be too short for a pool. */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
@@ -83,12 +87,9 @@ public final class HandlerCalls {
     return SharedThreads.withLoaderOfCaller(THREADS);
   }
 
-  /**
-   * Runs an action, which may block, if the call that this thread is in is given up. It frees what
-   * an interrupt does not reach.
-   */
+  /** See {@link LedgerStore#whenGivenUp}. */
   static void whenGivenUp(Runnable action) {
-    CompletionStage<?> call = RUNNING.get();
+    CompletionStage<?> call = RESULT_OF_RUNNING_CALL.get();
     if (call != null) {
       call.whenComplete(
           (value, failure) -> {
@@ -212,11 +213,11 @@ public final class HandlerCalls {
 
     private void run(Callable<? extends CompletionStage<? extends T>> handler) {
       hasThread = true;
-      RUNNING.set(result);
+      RESULT_OF_RUNNING_CALL.set(result);
       try {
         callHere(() -> enter(handler), result);
       } finally {
-        RUNNING.remove();
+        RESULT_OF_RUNNING_CALL.remove();
         hasThread = false;
       }
     }

@@ -69,13 +69,14 @@ public final class HandlerException extends RuntimeException {
         || failure instanceof LedgerStore.EarlierEventParkedException;
   }
 
-  /** A failure at events. If one of them has a subject, it has only text of Holdfast's own. */
+  /** A failure at events. Its text is withheld if one of them has a subject: personal data. */
   public static HandlerException at(List<FeedEvent> events, Throwable failure) {
     return events.stream().allMatch(event -> event.event().subject() == null)
         ? of(failure)
         : withheld(failure);
   }
 
+  /** Drops messages that may quote personal data, which no erasure could remove from logs. */
   static HandlerException withheld(Throwable failure) {
     HandlerException whole = of(failure);
     Throwable thrown = whole.getCause();

@@ -24,12 +24,7 @@ import org.jspecify.annotations.Nullable;
  * it is an {@link OutageException} or an {@link EarlierEventParkedException}.
  */
 public interface LedgerStore extends TransactionalFeedHandler {
-  /**
-   * The bookkeeping at one moment.
-   *
-   * @param offsets by instance
-   * @param parked the versions of each stream that has parked events
-   */
+  /** The offsets by instance, and the parked versions by stream, both at the same moment. */
   record Contents(Map<Integer, String> offsets, Map<String, Set<Long>> parked) {}
 
   /**
@@ -52,9 +47,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
     private final String stream;
     private final long version;
 
-    /**
-     * @param version of the stream's first parked event
-     */
+    /** Names the stream's first parked event. */
     public EarlierEventParkedException(String stream, long version) {
       super("the database has event %s of stream '%s' as parked".formatted(version, stream));
       this.stream = stream;

@@ -16,9 +16,12 @@ import java.util.regex.Pattern;
  * with the number that it is meant for. So an instance never continues from the offset of other
  * slices. The form is {@code offset}, or {@code instances[#erased:mark][#comment]/[offset]}.
  *
+ * <p>For example, a rescaling from 2 to 4 instances changes instance 1's string from {@code X} to
+ * {@code 0/X} (frozen), and then to {@code 4/Y}. A late instance 1 of 2 accepts neither of these.
+ *
  * @param instances {@link #ANY}, {@link #NONE}, or the number of instances
  * @param offset empty if the instance begins where the subscription began
- * @param erased see {@link ErasureHandling}. Earlier releases skip it as a comment
+ * @param erased the last erasure that was handled. Earlier releases skip it as a comment
  */
 public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased) {
   /** The string has no number. */

@@ -10,30 +10,44 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A note in a handler's offset: the transaction that has stored it has applied a parked event.
- * Earlier releases skip the note; see {@link OffsetText}.
+ * A note in the offset that a transactional handler stores: "this transaction has applied that
+ * parked event". With it, {@code HandlerTransactions} keeps a crash from applying the event twice:
  *
- * @param part empty for all parts
+ * <ol>
+ *   <li>Event 7 of stream "a" is parked: a row in Cassandra keeps it for a replay.
+ *   <li>A replay applies it in the handler's database. The same transaction changes the offset from
+ *       {@code 4/X} (4 instances, place X) to {@code 4#parked:n:7::YQ==/X}; "YQ==" is "a" in
+ *       Base64.
+ *   <li>The node dies before it removes the row.
+ *   <li>The next node finds the receipt, and removes the row without calling the handler.
+ * </ol>
+ *
+ * <p>Earlier releases skip the note as a comment of the {@link OffsetText}. A comment must follow a
+ * number of instances, so {@link #addTo} adds one if the offset has none.
+ *
+ * @param part one of the events into which an upcaster has split the stored one; empty for all
  */
 public record Receipt(String stream, long version, OptionalInt part) {
-  /** The form says whether the original offset was numbered (n), unnumbered (u) or absent (a). */
+  // The forms of the original offset, which without() must restore exactly.
+  private static final String NUMBERED = "n";
+  private static final String UNNUMBERED = "u";
+  private static final String ABSENT = "a";
+
   private static final Pattern NOTED =
       Pattern.compile(
           "(?<head>\\d+(?:#erased:\\d+:\\d+)?)#parked:(?<form>[nua])"
               + ":(?<version>\\d+):(?<part>\\d*):(?<stream>[^/]*)/(?<offset>.*)");
 
   public static Optional<Receipt> in(Optional<String> stored) {
-    return stored
-        .map(NOTED::matcher)
-        .filter(Matcher::matches)
-        .map(
-            noted ->
-                new Receipt(
-                    new String(Base64.getUrlDecoder().decode(noted.group("stream")), UTF_8),
-                    Long.parseLong(noted.group("version")),
-                    noted.group("part").isEmpty()
-                        ? OptionalInt.empty()
-                        : OptionalInt.of(Integer.parseInt(noted.group("part")))));
+    return stored.map(NOTED::matcher).filter(Matcher::matches).map(Receipt::parse);
+  }
+
+  private static Receipt parse(Matcher noted) {
+    String part = noted.group("part");
+    return new Receipt(
+        new String(Base64.getUrlDecoder().decode(noted.group("stream")), UTF_8),
+        Long.parseLong(noted.group("version")),
+        part.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(part)));
   }
 
   /** The offset as it was before {@link #addTo}. */
@@ -42,8 +56,8 @@ public record Receipt(String stream, long version, OptionalInt part) {
     return !noted.matches()
         ? stored
         : switch (noted.group("form")) {
-          case "n" -> Optional.of(noted.group("head") + "/" + noted.group("offset"));
-          case "u" -> Optional.of(noted.group("offset"));
+          case NUMBERED -> Optional.of(noted.group("head") + "/" + noted.group("offset"));
+          case UNNUMBERED -> Optional.of(noted.group("offset"));
           default -> Optional.empty();
         };
   }
@@ -55,7 +69,7 @@ public record Receipt(String stream, long version, OptionalInt part) {
     return "%s#parked:%s:%s:%s:%s/%s"
         .formatted(
             isUnnumbered ? String.valueOf(instances) : parsed.head(),
-            offset.isEmpty() ? "a" : isUnnumbered ? "u" : "n",
+            offset.isEmpty() ? ABSENT : isUnnumbered ? UNNUMBERED : NUMBERED,
             version,
             part.isPresent() ? String.valueOf(part.getAsInt()) : "",
             Base64.getUrlEncoder().encodeToString(stream.getBytes(UTF_8)),

@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The deliveries that an instance has read and not passed yet. Immutable.
+ * The events that an instance has read, and has not yet <em>passed</em> (handled or parked). An
+ * upcaster may split an event into <em>parts</em>, each of which is one delivery. Immutable.
+ *
+ * <p>If the handler fails at a batch of the deliveries 0–9, the bad one is unknown. So {@code
+ * singlesUntil} becomes 10. If 0–2 then pass and 3 fails, {@code from} is 3 and {@code attempts} 1.
  *
  * @param from how many of them are passed
  * @param singlesUntil the events before this index are offered one by one, to find a bad one

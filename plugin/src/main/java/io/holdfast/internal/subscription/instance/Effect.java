@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** Something that the {@link InstanceMachine} wants done. */
+/** Work that the {@link InstanceMachine} asks for, and the {@link InstanceRunner} carries out. */
 sealed interface Effect {
   /** Work that ends with one input. An instance has one step in flight at a time. */
   sealed interface Step extends Effect {}
@@ -34,6 +34,7 @@ sealed interface Effect {
 
   record Park(Orders orders, InstanceInput.MustPark parking) implements Step {}
 
+  /** Moves an idle instance to the offset that {@link Seek} has found, so that old logs can go. */
   record MoveOn(FeedOffset later) implements Step {}
 
   /** Does the next part of the {@link Handover}. */
@@ -60,7 +61,7 @@ sealed interface Effect {
   /** Sends a signal after a delay, in place of an earlier one of its kind. */
   record Wake(InstanceInput.Signal signal, Duration delay) implements Effect {}
 
-  /** Passed events may no longer be handled, so no caller is told so until {@link Begin}. */
+  /** A reset or restore may have undone events, so {@code awaitHandled} waits for {@link Begin}. */
   record Doubt() implements Effect {}
 
   /** The instance knows its place again. */
@@ -72,10 +73,6 @@ sealed interface Effect {
   /** Logs and counts a failure after which the instance tries again. */
   record Warn(String operation, String error) implements Effect {}
 
-  /**
-   * Ends the instance.
-   *
-   * @param isReplaced whether an instance for the next definition follows on this node
-   */
+  /** Ends the instance. It is replaced if one for the next definition follows on this node. */
   record End(boolean isReplaced) implements Effect {}
 }

@@ -29,12 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets one instance follow the log of erasures; see {@link ErasureHandling}. Each method is a part
- * of one of its steps. A result of false means that the instance must open its store again.
+ * Calls {@code onErased} in one instance for each <em>subject</em> (a person) whose key was
+ * destroyed; see {@link ErasureHandling}. Each method is a part of one of its steps. A result of
+ * false means that the instance must open its store again.
  *
  * <p>The <em>mark</em> is the erasure up to which all callbacks have succeeded. If one fails, that
  * erasure is the <em>obstacle</em>, and the mark stays before it. The callback still runs for the
- * later subjects, so that their data need not wait. It runs again when the mark reaches them.
+ * later subjects, so that their data need not wait. It runs again when the mark reaches them. For
+ * example, of the erasures 4–6, only 5 fails. The mark stays at 4. When a retry of 5 succeeds, 6
+ * runs again.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
@@ -143,6 +146,7 @@ final class ErasureSteps {
                     ifInPlace(
                         retryObstacle(offset), () -> followUpTo(offset, last, MAX_OF_STEP, began)));
     return ifInPlace(followed, () -> report(generation))
+        // Opening again empties the set, which bounds its memory.
         .thenApply(isInPlace -> isInPlace && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
   }
 
@@ -177,9 +181,7 @@ final class ErasureSteps {
     return local.clocks().remaining(time, since).isZero();
   }
 
-  /**
-   * @param isNext whether the erasure follows the mark, and may move it
-   */
+  /** Runs the callback. Only the erasure that is next after the mark may move the mark. */
   private CompletionStage<Boolean> callBack(Entry erasure, boolean isNext, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
     erasedSubjects.add(erasure.subject());

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A step that finds the instance's view outdated, as after a restore or an erasure, returns
  * {@code DISPLACED}. A {@code List<Delivery> event} has the parts of one stored event.
+ *
+ * <p>Most events go from {@link #offer} straight to {@link #handle}. If an event cannot be handled
+ * here, or its stream may have <em>rows</em> (parked events in Cassandra), it takes a detour:
+ *
+ * <ol>
+ *   <li>{@link #admit} looks at rows of the event itself, which an earlier delivery has left.
+ *   <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to queue up.
+ *   <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
+ * </ol>
  */
 final class EventSteps {
   private final LocalSubscription local;
@@ -154,6 +164,10 @@ final class EventSteps {
     // So an event is replayed only if the instance has passed it, or has stopped moving.
     boolean standsStill = order.offset().equals(inspectedAt);
     inspectedAt = order.offset();
+    Predicate<ParkedEvent> isReached =
+        row -> standsStill || PassedOffsets.hasPassed(order.offset(), row);
+    Predicate<ParkedEvent> isBackoffOver =
+        row -> !ParkedRows.isRetried(row) || local.retries().isDue(row);
     return WaitReason.dueQueues(
             order.orders().definition().paused() ? List.of() : listed,
             local.build().keepsOrder(),
@@ -162,13 +176,8 @@ final class EventSteps {
             due -> {
               List<ParkedEvent> events =
                   due.stream()
-                      .filter(
-                          queue ->
-                              standsStill || PassedOffsets.hasPassed(order.offset(), queue.get(0)))
-                      .filter(
-                          queue ->
-                              !ParkedRows.isRetried(queue.get(0))
-                                  || local.retries().isDue(queue.get(0)))
+                      .filter(queue -> isReached.test(queue.get(0)))
+                      .filter(queue -> isBackoffOver.test(queue.get(0)))
                       .flatMap(List::stream)
                       .toList();
               if (!events.isEmpty()) {
@@ -292,15 +301,11 @@ final class EventSteps {
 
   private InstanceInput mustPark(List<Delivery> event, WaitReason reason) {
     Delivery last = Backlog.last(event);
-    return new InstanceInput.MustPark(
-        event,
-        Optional.of(
-            local.newRow(
-                last.streamId(),
-                last.version(),
-                event.size() == 1 ? last.offsetOfPart() : last.offset(),
-                reason.storedAttempts(),
-                reason.text())));
+    FeedOffset offset = event.size() == 1 ? last.offsetOfPart() : last.offset();
+    ParkedEvent row =
+        local.newRow(
+            last.streamId(), last.version(), offset, reason.storedAttempts(), reason.text());
+    return new InstanceInput.MustPark(event, Optional.of(row));
   }
 
   private CompletionStage<InstanceInput> handle(
@@ -392,13 +397,11 @@ final class EventSteps {
                         .orElse(completedFuture(null))
                         .thenCompose(stored -> passParked(event)))
         .exceptionally(
-            failure ->
-                refused(
-                    event,
-                    "%sit cannot be parked yet: %s"
-                        .formatted(
-                            newRow.map(row -> row.error() + "; ").orElse(""),
-                            FailureText.of(Stages.unwrap(failure)))));
+            failure -> {
+              String reason = newRow.map(row -> row.error() + "; ").orElse("");
+              String cause = FailureText.of(Stages.unwrap(failure));
+              return refused(event, "%sit cannot be parked yet: %s".formatted(reason, cause));
+            });
   }
 
   private CompletionStage<InstanceInput> passParked(List<Delivery> event) {

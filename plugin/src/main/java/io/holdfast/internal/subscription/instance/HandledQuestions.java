@@ -33,13 +33,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells callers when the instance has handled the events that they wait for.
+ * The instance's side of {@code awaitHandled}. An event is <em>passed</em> once it is handled or
+ * parked. {@link #answer} then checks that no restore has undone that, and tells which it was.
  *
  * <p>The instance remembers what it has passed since its start. Normally the awaited event is
  * there, or is delivered within milliseconds. Otherwise it may have been handled before the start,
  * or may never be delivered because of the filter or a deletion. So the instance reads the events
  * ahead of it: an event that is not among them is passed. One such read serves all callers that
  * wait, and tells them how far behind the instance is.
+ *
+ * <p>For example, a caller waits for version 7 of a stream, and the instance has just restarted. If
+ * the stream's first event ahead is 8, then 7 is passed. If it is 6, the caller is told "behind",
+ * and gets its final answer when the instance calls {@link #passed} for 7.
  */
 final class HandledQuestions {
   private static final Logger LOG = LoggerFactory.getLogger(HandledQuestions.class);
@@ -53,9 +58,9 @@ final class HandledQuestions {
   private static final class Waiter {
     final AwaitedEvents events;
     final Consumer<HandledAnswer> reply;
-    EventLoop.@Nullable Timer end;
+    EventLoop.Timer end = () -> {};
     boolean isDone;
-    boolean isLookedFor;
+    boolean wasSoughtAhead;
 
     Waiter(AwaitedEvents events, Consumer<HandledAnswer> reply) {
       this.events = events;
@@ -68,7 +73,7 @@ final class HandledQuestions {
   private final ProgressStore.Session session;
   private final ParkedRows rows;
   private final Supplier<InstanceProgress> progress;
-  private final Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> ahead;
+  private final Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter;
   private final PassedVersions passed = new PassedVersions();
   private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
@@ -76,34 +81,31 @@ final class HandledQuestions {
   private @Nullable Delivery lastParked;
 
   /** How often the instance has lost its place. An answer counts only if this has not changed. */
-  private int doubts;
+  private int placeLosses;
 
   private boolean knowsPlace;
 
   /** Whether the events ahead are being read, or will be after a pause. */
   private boolean isReadingAhead;
 
-  /**
-   * @param ahead reads the events after an offset that are stored now
-   */
   HandledQuestions(
       LocalSubscription local,
       EventLoop loop,
       ProgressStore.Session session,
       ParkedRows rows,
       Supplier<InstanceProgress> progress,
-      Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> ahead) {
+      Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter) {
     this.local = local;
     this.loop = loop;
     this.session = session;
     this.rows = rows;
     this.progress = progress;
-    this.ahead = ahead;
+    this.eventsAfter = eventsAfter;
   }
 
   /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
   void doubt() {
-    doubts++;
+    placeLosses++;
     knowsPlace = false;
     passed.clear();
   }
@@ -114,7 +116,7 @@ final class HandledQuestions {
     UUID generation = progress.get().generation();
     // Such a caller may know of a reset that this instance has not noticed yet. It asks again.
     waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::finish);
-    waiters().forEach(waiter -> waiter.isLookedFor = false);
+    waiters().forEach(waiter -> waiter.wasSoughtAhead = false);
     readAheadAfter(Duration.ZERO);
   }
 
@@ -152,9 +154,7 @@ final class HandledQuestions {
 
   private void finish(Waiter waiter) {
     waiter.isDone = true;
-    if (waiter.end != null) {
-      waiter.end.cancel();
-    }
+    waiter.end.cancel();
     unlist(waiter);
   }
 
@@ -185,7 +185,7 @@ final class HandledQuestions {
 
   /** Answers for events that are passed, unless the store has lost them since. */
   private void answer(AwaitedEvents events, Consumer<HandledAnswer> reply) {
-    int before = doubts;
+    int before = placeLosses;
     loop.whenComplete(
         session.current(progress.get().offset()),
         (position, failure) -> {
@@ -193,14 +193,13 @@ final class HandledQuestions {
             reply.accept(
                 new HandledAnswer.Behind(
                     State.RETRYING, FailureText.of(requireNonNull(failure)), null));
-          } else if (position.isEmpty() || before != doubts) {
+          } else if (position.isEmpty() || before != placeLosses) {
             addWaiter(events, local.settings().heartbeatInterval(), reply);
             readAheadAfter(local.settings().pollInterval());
           } else {
-            answerWhetherParked(
-                events,
-                position.get().lists(events.streamId(), events.fromVersion(), events.toVersion()),
-                reply);
+            boolean isListed =
+                position.get().lists(events.streamId(), events.fromVersion(), events.toVersion());
+            answerWhetherParked(events, isListed, reply);
           }
         });
   }
@@ -216,11 +215,11 @@ final class HandledQuestions {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
-    int before = doubts;
+    int before = placeLosses;
     loop.whenComplete(
         rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion()),
         (parked, failure) -> {
-          if (parked == null || before != doubts) {
+          if (parked == null || before != placeLosses) {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
           } else if (!parked.isEmpty()) {
             answerForQueue(parked.get(0), reply);
@@ -277,20 +276,19 @@ final class HandledQuestions {
       answerFromAhead(waiters, null);
       return;
     }
-    int before = doubts;
+    int before = placeLosses;
     loop.whenComplete(
-        completedFuture(progress.get().offset()).thenCompose(ahead),
+        completedFuture(progress.get().offset()).thenCompose(eventsAfter),
         (found, failure) -> {
           if (failure != null) {
             LOG.debug("Cannot read the events ahead: {}", failure.toString());
           }
-          answerFromAhead(waiters, found != null && before == doubts ? found.orElse(null) : null);
+          answerFromAhead(
+              waiters, found != null && before == placeLosses ? found.orElse(null) : null);
         });
   }
 
-  /**
-   * @param ahead null if the events ahead are not known
-   */
+  /** Answers those whose events are passed. All are "behind" if the events ahead are unknown. */
   private void answerFromAhead(List<Waiter> waiters, @Nullable EventsAhead ahead) {
     boolean hasAnswered = false;
     for (Waiter waiter : waiters) {
@@ -303,12 +301,12 @@ final class HandledQuestions {
         answer(events, waiter.reply);
         hasAnswered = true;
       } else {
-        waiter.isLookedFor = ahead != null;
+        waiter.wasSoughtAhead = ahead != null;
         reportTo(waiter, ahead);
       }
     }
     isReadingAhead = false;
-    if (knowsPlace && waiters().stream().anyMatch(one -> !one.isLookedFor)) {
+    if (knowsPlace && waiters().stream().anyMatch(one -> !one.wasSoughtAhead)) {
       readAheadAfter(hasAnswered ? PAUSE : local.settings().pollInterval());
     }
   }

@@ -23,7 +23,6 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * with Pekko's receptionist, to ask which events the instance has handled.
  */
 public final class InstanceActor extends LoopActor {
-  /** Asks the instance to stop. */
   public enum Stop implements Message, NoSerializationVerificationNeeded {
     STOP
   }
@@ -40,11 +39,6 @@ public final class InstanceActor extends LoopActor {
     this.instance = new RunningInstance(local, this, number, replay, this::end);
   }
 
-  /**
-   * Starts an instance.
-   *
-   * @param key under which the nodes of the cluster find the instance
-   */
   public static Behavior<Message> create(
       LocalSubscription local,
       int number,

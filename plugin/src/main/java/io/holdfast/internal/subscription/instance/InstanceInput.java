@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Something that happens to an instance. The result of each {@link Effect} is one, too. */
+/** An input of the {@link InstanceMachine}: news from outside, or an {@link Effect}'s result. */
 sealed interface InstanceInput {
   enum Signal implements InstanceInput {
     /** The node asks the instance to stop. */
@@ -39,18 +39,10 @@ sealed interface InstanceInput {
   /** The node has read the subscription's row, and has made the instance's orders from it. */
   record Defined(Orders orders) implements InstanceInput {}
 
-  /**
-   * The instance owns its row.
-   *
-   * @param last the last report of the earlier owners
-   */
+  /** The instance owns its row now, and has found the last report of earlier owners in it. */
   record Taken(Orders orders, Optional<Progress> last) implements InstanceInput {}
 
-  /**
-   * The node has looked at the events that are set aside.
-   *
-   * @param event names one that is still retried
-   */
+  /** Describes, for the status, a failed event or erasure that is still retried, if any. */
   record Retrying(Optional<String> event) implements InstanceInput {}
 
   record Opened(FeedOffset offset) implements InstanceInput {}
@@ -64,28 +56,16 @@ sealed interface InstanceInput {
    */
   record FeedWaits(String cause, Duration interval) implements InstanceInput {}
 
-  /**
-   * The reading has ended by itself.
-   *
-   * @param error empty if the build or the selection has changed
-   */
+  /** The reading has ended: with an error, or because the build or the selection has changed. */
   record FeedEnded(Optional<String> error) implements InstanceInput {}
 
   /** The first events of the backlog were handled, or the first one was parked. */
   record Passed(List<Delivery> events, boolean isParked) implements InstanceInput {}
 
-  /**
-   * The first event of the backlog is to be parked.
-   *
-   * @param row empty if the event has one already
-   */
+  /** The first event of the backlog is to be parked. The row is empty if it has one already. */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
 
-  /**
-   * The first events of the backlog are not passed.
-   *
-   * @param isTheirFault whether the attempt counts against them
-   */
+  /** The backlog's first events are not passed. The attempt counts only if it is their fault. */
   record Refused(List<Delivery> events, boolean isTheirFault, String error)
       implements InstanceInput {}
 
@@ -98,11 +78,7 @@ sealed interface InstanceInput {
 
   record MovedOn(FeedOffset offset) implements InstanceInput {}
 
-  /**
-   * A report is stored.
-   *
-   * @param pulse the one that the row names now
-   */
+  /** A report is stored. If it names a pulse, the beats of that pulse keep it fresh. */
   record Reported(Effect.Report report, Optional<UUID> pulse) implements InstanceInput {}
 
   record NotReported(Effect.Report report, String error) implements InstanceInput {}

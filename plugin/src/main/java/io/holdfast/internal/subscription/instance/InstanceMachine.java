@@ -43,6 +43,15 @@ import org.jspecify.annotations.Nullable;
  * next one. So a pause, a reset, a handover, another build and a stop all wait for the step in
  * flight, and none of them can meet half of it.
  *
+ * <p>The {@link InstanceRunner} carries the steps out. They come in this order:
+ *
+ * <ol>
+ *   <li>{@code Take} the instance's row from its former owner, and {@code Open} the stored offset.
+ *   <li>{@code Offer} events to the handler, or {@code Park} them. At each poll, {@code Inspect}
+ *       the store. After an unknown outcome or new {@link Orders}, such as a reset, open it again.
+ *   <li>Store a last report. If the number of instances changes, {@code HandOver} the offset.
+ * </ol>
+ *
  * @param instances the number of instances, which decides the slices of this one
  * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}
  * @param storesOffsets see {@link ProgressStore#storesOffsets}
@@ -164,6 +173,7 @@ record InstanceMachine(
         reports =
             isFinal(failed.report()) ? ReportSchedule.OFF : reports.failed(settings, effects::add);
       } else {
+        // All other inputs are results of the step in flight.
         Effect.Step step = ((Busy) phase).step();
         phase = new Idle();
         completed(step, input);
@@ -201,6 +211,10 @@ record InstanceMachine(
       }
     }
 
+    /**
+     * Clears an old failure from the status if no event waits, and the feed is <em>steady</em>: it
+     * has been open without a complaint for so long that it would have failed again by now.
+     */
     private void inspected() {
       phase = new Idle();
       isInspectionDue = false; // Otherwise slow inspections would leave no turn to events.
@@ -369,6 +383,7 @@ record InstanceMachine(
       } else {
         shrink(events);
       }
+      // A batch with a bad event needs no backoff: its events are now offered one by one.
       if (!refused.isTheirFault() || Backlog.isSingle(events)) {
         fail("go on", Backlog.describe(events) + ": " + refused.error());
       }

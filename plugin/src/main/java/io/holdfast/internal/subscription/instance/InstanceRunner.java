@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
@@ -78,10 +79,8 @@ public final class InstanceRunner {
 
     @Override
     public void ended(Optional<Throwable> failure) {
-      whileOpen(
-          () ->
-              accept(
-                  new InstanceInput.FeedEnded(failure.map(Stages::unwrap).map(FailureText::of))));
+      Optional<Throwable> cause = failure.map(Stages::unwrap);
+      whileOpen(() -> accept(new InstanceInput.FeedEnded(cause.map(FailureText::of))));
     }
 
     private void whileOpen(Runnable action) {
@@ -97,7 +96,6 @@ public final class InstanceRunner {
   /**
    * Starts an instance.
    *
-   * @param replay replays parked events
    * @param onEnd gets true if the number of instances has changed, and another runner should follow
    */
   public InstanceRunner(
@@ -347,11 +345,8 @@ public final class InstanceRunner {
 
   /** The events after an offset that are stored now; empty if another build has to say that. */
   private CompletionStage<Optional<EventsAhead>> ahead(FeedOffset offset) {
-    RangeReads reads =
-        new RangeReads(
-            local,
-            local.selection(local.definition()),
-            InstanceSlices.slicesOf(number, machine.instances()));
+    SliceRange slices = InstanceSlices.slicesOf(number, machine.instances());
+    RangeReads reads = new RangeReads(local, local.selection(local.definition()), slices);
     return EventsAhead.read(reads, offset)
         .thenCompose(
             events ->

@@ -7,9 +7,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that an instance remembers. Immutable.
+ * All that the {@link InstanceMachine} remembers between two inputs. The {@link Phase} and the
+ * {@link Reading} change separately: the feed may break while the handler is busy. Immutable.
  *
- * @param wanted the latest orders; null until the instance's row is taken
+ * @param wanted the subscription's definition as last read; null until the instance's row is taken
  * @param followed the orders that it acts on. They change only between two steps
  * @param maxEvents the most events of the next batch
  * @param movedAt when the offset last moved, or the instance last tried to move it on
@@ -33,11 +34,7 @@ record InstanceState(
   /** Nothing is to be done: no event has come, or the instance is paused, or its report is due. */
   record Idle() implements Phase {}
 
-  /**
-   * A step is in flight.
-   *
-   * @param overdueAt when the status begins to name it
-   */
+  /** A step is in flight. From {@code overdueAt} on, the status says that it hangs. */
   record Busy(Effect.Step step, Instant overdueAt) implements Phase {}
 
   /** The backoff after a failure. */

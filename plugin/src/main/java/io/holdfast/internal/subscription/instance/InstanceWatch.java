@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Shows an instance's state in meters, problems and the log. Used on the event loop only. */
+/**
+ * Shows an instance's state in meters, health problems and the log. It decides nothing. The {@link
+ * InstanceRunner} passes each input to {@link #saw}, on the event loop.
+ */
 final class InstanceWatch {
   private static final Logger LOG = LoggerFactory.getLogger(InstanceWatch.class);
 
@@ -31,11 +34,11 @@ final class InstanceWatch {
   private final int number;
 
   /** The time of the event at hand or of the last one, or when there was last nothing to do. */
-  private Instant reached;
+  private Instant lagSince;
 
   private boolean hasOpened;
-  private boolean hasNewEvents;
-  private boolean hasPassedEvents;
+  private boolean wasOfferedSinceLook;
+  private boolean hasPassedSinceLook;
   private Instant lastMove;
   private boolean isStandstillLogged;
   private Instant quietUntil = Instant.MIN;
@@ -44,19 +47,19 @@ final class InstanceWatch {
   InstanceWatch(LocalSubscription local, int number, Instant now) {
     this.local = local;
     this.number = number;
-    this.reached = now;
+    this.lagSince = now;
     this.lastMove = now;
   }
 
   void offered(Delivery first) {
-    hasNewEvents = true;
+    wasOfferedSinceLook = true;
     if (first instanceof Delivery.Given given) {
-      reached = Instant.ofEpochMilli(given.event().event().timestamp());
+      lagSince = Instant.ofEpochMilli(given.event().event().timestamp());
     }
   }
 
   void saw(InstanceInput input, InstanceState before, Instant now) {
-    hasPassedEvents |= input instanceof InstanceInput.Passed;
+    hasPassedSinceLook |= input instanceof InstanceInput.Passed;
     if (input == InstanceInput.Signal.SUPERSEDED) {
       warn("was started elsewhere too, and stops here");
     } else if (input instanceof InstanceInput.NotReported failed
@@ -72,6 +75,7 @@ final class InstanceWatch {
       hasOpened = true;
     } else if (input instanceof InstanceInput.MustPark parking) {
       ParkedEvent row = parking.row().orElse(null);
+      // An event without attempts has not failed. It only waits, for example behind another one.
       if (row != null && row.attempts() != 0) {
         local.meters().failed();
         warn(
@@ -88,14 +92,11 @@ final class InstanceWatch {
     local.meters().failed();
     unloggedFailures++;
     if (!now.isBefore(quietUntil)) {
-      warn(
-          "cannot %s yet, and tries again%s: %s"
-              .formatted(
-                  operation,
-                  unloggedFailures == 1
-                      ? ""
-                      : " (failure %s since the last warning)".formatted(unloggedFailures),
-                  error));
+      String count =
+          unloggedFailures == 1
+              ? ""
+              : " (failure %s since the last warning)".formatted(unloggedFailures);
+      warn("cannot %s yet, and tries again%s: %s".formatted(operation, count, error));
       unloggedFailures = 0;
       quietUntil = now.plus(WARNING_INTERVAL);
     }
@@ -105,19 +106,13 @@ final class InstanceWatch {
   void look(InstanceState state, int parked, Instant now) {
     InstanceProgress progress = state.progress();
     boolean isIdle = state.isWaiting() && progress.error() == null;
-    if (isIdle && !hasNewEvents && progress.state() == State.RUNNING) {
-      reached = now;
+    if (isIdle && !wasOfferedSinceLook && progress.state() == State.RUNNING) {
+      lagSince = now;
     }
-    local
-        .meters()
-        .set(
-            number,
-            new SubscriptionMeters.Instance(
-                state.wanted() == null
-                    ? "starting"
-                    : progress.state().name().toLowerCase(Locale.ROOT),
-                reached.isAfter(now) ? Duration.ZERO : Duration.between(reached, now),
-                parked));
+    boolean isStarting = state.wanted() == null;
+    String label = isStarting ? "starting" : progress.state().name().toLowerCase(Locale.ROOT);
+    Duration lag = lagSince.isAfter(now) ? Duration.ZERO : Duration.between(lagSince, now);
+    local.meters().set(number, new SubscriptionMeters.Instance(label, lag, parked));
     if (progress.attempts() >= REPORTED_FAILURES) {
       report(
           Problem.SUBSCRIPTION_FAILING,
@@ -126,22 +121,19 @@ final class InstanceWatch {
     if (parked > 0) {
       report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked);
     }
-    if (isIdle || hasPassedEvents) {
+    if (isIdle || hasPassedSinceLook) {
       lastMove = now;
       isStandstillLogged = false;
     }
-    hasNewEvents = false;
-    hasPassedEvents = false;
+    wasOfferedSinceLook = false;
+    hasPassedSinceLook = false;
     lookAtStandstill(Duration.between(lastMove, now), progress.error());
   }
 
   private void lookAtStandstill(Duration time, @Nullable String error) {
     if (time.compareTo(MAX_STANDSTILL) >= 0) {
-      String problem =
-          "has made no progress for %s minutes: %s"
-              .formatted(
-                  time.toMinutes(),
-                  error == null ? "its offset cannot be stored or handed over" : error);
+      String cause = error == null ? "its offset cannot be stored or handed over" : error;
+      String problem = "has made no progress for %s minutes: %s".formatted(time.toMinutes(), cause);
       report(Problem.SUBSCRIPTION_STUCK, problem);
       if (!isStandstillLogged) {
         warn(problem);

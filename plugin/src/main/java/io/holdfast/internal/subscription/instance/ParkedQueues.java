@@ -25,7 +25,11 @@ import java.util.stream.Collectors;
  * anybody may remove them. So a queue has all versions that may be parked, and the rows are read
  * before a decision depends on one. The instance uses it in one step at a time.
  *
- * <p>Each inspection calls {@link #look}, but only some of these looks list all rows again.
+ * <p>For example, the queue of a stream has 5 and 6, and an operator replays both on another node.
+ * When 7 arrives, {@link #concern} says from memory that it may have to wait. So {@link EventSteps}
+ * calls {@link #ahead}, which finds no rows and empties the queue, and the handler gets 7.
+ *
+ * <p>The instance calls {@link #look} at each poll, but only some looks list all rows again.
  */
 final class ParkedQueues {
   /** A long listing is costly, so one look is skipped for every 200 parked events. */
@@ -51,7 +55,7 @@ final class ParkedQueues {
    */
   private volatile OptionalInt count = OptionalInt.of(0);
 
-  /** The first rows of the streams that are only set aside. */
+  /** By stream, the row of an event that has failed, but is still retried without an operator. */
   private final Map<String, ParkedEvent> retried = new LinkedHashMap<>();
 
   private volatile Optional<ParkedEvent> firstRetried = Optional.empty();
@@ -74,7 +78,7 @@ final class ParkedQueues {
     return firstRetried;
   }
 
-  private void publish() {
+  private void updateStatusFields() {
     firstRetried = retried.values().stream().findFirst();
     int aside =
         retried.keySet().stream()
@@ -121,7 +125,7 @@ final class ParkedQueues {
                   found.isEmpty()
                       ? LOOKS_AFTER_TOMBSTONES
                       : all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
-              publish();
+              updateStatusFields();
               return found;
             });
   }
@@ -139,7 +143,7 @@ final class ParkedQueues {
     if (added.add(row.generation()) && count.isPresent()) {
       count = OptionalInt.of(count.getAsInt() + 1);
     }
-    publish();
+    updateStatusFields();
     return rows.park(row);
   }
 
@@ -179,8 +183,7 @@ final class ParkedQueues {
     String stream = event.streamId();
     NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
     long from = count.isEmpty() ? 1 : queue.first();
-    // Usually the first remembered version is still parked. Otherwise search on, and prune the
-    // queue.
+    // Usually the first remembered version is still parked. If not, search on and prune the queue.
     return rows.ofStream(stream, from, from)
         .thenCompose(
             found ->

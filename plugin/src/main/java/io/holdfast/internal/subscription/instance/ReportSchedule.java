@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * report of an idle instance names the node's {@link Pulse}, which then beats in its place. There
  * is one write at a time.
  *
+ * <p>{@link InstanceMachine} calls {@link #next} after each input. By default, an instance that
+ * handles 3 events reports them after 1 s (mode {@code EVENTS}). After 5 s more ({@code HEARTBEAT})
+ * it reports that it is idle. From then on it only beats ({@code PULSE}), and writes once an hour.
+ *
  * @param stored the last report that is known to be stored
  * @param count the failed writes in a row, or the beats since the last write
  */
@@ -27,7 +31,7 @@ record ReportSchedule(
   static final ReportSchedule FIRST = new ReportSchedule(Mode.WRITTEN, null, Optional.empty(), 0);
 
   /** An idle instance learns after this many beats that it was replaced. */
-  private static final int BEATS_PER_CHECK = 3;
+  private static final int BEATS_PER_OWNER_CHECK = 3;
 
   /** The thing that the next write waits for. */
   enum Mode {
@@ -63,10 +67,12 @@ record ReportSchedule(
     }
     boolean isIdle = isWaiting && now.error() == null && now.equals(stored);
     boolean mayBeat = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
-    if (isTimerDue && !(mayBeat && mode == Mode.PULSE)) {
+    boolean isBeatEnough = mayBeat && mode == Mode.PULSE;
+    if (isTimerDue && !isBeatEnough) {
       return write(now, isIdle, effects);
     } else if (isTimerDue) {
-      effects.accept(new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_CHECK == 0));
+      effects.accept(
+          new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_OWNER_CHECK == 0));
     }
     Mode next =
         now.events() > stored.events() ? Mode.EVENTS : mayBeat ? Mode.PULSE : Mode.HEARTBEAT;

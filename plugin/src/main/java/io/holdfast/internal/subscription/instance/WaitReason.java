@@ -17,6 +17,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Why an event is parked, or must be. A row stores only whether its event has failed. The other
  * reasons follow from the row's place in its stream, and from the builds that are awaited now.
+ *
+ * <p>For example, event 5 has {@link Failed}, and 6 is {@link Behind} it in the <em>queue</em> of
+ * their stream. An operator discards 5. Now 6 is first, and has no reason to wait any more.
  */
 public sealed interface WaitReason {
   /** The text for people, in the event's row. */

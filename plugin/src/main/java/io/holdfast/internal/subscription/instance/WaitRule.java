@@ -22,11 +22,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
   /** Under {@code parkStream}, the other streams wait for no more backoff than this. */
   private static final Duration MAX_HOLD = Duration.ofSeconds(1);
 
-  /**
-   * The first parked event of a stream.
-   *
-   * @param reason empty if it is due
-   */
+  /** The first parked event of a stream. Without a reason to wait, it is due for a replay. */
   record First(ParkedEvent row, Optional<WaitReason> reason) {}
 
   sealed interface Decision {}
@@ -41,9 +37,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
   /** The instance tries again after a backoff. */
   record Hold(String cause) implements Decision {}
 
-  /**
-   * @param ahead empty if no event that must come before this one is parked
-   */
+  /** Decides about a new event, given the parked event that must come before it, if any. */
   Decision atArrival(Delivery event, Optional<First> ahead) {
     if (ahead.isEmpty()) {
       return event instanceof Delivery.Deferred deferred
@@ -67,7 +61,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
                 .formatted(first.version(), first.streamId(), policy));
   }
 
-  /** A rollback is no failure, so it parks under every policy. */
+  /** An event that waits for a newer build has not failed, so it is parked under every policy. */
   private Decision defer(WaitReason reason, String cause) {
     return hasRoomUnder(policy.maxParked() == 0 ? FailurePolicy.parkStream() : policy)
         ? new Park(reason)
@@ -75,7 +69,9 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
   }
 
   /**
-   * @param attempts the failures that count against the event, with this one
+   * Decides after a failure, which {@code attempts} includes. Under {@code parkStream}, the default
+   * backoffs of 200 and 400 ms hold the instance up. Another 800 ms would exceed {@link #MAX_HOLD},
+   * so the third failure stores the event as {@code Retried}, and the other streams go on.
    */
   Decision afterFailure(Blame blame, int attempts, String error) {
     if (blame == Blame.OUTAGE || !hasRoomUnder(policy)) {

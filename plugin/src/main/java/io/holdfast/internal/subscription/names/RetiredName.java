@@ -23,11 +23,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The rows of a name that has a {@link Retirement}.
+ * The rows of a subscription that {@link SubscriptionNames} has marked for deletion or renaming.
  *
  * <p>Another caller may finish the work at any time, and the name may then be in use again. So each
  * change is made in three steps: read the row, {@link #confirm} the mark, and change just the row
- * that was read. However late that arrives, it meets no row of a later subscription.
+ * that was read. However late that arrives, it meets no row of a later subscription. For example, a
+ * delayed removal of instance 0 names the owner that it has read, and the new row has another.
  */
 record RetiredName(
     SubscriptionStore store, Clocks clocks, String name, Subscription row, Retirement mark) {

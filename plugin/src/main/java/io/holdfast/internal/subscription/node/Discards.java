@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives parked events up. A {@code LedgerStore} has its own list of them, which a restore may bring
- * back. Each listed event that has no row any more is replayed, unless the event is marked here as
- * discarded. Thread-safe.
+ * Gives parked events up for an operator, by removing their rows in Cassandra. Thread-safe.
+ *
+ * <p>A read model in SQL also lists its parked events in its own database, the <em>ledger</em>. If
+ * that lists event 7 and there is no row, either a restore has undone the replay of 7, or 7 was
+ * discarded. So a discard first stores a <em>mark</em>. {@code ParkedCopies} drops a marked event
+ * from the ledger, and has any other one replayed.
  */
 public record Discards(ParkedRows rows) {
   /** Marks are rows of parked events, in a partition that no instance has. */

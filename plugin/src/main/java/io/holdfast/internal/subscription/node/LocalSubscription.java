@@ -35,6 +35,9 @@ import org.apache.pekko.Done;
 /**
  * The state that the parts of a subscription share on one node: the definition as last read, and
  * the work that calls the handler. Thread-safe.
+ *
+ * <p>The <em>definition</em> is the subscription's row in Cassandra. Instances and replays enclose
+ * their work in {@link #begin} and {@link #end}, so that {@link #close} can stop it and wait.
  */
 public final class LocalSubscription {
   private final SubscriptionNode node;

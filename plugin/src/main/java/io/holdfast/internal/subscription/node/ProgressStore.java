@@ -27,7 +27,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Where a subscription's progress is stored, and how its handler is called. Nothing else tells the
- * kinds of handlers apart. Thread-safe; every failure comes in the stage.
+ * kinds of handlers apart. Thread-safe; every failure comes in the stage. Offsets are in Cassandra
+ * ({@code ReportedProgress}), in the handler's own database ({@code TransactionalProgress}), or
+ * beside a read model in SQL ({@code LedgerProgress}). A <em>row</em> is a parked event in
+ * Cassandra.
  */
 public interface ProgressStore {
   /**

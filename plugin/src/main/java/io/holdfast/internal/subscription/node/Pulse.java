@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sign of life that all idle instances of a node share. The row of such an instance names the
  * pulse, and counts as reported whenever the pulse beats. Thread-safe.
+ *
+ * <p>So 50 idle instances cost one plain write in place of 50 conditional ones. If one of them ends
+ * without a last report, further beats would keep it looking alive. So {@link #end} changes the id.
  */
 public final class Pulse {
   /** A row stays for this many heartbeat intervals. Its reports are outdated after three. */

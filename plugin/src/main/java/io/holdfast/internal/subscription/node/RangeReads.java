@@ -15,13 +15,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** Reads the events that a selection has in a range of slices. */
+/**
+ * Reads the feed for a range of slices, usually the streams of one instance. It reads with the
+ * widest filter of the {@link Selection}, which then sorts out the events for this node's build.
+ */
 public record RangeReads(LocalSubscription local, Selection selection, SliceRange slices) {
-  /**
-   * Reads all events after an offset, until {@link LocalSubscription#confirm} says no.
-   *
-   * @return stops reading
-   */
+  /** Reads until the returned action is run, or {@link LocalSubscription#confirm} says no. */
   public Runnable follow(FeedOffset from, FeedReader.Follower follower) {
     Optional<FeedFilter> filter = narrowed();
     if (filter.isEmpty()) {

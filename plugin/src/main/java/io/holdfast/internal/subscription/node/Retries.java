@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * The failures of events that are set aside and still get their attempts. They are counted in
- * memory, because each new row would cost a tombstone. Another node continues with the number in
- * the row. Thread-safe.
+ * Counts the failures of events that are <em>set aside</em>: stored like parked ones, so that other
+ * streams go on, but still retried. They are counted in memory, because each new row would cost a
+ * tombstone. Another node continues with the number in the row, where -3 means 3 failures. The key
+ * is the row's id, its {@code generation}. Thread-safe.
  */
 public final class Retries {
   private static final int MAX_EVENTS = 100_000;

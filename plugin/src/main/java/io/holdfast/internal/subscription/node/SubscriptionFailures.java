@@ -18,11 +18,6 @@ public final class SubscriptionFailures {
 
   private SubscriptionFailures() {}
 
-  private static RejectedException rejected(String subscription, Throwable wrong) {
-    return new RejectedException(
-        ALL_STREAMS, "subscription '%s': %s".formatted(subscription, wrong.getMessage()), wrong);
-  }
-
   public static UnavailableException notStarted(String subscription, Throwable cause) {
     return new UnavailableException(
         ALL_STREAMS,
@@ -31,11 +26,7 @@ public final class SubscriptionFailures {
         cause);
   }
 
-  /**
-   * Converts the failure of an operation.
-   *
-   * @param isChange whether the operation writes, so that it may have taken effect
-   */
+  /** Only an operation that writes, a change, can have an unknown outcome. */
   public static EventStoreException of(String subscription, Throwable cause, boolean isChange) {
     if (cause instanceof EventStoreException known) {
       return known;
@@ -43,7 +34,11 @@ public final class SubscriptionFailures {
 
     String message = "subscription '%s': %s".formatted(subscription, cause);
     return switch (FailureKind.of(cause)) {
-      case INVALID_INPUT -> rejected(subscription, cause);
+      case INVALID_INPUT ->
+          new RejectedException(
+              ALL_STREAMS,
+              "subscription '%s': %s".formatted(subscription, cause.getMessage()),
+              cause);
       case DAMAGE ->
           new DamagedDataException(
               DamageException.in(cause).flatMap(DamageException::persistenceId).orElse(ALL_STREAMS),

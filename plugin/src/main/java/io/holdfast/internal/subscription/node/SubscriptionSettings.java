@@ -49,11 +49,7 @@ public record SubscriptionSettings(
     return heartbeatInterval.multipliedBy(IDLE_HEARTBEATS);
   }
 
-  /**
-   * The backoff after consecutive failures.
-   *
-   * @param failures the number of failures, from 1
-   */
+  /** The backoff after one or more consecutive failures. */
   public Duration backoff(int failures) {
     return new Backoff(minBackoff, maxBackoff).after(failures);
   }

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
@@ -27,15 +28,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Calls a {@link TransactionalFeedHandler}, so that a parked event takes effect once. Thread-safe.
+ * Calls a {@link TransactionalFeedHandler} for {@link TransactionalProgress}, so that a parked
+ * event takes effect once. Callers see the offsets without receipts. Thread-safe.
  *
- * <p>The handler's database and the event's rows cannot change together. So the transaction adds a
- * {@link Receipt} to the offset, and nobody replaces such an offset before the rows are removed.
- * After a crash in between, the next caller finds the receipt, and removes them. Callers see the
- * offsets without receipts.
+ * <p>A parked event has rows in Cassandra, which cannot change together with the handler's
+ * database. So the transaction adds a {@link Receipt} to the offset, and nobody replaces such an
+ * offset before the rows are removed. That also holds after a crash, and in this race:
+ *
+ * <ol>
+ *   <li>Node A replays event 7, and changes the offset from X to "X with a receipt for 7".
+ *   <li>The instance on node B tries to go from X to Y. The handler refuses, since X is not stored.
+ *   <li>B reads the offset, sees that only the receipt is new, removes the rows of 7, and retries.
+ * </ol>
  */
 final class HandlerTransactions {
   /** A replay gives up if an instance on another node is faster this often. */
@@ -43,6 +51,7 @@ final class HandlerTransactions {
 
   private final LocalSubscription local;
   private final TransactionalFeedHandler handler;
+  private final HandlerCalls calls;
   private final boolean allowsOverlap;
 
   /** The offsets as they were last seen, with their receipts. */
@@ -55,6 +64,7 @@ final class HandlerTransactions {
       LocalSubscription local, TransactionalFeedHandler handler, boolean allowsOverlap) {
     this.local = local;
     this.handler = handler;
+    this.calls = local.handling().calls();
     this.allowsOverlap = allowsOverlap;
   }
 
@@ -63,9 +73,7 @@ final class HandlerTransactions {
   }
 
   private CompletionStage<Optional<String>> readStored(int instance) {
-    return local
-        .handling()
-        .calls()
+    return calls
         .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
         .thenApply(text -> remember(instance, text));
   }
@@ -77,9 +85,7 @@ final class HandlerTransactions {
 
   private CompletionStage<Void> call(
       int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
-    return local
-        .handling()
-        .calls()
+    return calls
         .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
         .thenRun(() -> change.ifPresent(made -> remember(instance, Optional.of(made.after()))));
   }
@@ -107,15 +113,12 @@ final class HandlerTransactions {
     }
     ParkedRows rows = local.parked(local.definition());
     List<ParkedEvent> found = new ArrayList<>();
+    Predicate<ParkedEvent> isNamed =
+        row -> receipt.part().isEmpty() || row.part().equals(receipt.part());
     return rows.ofStream(receipt.stream(), receipt.version(), receipt.version())
+        .thenApply(events -> events.stream().filter(isNamed).toList())
         .thenCompose(
-            events ->
-                Stages.oneByOne(
-                    events.stream()
-                        .filter(
-                            row -> receipt.part().isEmpty() || row.part().equals(receipt.part()))
-                        .toList(),
-                    row -> rows.rowsOf(row).thenAccept(found::addAll)))
+            named -> Stages.oneByOne(named, row -> rows.rowsOf(row).thenAccept(found::addAll)))
         .thenCompose(read -> found.isEmpty() ? completedFuture(text) : readStored(instance))
         .thenCompose(
             now ->
@@ -132,11 +135,7 @@ final class HandlerTransactions {
         .whenComplete((done, failure) -> over.complete(true));
   }
 
-  /**
-   * Replaces an offset.
-   *
-   * @param receipt if the event has rows. They are removed after the commit
-   */
+  /** Replaces an offset. If a receipt names a parked event, removes its rows after the commit. */
   CompletionStage<Void> commit(
       OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
     return replace(change, made -> call(change.instance(), events, Optional.of(made)), receipt);
@@ -166,6 +165,7 @@ final class HandlerTransactions {
     return inTurn(
             instance,
             () -> {
+              // The handler compares whole strings, so put back the receipt that the caller lacks.
               Optional<String> last = seen.getOrDefault(instance, Optional.empty());
               Optional<String> before =
                   Receipt.without(last).equals(change.before()) ? last : change.before();
@@ -216,18 +216,22 @@ final class HandlerTransactions {
     Subscription definition = local.definition();
     int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
     return withOffset
-        ? inTurn(instance, () -> replayNoted(definition, instance, event, parts, MAX_RACES))
+        ? inTurn(instance, () -> replayWithReceipt(definition, instance, event, parts, MAX_RACES))
         : whileParked(instance, event, text -> call(instance, parts, Optional.empty()));
   }
 
   /** Applies the event and notes a receipt. Tries again if the offset has moved meanwhile. */
-  private CompletionStage<Void> replayNoted(
-      Subscription definition, int instance, ParkedEvent event, List<FeedEvent> parts, int races) {
+  private CompletionStage<Void> replayWithReceipt(
+      Subscription definition,
+      int instance,
+      ParkedEvent event,
+      List<FeedEvent> parts,
+      int racesLeft) {
     return whileParked(
         instance,
         event,
         text -> {
-          if (races == 0 || OffsetText.parse(text).of(definition, instance).isEmpty()) {
+          if (racesLeft == 0 || OffsetText.parse(text).of(definition, instance).isEmpty()) {
             throw new OutageException(
                 "the offset of instance %s keeps changing; pause the subscription, and replay again"
                     .formatted(instance),
@@ -249,8 +253,8 @@ final class HandlerTransactions {
                               now ->
                                   now.equals(text)
                                       ? failedFuture(failure)
-                                      : replayNoted(
-                                          definition, instance, event, parts, races - 1)));
+                                      : replayWithReceipt(
+                                          definition, instance, event, parts, racesLeft - 1)));
         });
   }
 

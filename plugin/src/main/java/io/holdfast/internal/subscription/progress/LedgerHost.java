@@ -22,7 +22,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Answers the questions of a {@link LedgerStore} about its subscription. */
+/**
+ * Gives a read model in SQL, a {@link LedgerStore}, access to its subscription in Cassandra. Within
+ * its transaction, a rebuild gets the new offsets from {@link #beginnings}. It then calls {@link
+ * #rebuilding}, which removes Cassandra's rows of the parked events that the rebuild forgets.
+ */
 record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
   @Override
   public CompletionStage<List<String>> beginnings(Optional<FeedOffset> from) {
@@ -30,15 +34,12 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
         .read()
         .thenCompose(
             now -> {
-              requireSteady(now, now.instances());
+              requireNoRescaling(now, now.instances());
               return local
                   .events()
                   .findOffset(from.orElse(now.beginning()))
-                  .thenApply(
-                      begin ->
-                          OffsetText.divided(begin, now.instances()).stream()
-                              .map(OffsetText::text)
-                              .toList());
+                  .thenApply(begin -> OffsetText.divided(begin, now.instances()))
+                  .thenApply(offsets -> offsets.stream().map(OffsetText::text).toList());
             });
   }
 
@@ -48,7 +49,7 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
         .read()
         .thenCompose(
             now -> {
-              requireSteady(now, instances);
+              requireNoRescaling(now, instances);
               ParkedRows rows = local.parked(now);
               return Stages.oneByOne(
                   new TreeMap<>(parked).entrySet(),
@@ -85,7 +86,7 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
         .thenCompose(rows::removeRows);
   }
 
-  private void requireSteady(Subscription now, int instances) {
+  private void requireNoRescaling(Subscription now, int instances) {
     if (now.isRescaling() || now.instances() != instances) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,

@@ -32,16 +32,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The progress in a {@link LedgerStore}.
+ * The progress of a read model in SQL. Its <em>ledger</em>, the {@link LedgerStore}, has the
+ * offsets, the parked events and the last handled version of each stream.
  *
- * <p>A restore may undo a change of the number of instances, or a part of it. The stored offsets
- * then belong to other slices. Such an instance begins again where the subscription began, which is
- * safe because the ledger leaves out the events that it has.
+ * <p>A restore may undo a <em>handover</em>, a change of the number of instances, or a part of it.
+ * For example, 4 instances run, and a backup brings back the offsets of 2, which belong to other
+ * slices. Each instance then begins again where the subscription began. That is safe, because the
+ * ledger leaves out the events that it has.
  */
 final class LedgerProgress implements ProgressStore {
   /** A pool may wait much longer for a database that is down. */
@@ -75,7 +79,7 @@ final class LedgerProgress implements ProgressStore {
     ledger.meet(witnesses);
   }
 
-  /** A request to resume counts only for tables that the ledger has seen before it. */
+  /** {@code resume()} confirms a restore only if the ledger has seen the new tables before it. */
   @Override
   public CompletionStage<Void> beforeResume() {
     CompletableFuture<Void> seen = new CompletableFuture<>();
@@ -92,6 +96,11 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public boolean listsParked() {
     return true;
+  }
+
+  /** Needs no turn, because the database's locks keep the transactions apart. */
+  private CompletionStage<Object> write(Callable<CompletionStage<?>> transaction) {
+    return calls.<Object>call(Turn.NONE, transaction);
   }
 
   private static Optional<String> text(Contents contents, int instance) {
@@ -168,9 +177,7 @@ final class LedgerProgress implements ProgressStore {
         return chain.commit(
             events,
             offset,
-            change ->
-                calls.<Object>call(
-                    Turn.NONE, () -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
+            change -> write(() -> ledger.handle(new FeedBatch(events, Optional.of(change)))));
       }
 
       @Override
@@ -192,9 +199,7 @@ final class LedgerProgress implements ProgressStore {
         return chain.commit(
             List.of(),
             event.offset(),
-            change ->
-                calls.<Object>call(
-                    Turn.NONE, () -> ledger.park(change, event.streamId(), event.version())));
+            change -> write(() -> ledger.park(change, event.streamId(), event.version())));
       }
     };
   }
@@ -212,9 +217,7 @@ final class LedgerProgress implements ProgressStore {
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     int instances = local.definition().instances();
-    return calls
-        .<Object>call(
-            Turn.NONE,
+    return write(
             () ->
                 isRetry
                     ? ledger.retry(instances, event.streamId(), event.version(), parts)
@@ -269,12 +272,8 @@ final class LedgerProgress implements ProgressStore {
               if (!now.isHandoverOf(old)) {
                 return completedFuture(Optional.empty());
               }
-              return calls
-                  .<Object>call(
-                      Turn.NONE,
-                      () ->
-                          ledger.replaceOffsets(
-                              contents.offsets(), firstOffsets(contents, old, finals)))
+              Map<Integer, String> before = contents.offsets();
+              return write(() -> ledger.replaceOffsets(before, firstOffsets(contents, old, finals)))
                   .thenApply(done -> Optional.of(old.beginning()));
             });
   }
@@ -289,19 +288,17 @@ final class LedgerProgress implements ProgressStore {
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
     divided.forEach(first -> firsts.put(firsts.size(), first.text()));
-    boolean isIntact =
-        contents.offsets().entrySet().containsAll(firsts.entrySet())
-            || IntStream.range(0, old.instances())
-                .allMatch(
-                    instance -> {
-                      OffsetText found = OffsetText.parse(text(contents, instance));
-                      return found.instances() == OffsetText.NONE
-                          && found
-                              .offset()
-                              .orElseGet(() -> old.beginningOf(instance))
-                              .equals(finals.get(instance));
-                    });
-    if (!isIntact) {
+    IntPredicate isFrozenAtFinal =
+        instance -> {
+          OffsetText found = OffsetText.parse(text(contents, instance));
+          return found.instances() == OffsetText.NONE
+              && found
+                  .offset()
+                  .orElseGet(() -> old.beginningOf(instance))
+                  .equals(finals.get(instance));
+        };
+    boolean isDivided = contents.offsets().entrySet().containsAll(firsts.entrySet());
+    if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
       firsts.replaceAll(
           (instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
     }

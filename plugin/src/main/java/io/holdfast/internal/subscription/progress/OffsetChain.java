@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * committed one meanwhile. So the stored offset is read after each failure. Unless it is the old
  * one, the instance must open the store again: even the new one may come from a former owner that
  * has parked the event. If it cannot be read, the database is probably away, and the stage fails.
+ *
+ * <p>The links let a read tell the instance's own commits from a restore. For example, a read
+ * begins at offset 10, while the instance commits 20 and tries 30. Each of these is a valid answer.
+ * An answer of 5 shows that somebody else has changed the database.
  */
 final class OffsetChain {
   /** An offset that this instance has read or tried to store, and the one that it tried next. */
@@ -77,12 +81,12 @@ final class OffsetChain {
     return stored;
   }
 
-  /** The same result, with a failure that quotes no subject's payload. */
+  /** The same result, but a failure's text is withheld if it could quote personal data. */
   <T> CompletionStage<T> discreet(CompletionStage<T> call) {
     return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
   }
 
-  /** Stores another mark of erasures. */
+  /** Commits an offset whose string also names the last erasure that the instance has handled. */
   CompletionStage<ProgressStore.Commit> commit(
       Mark mark,
       int instances,

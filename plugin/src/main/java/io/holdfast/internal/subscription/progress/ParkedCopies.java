@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.node.Discards;
@@ -19,9 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The rows of the events that a {@link LedgerStore} lists as parked. The ledger is the truth: an
- * event that it lists gets a row, unless an operator has discarded the event, and any other row is
- * removed. So a row may be lost at any time.
+ * Keeps the rows of parked events in Cassandra equal to the list in a read model's SQL database,
+ * the <em>ledger</em>. The ledger is the truth: an event that it lists gets a row, unless an
+ * operator has discarded the event, and any other row is removed. So a row may be lost at any time.
+ *
+ * <p>For example, event 7 is replayed, and its row is removed. Then a backup is restored that lists
+ * 7 as parked. The instance opens the ledger again, and {@link #reconcile} gives 7 a new row.
  */
 record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
   private ParkedRows rows() {
@@ -94,15 +98,15 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
   private CompletionStage<Boolean> dropIfMarked(String stream, long version) {
     return new Discards(rows())
         .isMarked(stream, version)
-        .thenCompose(
-            isMarked ->
-                isMarked
-                    ? local
-                        .handling()
-                        .calls()
-                        .<Object>call(Turn.NONE, () -> ledger.replay(stream, version, List.of()))
-                        .thenApply(done -> true)
-                    : completedFuture(false));
+        .thenCompose(isMarked -> isMarked ? drop(stream, version) : completedFuture(false));
+  }
+
+  /** A replay without parts only takes the event off the ledger's list. */
+  private CompletionStage<Boolean> drop(String stream, long version) {
+    HandlerCalls calls = local.handling().calls();
+    return calls
+        .<Object>call(Turn.NONE, () -> ledger.replay(stream, version, List.of()))
+        .thenApply(done -> true);
   }
 
   CompletionStage<Void> unmark(String stream, long version) {

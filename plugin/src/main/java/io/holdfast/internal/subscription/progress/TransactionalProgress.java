@@ -31,7 +31,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The progress of an application's own {@link TransactionalFeedHandler}.
+ * The progress of an application's own {@link TransactionalFeedHandler}. The handler stores one
+ * string for each instance, an {@link OffsetText}, in the same transaction as its effects.
+ *
+ * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings, so that a
+ * late transaction fails its comparison. Then {@link #assign} writes the 4 new ones.
  *
  * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
  *     reads would delay the next transaction
@@ -70,14 +74,12 @@ record TransactionalProgress(
     return true;
   }
 
-  private CompletionStage<Optional<String>> text(int instance) {
-    return transactions.offset(instance);
-  }
-
   private CompletionStage<Optional<String>> sharedText(int instance) {
     return allowsOverlap
-        ? text(instance)
-        : waitingReads.computeIfAbsent(instance, one -> new SharedRead<>(() -> text(one))).get();
+        ? transactions.offset(instance)
+        : waitingReads
+            .computeIfAbsent(instance, one -> new SharedRead<>(() -> transactions.offset(one)))
+            .get();
   }
 
   /** The last handled erasure. It is void for other slices, and on a node without a callback. */
@@ -102,8 +104,9 @@ record TransactionalProgress(
 
   @Override
   public Session session(Subscription definition, int instance) {
-    OffsetChain chain = new OffsetChain(instance, () -> text(instance));
-    SharedRead<Optional<String>> reads = new SharedRead<>(() -> chain.discreet(text(instance)));
+    OffsetChain chain = new OffsetChain(instance, () -> transactions.offset(instance));
+    SharedRead<Optional<String>> reads =
+        new SharedRead<>(() -> chain.discreet(transactions.offset(instance)));
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
@@ -225,9 +228,7 @@ record TransactionalProgress(
         });
   }
 
-  /**
-   * @param foreign replaces an offset that is meant for another number of instances
-   */
+  /** Freezes an offset. If it is for another number of instances, {@code foreign} replaces it. */
   CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, Supplier<OffsetText> foreign) {
     return replaceInHandover(
@@ -266,7 +267,8 @@ record TransactionalProgress(
    */
   private CompletionStage<Optional<OffsetText>> replaceInHandover(
       Subscription old, int instance, UnaryOperator<OffsetText> change) {
-    return text(instance)
+    return transactions
+        .offset(instance)
         .thenCompose(
             before ->
                 local

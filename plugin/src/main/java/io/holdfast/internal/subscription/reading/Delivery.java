@@ -7,7 +7,11 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.FeedPosition;
 
-/** An item that the feed delivers to a subscription. */
+/**
+ * An item that the feed delivers to a subscription. Usually it is one stored event. If an upcaster
+ * splits an event into three <em>parts</em>, there are three items with the same stream and
+ * version, and only the third is {@link #last}.
+ */
 public sealed interface Delivery {
   String streamId();
 

@@ -29,7 +29,11 @@ import scala.util.Failure;
 import scala.util.Success;
 import scala.util.Try;
 
-/** Reads the feed of an event store with Pekko streams. */
+/**
+ * Reads the feed with Pekko streams. The inner lists here are stored events, each with the parts
+ * into which an upcaster has split it. {@link #follow} groups the events that are ready, has the
+ * sieve check each group, and delivers the result when the instance has finished the previous one.
+ */
 public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
@@ -46,7 +50,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   public Runnable follow(
       FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
     Attributes waits = Attributes.none().and(follower);
-    // A confirmation or a message for each event would cost more than many handlers do.
+    // Without groups, the sieve's read and the message would cost more than many handlers do.
     Source<List<List<Delivery>>, NotUsed> sifted =
         failingInTurn(
             grouped(
@@ -103,6 +107,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         .thenAccept(done -> {});
   }
 
+  /** Joins the parts of each event. An unreadable one fails the source, which reopens after it. */
   private static Source<List<Delivery>, NotUsed> events(
       Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
     List<Delivery> parts = new ArrayList<>();
