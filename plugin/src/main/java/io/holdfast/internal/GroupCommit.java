@@ -24,13 +24,11 @@ public final class GroupCommit<E> {
     final CompletableFuture<Void> done = new CompletableFuture<>();
   }
 
-  /**
-   * Measured: with fewer entries, an additional round costs storage more than it saves in waiting.
-   */
+  /** Measured: with fewer entries, a further round costs storage more than it saves in waiting. */
   private static final int MIN_BESIDE_ANOTHER = 50;
 
-  private final int maxOverlapping;
-  private final int maxEntries;
+  private final int maxRoundsInFlight;
+  private final int maxEntriesPerRound;
   private final Function<List<E>, CompletionStage<Void>> request;
   private final Runnable begin = this::begin;
 
@@ -40,15 +38,10 @@ public final class GroupCommit<E> {
   @GuardedBy("this")
   private int inFlight;
 
-  /**
-   * @param maxOverlapping the most rounds in flight at a time
-   * @param maxEntries the most entries in a round
-   * @param request the request that a round sends for its entries
-   */
   public GroupCommit(
       int maxOverlapping, int maxEntries, Function<List<E>, CompletionStage<Void>> request) {
-    this.maxOverlapping = maxOverlapping;
-    this.maxEntries = maxEntries;
+    this.maxRoundsInFlight = maxOverlapping;
+    this.maxEntriesPerRound = maxEntries;
     this.request = request;
   }
 
@@ -61,7 +54,7 @@ public final class GroupCommit<E> {
 
   private synchronized Round<E> enter(E entry) {
     Round<E> last = waiting.peekLast();
-    if (last == null || last.entries.size() == maxEntries) {
+    if (last == null || last.entries.size() == maxEntriesPerRound) {
       last = new Round<>();
       waiting.add(last);
     }
@@ -85,7 +78,7 @@ public final class GroupCommit<E> {
   private boolean mayBegin() {
     return !waiting.isEmpty()
         && (inFlight == 0
-            || (inFlight < maxOverlapping
+            || (inFlight < maxRoundsInFlight
                 && waiting.element().entries.size() >= MIN_BESIDE_ANOTHER));
   }
 

@@ -17,12 +17,7 @@ import java.util.function.Supplier;
  * @param executor begins the reads after the first one
  */
 public record Polling(Clocks clocks, Backoff pauses, Duration timeout, Executor executor) {
-  /**
-   * Reads until the result is wanted.
-   *
-   * @param began when the time began
-   * @return the result of the last read, also if the time is over
-   */
+  /** Returns the wanted result, or the last one when the timeout since {@code began} is over. */
   public <T> CompletionStage<T> until(
       Moment began, Supplier<CompletionStage<T>> read, Predicate<T> isWanted) {
     return until(began, read, isWanted, 1);

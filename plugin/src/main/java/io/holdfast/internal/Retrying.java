@@ -14,12 +14,7 @@ import java.util.function.Supplier;
 public record Retrying(Clocks clocks, Backoff backoff) {
   /** Decides after each failure. It is called for one failure at a time. */
   public interface Rule {
-    /**
-     * Whether to try again. An exception becomes the failure of the result.
-     *
-     * @param failures their number until now, from 1
-     * @param failure without a wrapper
-     */
+    /** Gets the number of failures so far, and the last one unwrapped. A throw fails the result. */
     boolean retries(int failures, Throwable failure);
   }
 

@@ -34,11 +34,7 @@ public final class Stages {
         : failure;
   }
 
-  /**
-   * Completes a future as a stage has ended.
-   *
-   * @param failure {@code null} if the stage has a value. The future fails without its wrapper
-   */
+  /** Completes a future with the value, or with the {@linkplain #unwrap unwrapped} failure. */
   public static <T> void complete(
       CompletableFuture<T> future, @Nullable T value, @Nullable Throwable failure) {
     if (failure == null) {
@@ -53,11 +49,7 @@ public final class Stages {
     return translated(stage, failure -> failure);
   }
 
-  /**
-   * The same result as the stage has, with another failure.
-   *
-   * @param translation takes and returns failures without a wrapper
-   */
+  /** The stage's result, but its failure is {@linkplain #unwrap unwrapped} and then translated. */
   public static <T> CompletableFuture<T> translated(
       CompletionStage<T> stage, UnaryOperator<Throwable> translation) {
     CompletableFuture<T> result = new CompletableFuture<>();
@@ -83,9 +75,7 @@ public final class Stages {
                 : failure);
   }
 
-  /**
-   * Fails the future with a {@link TimeoutException}, on the executor, unless it is done in time.
-   */
+  /** Fails the future with a {@link TimeoutException}, on the executor, if it is late. */
   public static <T> CompletableFuture<T> limited(
       Duration limit, CompletableFuture<T> future, Executor executor) {
     return unlessDone(
@@ -130,9 +120,7 @@ public final class Stages {
     return all(stages, stage -> stage);
   }
 
-  /**
-   * Begins a step for each item at once, and waits for {@linkplain #all(Collection) all} of them.
-   */
+  /** Begins a step for each item at once, and waits for {@linkplain #all(Collection) all}. */
   public static <T> CompletableFuture<Void> all(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     return CompletableFuture.allOf(

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 public class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The possible effect of a failed operation. */
   public enum Effect {
     /** Nothing was stored, and nothing will be. */
     NONE,
@@ -43,9 +42,7 @@ public class StorageException extends RuntimeException {
     return of(failure, Effect.NONE);
   }
 
-  /**
-   * The failure of a step that is harmless in itself, but leaves it unknown whether the rest holds.
-   */
+  /** The failure of a step that is harmless in itself, but leaves open whether the rest holds. */
   public static StorageException ofUnknownEffect(Throwable failure) {
     return of(failure, Effect.UNKNOWN);
   }

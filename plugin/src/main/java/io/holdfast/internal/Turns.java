@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A job may end while it is being started, and so may the one after it, as when the driver has
  * no connection. So the outermost call on a thread starts the waiting jobs, in a loop instead of by
  * recursion.
+ *
+ * <p>A caller {@linkplain #add adds} each job, and {@linkplain #end ends} it. With a limit of 2,
+ * jobs A and B have their turn at once, and C waits. The thread that ends A starts C.
  */
 public final class Turns<J> {
   private final int maxInFlight;
@@ -27,9 +30,8 @@ public final class Turns<J> {
   @GuardedBy("this")
   private final Set<J> waiting = new LinkedHashSet<>();
 
-  /** The threads that are starting waiting jobs. */
   @GuardedBy("this")
-  private final Set<Thread> starters = new HashSet<>();
+  private final Set<Thread> startingThreads = new HashSet<>();
 
   /**
    * Begins without jobs.
@@ -49,7 +51,7 @@ public final class Turns<J> {
   }
 
   private synchronized boolean awaitsStart() {
-    return startsInOrder && !starters.isEmpty();
+    return startsInOrder && !startingThreads.isEmpty();
   }
 
   /** Returns true if the job has its turn at once. Then the caller must start it. */
@@ -71,7 +73,7 @@ public final class Turns<J> {
       if (!hasEnded
           || waiting.isEmpty()
           || awaitsStart()
-          || !starters.add(Thread.currentThread())) {
+          || !startingThreads.add(Thread.currentThread())) {
         return;
       }
     }
@@ -85,7 +87,7 @@ public final class Turns<J> {
   }
 
   private synchronized void endStarting() {
-    starters.remove(Thread.currentThread());
+    startingThreads.remove(Thread.currentThread());
   }
 
   private synchronized @Nullable J takeNext() {

@@ -72,17 +72,8 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
    * holdfast.health-check.timeout}, and never fails.
    */
   public CompletionStage<Optional<String>> problem() {
-    CompletableFuture<Void> answered = new CompletableFuture<>();
-    probe()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                lastAnswer = clocks.now();
-                answered.complete(null);
-              } else {
-                answered.completeExceptionally(Stages.unwrap(failure));
-              }
-            });
+    CompletableFuture<Void> answered =
+        Stages.unwrapped(probe().thenRun(() -> lastAnswer = clocks.now()));
     return Stages.limited(settings.timeout(), answered, SharedThreads.workers())
         .handle((done, failure) -> failure == null ? noProblem() : problemOf(failure));
   }
@@ -96,10 +87,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
     return measurements.recentProblems();
   }
 
-  /**
-   * Reads from all stores that are in use. Before any store is in use, reads from the default
-   * store.
-   */
+  /** Reads from all stores that are in use, or else from the default store. */
   private CompletionStage<Void> probe() {
     try {
       List<CassandraStorage> used = CassandraStorage.inUse(system);

@@ -96,7 +96,6 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
         context(), storage(system, store), store, Section.at(config, path), Clocks.of(clock));
   }
 
-  /** The storage of a store. */
   CassandraStorage storage(ActorSystem system, String store) {
     return CassandraStorage.of(system, store);
   }

@@ -22,9 +22,7 @@ final class AesGcmCipher {
 
   private AesGcmCipher() {}
 
-  /**
-   * @param header data that is authenticated but not encrypted
-   */
+  /** The header is authenticated, but not encrypted. */
   static byte[] encrypt(byte[] dataKey, byte[] header, byte[] plaintext)
       throws GeneralSecurityException {
     Mac mac = hmac(derive(dataKey, "holdfast aes-gcm nonce"));
@@ -36,11 +34,7 @@ final class AesGcmCipher {
     return output;
   }
 
-  /**
-   * @param header data that is authenticated but not encrypted
-   * @throws GeneralSecurityException if the key, the header or the bytes differ from those of the
-   *     encryption
-   */
+  /** Throws if the key, the header or the bytes differ from those of the encryption. */
   static byte[] decrypt(byte[] dataKey, byte[] header, byte[] encrypted)
       throws GeneralSecurityException {
     if (encrypted.length < NONCE_BYTES + TAG_BYTES) {

@@ -18,10 +18,7 @@ import java.util.List;
 record AesGcmMasterKey(List<Aead> keys) implements MasterKey {
   private static final int KEY_BYTES = 32;
 
-  /**
-   * @param source where the text is from, for messages
-   */
-  static MasterKey parse(String text, String source) {
+  static MasterKey parse(String text, String sourceName) {
     List<Aead> keys = new ArrayList<>();
     for (String key : text.strip().split("\\s+", -1)) {
       try {
@@ -34,7 +31,7 @@ record AesGcmMasterKey(List<Aead> keys) implements MasterKey {
         // The message of the decoder names a character, and never the key.
         throw new IllegalArgumentException(
             "master key %s in %s cannot be used: %s. It must be %s random bytes in base64, as `openssl rand -base64 %s` makes them"
-                .formatted(keys.size() + 1, source, e.getMessage(), KEY_BYTES, KEY_BYTES),
+                .formatted(keys.size() + 1, sourceName, e.getMessage(), KEY_BYTES, KEY_BYTES),
             e);
       }
     }

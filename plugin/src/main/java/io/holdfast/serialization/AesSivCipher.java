@@ -23,18 +23,13 @@ final class AesSivCipher {
 
   private AesSivCipher() {}
 
-  /**
-   * @param header data that is authenticated but not encrypted
-   */
+  /** The header is authenticated, but not encrypted. */
   static byte[] encrypt(byte[] dataKey, byte[] header, byte[] plaintext)
       throws GeneralSecurityException {
     return cipher(dataKey).encryptDeterministically(plaintext, header);
   }
 
-  /**
-   * @throws GeneralSecurityException if the key, the header or the bytes differ from those of the
-   *     encryption
-   */
+  /** Throws if the key, the header or the bytes differ from those of the encryption. */
   static byte[] decrypt(byte[] dataKey, byte[] header, byte[] encrypted)
       throws GeneralSecurityException {
     return cipher(dataKey).decryptDeterministically(encrypted, header);

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A field that Jackson does not write, so that its value may be lost; see {@link HiddenFields}.
  *
+ * <p>For example, a class has a private {@code cents} and a method {@code cents()}, which Jackson
+ * does not take for a getter. An object with 70 comes back with 0, and {@link #isLost} finds that.
+ *
  * @param isRead whether Jackson reads a property for it
  * @param accessor its public method, such as {@code cents()}
  */
@@ -70,18 +73,14 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
     return isRead || accessor != null;
   }
 
-  /**
-   * Whether the value is missing in a copy that was read back. The accessor may compute it again.
-   *
-   * @param compared the fields by which values are compared
-   */
-  boolean isLost(Object owner, Object copy, Function<Class<?>, List<Field>> compared) {
+  /** Whether a copy from the JSON lacks the value, and its accessor does not compute it again. */
+  boolean isLost(Object owner, Object copy, Function<Class<?>, List<Field>> fieldsOf) {
     if (!SameValues.differ(
-        ObjectFields.get(field, owner), ObjectFields.get(field, copy), compared)) {
+        ObjectFields.get(field, owner), ObjectFields.get(field, copy), fieldsOf)) {
       return false;
     }
     return accessor == null
-        || SameValues.differ(result(accessor, owner), result(accessor, copy), compared);
+        || SameValues.differ(result(accessor, owner), result(accessor, copy), fieldsOf);
   }
 
   private static @Nullable Object result(Method accessor, Object owner) {

@@ -14,7 +14,7 @@ import io.holdfast.internal.serialization.json.JsonBinding;
 import io.holdfast.internal.serialization.json.Language;
 import java.io.IOException;
 
-/** Converts with a mapper of Jackson 2. */
+/** Converts payloads to JSON and back with Jackson 2, for {@link JsonEventSerializer}. */
 final class Jackson2Binding implements JsonBinding {
   private static final int MIN_BINARY_LENGTH = 4;
 
@@ -24,6 +24,7 @@ final class Jackson2Binding implements JsonBinding {
 
   Jackson2Binding(ObjectMapper mapper) {
     this.mapper = mapper;
+    // For payloads that are not bound to a class: a tree would read "NaN" as a string.
     this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
     this.knowsScala = Language.SCALA.isAmong(mapper.getRegisteredModuleIds().stream());
   }
@@ -61,6 +62,7 @@ final class Jackson2Binding implements JsonBinding {
    * ArrayIndexOutOfBoundsException} (seen on 17.0.15).
    */
   private <T> T parse(byte[] bytes, Class<T> target) throws IOException {
+    // -0.0 needs a slower parser to keep its sign.
     if (NegativeZeros.mayBeIn(bytes)) {
       try (JsonParser parser = new NegativeZeros(parser(bytes))) {
         return mapper.readValue(parser, target);

@@ -85,6 +85,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonCreator.@Nullable Mode findCreatorAnnotation(
         MapperConfig<?> config, Annotated creator) {
+      // Keep using the constructor that Jackson would choose without Kotlin's module.
       return hasDetectedKotlin
               && !creator.hasAnnotation(JsonCreator.class)
               && Constructors.yields(creator.getAnnotated())
@@ -127,6 +128,7 @@ final class Jackson2Rules extends SimpleModule {
       return builder;
     }
 
+    /** Also accepts the names that a property gets without Kotlin's module, or from Jackson 3. */
     private void addOtherNames(BeanDescription bean) {
       Class<?> type = bean.getBeanClass();
       Map<String, String> formerNames =
@@ -172,9 +174,7 @@ final class Jackson2Rules extends SimpleModule {
       }
     }
 
-    /**
-     * Ignores the JSON of computed getters. Jackson would add it to the collections they return.
-     */
+    /** Ignores the JSON of computed getters. Jackson would add it to their collections. */
     private void skipComputed(
         Class<?> type, List<BeanPropertyDefinition> properties, BeanDeserializerBuilder builder) {
       List<String> stored =

@@ -207,13 +207,10 @@ public final class JsonEventSerializer implements EventSerializer {
     }
   }
 
-  /**
-   * @param isBound whether the JSON will be read as an object of a class
-   */
-  private StoredJson.Shape check(String type, Object payload, byte[] bytes, boolean isBound) {
+  private StoredJson.Shape check(String type, Object payload, byte[] bytes, boolean hasClass) {
     try (JsonParser written = trees.parser(bytes)) {
       StoredJson.Shape shape = StoredJson.check(written);
-      if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
+      if (hasClass && shape.levels() > MAX_OBJECT_NESTING) {
         throw SerializationException.withSummary(
             "it is nested %s levels deep, above the limit of %s for objects; make it flatter, for example a list with references"
                 .formatted(shape.levels(), MAX_OBJECT_NESTING));
@@ -288,7 +285,6 @@ public final class JsonEventSerializer implements EventSerializer {
         : failure.getMessage();
   }
 
-  /** Reads an object from its bytes or tree. */
   private interface JsonReader {
     Object read(Class<?> target) throws IOException;
   }

@@ -54,6 +54,7 @@ final class KotlinObjects extends DelegatingDeserializer {
   @Override
   public @Nullable Object deserialize(JsonParser json, DeserializationContext context)
       throws IOException {
+    // Jackson's new object only consumes the JSON: a static field ignores the object given.
     return ObjectFields.get(instance, super.deserialize(json, context));
   }
 }

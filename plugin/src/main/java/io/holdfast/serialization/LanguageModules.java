@@ -25,11 +25,7 @@ final class LanguageModules {
 
   private LanguageModules() {}
 
-  /**
-   * Registers the module of a language, unless the application gives its own.
-   *
-   * @return whether it was registered
-   */
+  /** Registers a language's module unless the application gives its own. True if it did. */
   static boolean add(ObjectMapper mapper, Language language, List<Module> given) {
     if (language.isAmong(given.stream().flatMap(LanguageModules::ids))) {
       return false;
@@ -48,6 +44,7 @@ final class LanguageModules {
     return found.isPresent();
   }
 
+  /** The class names of a module, its supertypes and dependencies; any may be a language's. */
   private static Stream<String> ids(Module module) {
     List<String> ids = new ArrayList<>();
     for (Class<?> type = module.getClass(); type != null; type = type.getSuperclass()) {

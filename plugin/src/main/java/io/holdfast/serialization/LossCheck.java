@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
 
-  /** The number of shapes to remember. Payloads with other shapes are written twice each time. */
+  /** A shape is the structure of JSON without its values. Further shapes are checked each time. */
   private static final int MAX_SHAPES = 10_000;
 
   private static final int MAX_SHOWN = 100;

@@ -42,9 +42,6 @@ record MediaType(String name, Map<String, String> parameters) {
     return (semicolon < 0 ? text : text.substring(0, semicolon)).strip().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * @throws SerializationException if the parameters are malformed
-   */
   static MediaType parse(String text) {
     return new Parser(text).parse();
   }

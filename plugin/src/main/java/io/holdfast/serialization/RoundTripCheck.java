@@ -78,9 +78,7 @@ final class RoundTripCheck {
             .createDummyInstance(mapper.getDeserializationConfig());
   }
 
-  /**
-   * @throws IllegalArgumentException if an event of this type could be written but not read
-   */
+  /** Throws {@link IllegalArgumentException} if such an event could be written but not read. */
   void check(String eventType, Class<?> payloadClass) {
     try {
       event = mapper.constructType(payloadClass);

@@ -21,7 +21,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes Jackson 2 write maps and sets in their {@link ContentOrder}. */
+/** Makes Jackson 2 sort maps and sets ({@link ContentOrder}), so a retry has the same bytes. */
 final class SortedContents extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
 
@@ -32,7 +32,7 @@ final class SortedContents extends BeanSerializerModifier {
     this.mapper = mapper;
   }
 
-  /** Returns a copy of a mapper that writes contents in order; the mapper itself if it has none. */
+  /** A copy of the mapper that sorts; the mapper itself if it cannot be copied. */
   static ObjectMapper in(ObjectMapper given) {
     ObjectMapper mapper;
     try {

@@ -22,7 +22,6 @@ final class Upcasters {
   /** More steps for one stored event mean that the upcasters form an endless loop. */
   private static final int MAX_STEPS = 1_000;
 
-  /** The events that an upcaster takes. */
   private record Source(String type, int schemaVersion) {
     static Source of(JsonEvent event) {
       return new Source(event.type(), event.schemaVersion());
@@ -105,7 +104,6 @@ final class Upcasters {
     return false;
   }
 
-  /** Converts a stored event to its current form: events in order. */
   List<JsonEvent> upcast(JsonEvent stored) {
     List<JsonEvent> done = new ArrayList<>();
     Deque<JsonEvent> pending = new ArrayDeque<>();

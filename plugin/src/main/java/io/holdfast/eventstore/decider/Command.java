@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call that waits for its decision.
  *
+ * @param view the caller's store, with its timeout and tracing
  * @param decision returns the new events by stream id
  * @param tag marks the events of a command that has an id; see {@link CommandIds}
  * @param <S> the type of the state of all its streams
@@ -27,11 +28,7 @@ record Command<S>(
     EventMetadata metadata,
     Reply<S, ?> reply) {
 
-  /**
-   * The caller's stage.
-   *
-   * @param refused {@code null} if a refusal fails the stage
-   */
+  /** The caller's stage, and how to complete it. Without {@code refused}, a refusal fails it. */
   record Reply<S, R>(
       CompletableFuture<R> stage,
       BiFunction<S, Map<String, AppendBatchResult>, R> accepted,

@@ -47,7 +47,6 @@ record CommandIds(long from, List<Chunk> chunks) {
   @SuppressWarnings("ArrayRecordComponent")
   record Chunk(long first, long last, long[] entries) {}
 
-  /** The tag of a command's events. */
   static String tag(String streamId, String commandId) {
     if (commandId.isEmpty() || commandId.length() > MAX_ID_LENGTH) {
       throw new RejectedException(

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * them, because it always has the newest state. So a busy queue asks for the {@link StreamLock},
  * and asks again after a few groups. A single caller looks idle between its commands, so the queue
  * also asks after a few events.
+ *
+ * <p>For example, command 1 opens the stream's {@link Line}, and runs alone. Commands 2 and 3
+ * arrive during its append. When it has ended, the line waits for the lock, and runs them as one
+ * group. When nothing waits any more, the line closes, and releases the lock.
  */
 final class CommandQueue<S> {
   static final int MAX_WAITING = 10_000;
@@ -169,9 +173,10 @@ final class CommandQueue<S> {
       returned.forEach(this::limitWait);
       CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
       // A holder that asks again gives the lock up, and waits behind the other nodes.
-      if (lock.isHeld()
-          ? ++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon()
-          : isBusy || hasManyEvents) {
+      boolean hasHadItsTurn =
+          lock.isHeld() && (++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
+      boolean mayStarveOthers = !lock.isHeld() && (isBusy || hasManyEvents);
+      if (hasHadItsTurn || mayStarveOthers) {
         groupsWithLock = 0;
         turn = lock.acquire().toCompletableFuture();
       }

@@ -18,7 +18,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Reads the events that earlier calls with the same command id have stored in one stream. */
+/**
+ * Reads the events that an earlier call with the same command id has stored in one stream, so that
+ * a retry of {@link CommandService#handleOnce} gets the first call's result. Such events have a tag
+ * with the id. The index {@link CommandIds} has only hashes, so it tells only where to read.
+ */
 record EarlierCalls(EventStore store, String streamId) {
   /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
   CompletionStage<CommandIds> allIds(FoldedState<?> state) {

@@ -14,7 +14,9 @@ import java.util.Set;
  * A state, and the events of a stream that it includes. The first version and the version identify
  * these events: a version never belongs to two events, and every deletion raises the first version.
  *
- * @param model has the state
+ * <p>For example, a cached state has the events 1–8. If the stream now has 1–10, {@link Folding}
+ * adds two events. If it has 4–10, the state includes deleted events, and is folded anew.
+ *
  * @param firstVersion the stream's first version when the state was begun; or {@link #UNREAD}
  * @param version the version of the last event that the state takes into account; 0 if there is
  *     none
@@ -23,7 +25,6 @@ import java.util.Set;
  * @param subjects the subjects whose encrypted data the state includes; only two of them if there
  *     are more
  * @param sinceNanos when the first of these events was read, or earlier, by {@link System#nanoTime}
- * @param commandIds the index of the command ids in the last events
  */
 record FoldedState<S>(
     DecisionModel<S> model,
@@ -63,7 +64,6 @@ record FoldedState<S>(
         new CommandIds(version + 1, List.of()));
   }
 
-  /** The state before the stream was read. */
   static <S> FoldedState<S> unread(DecisionModel<S> initial) {
     return new FoldedState<>(initial, UNREAD, 0);
   }
@@ -122,11 +122,7 @@ record FoldedState<S>(
         || (firstVersion == other.firstVersion && version > other.version);
   }
 
-  /**
-   * The state after further events.
-   *
-   * @param lastVersion the version up to which the events were read or appended
-   */
+  /** The state after further events, which were read or appended up to {@code lastVersion}. */
   FoldedState<S> after(List<StreamDomainEvent<?>> events, long lastVersion) {
     return evolvedTo(model.afterAll(events), events, lastVersion);
   }

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #recall} takes a cached state, or {@link #read} folds a snapshot and stored events;
  *   <li>for each command, {@link #show} lets it decide, and {@link #decided} adds its events;
  *   <li>{@link #append} keeps these events. After a conflict, the next read drops them instead;
- *   <li>{@link #release} caches a mutable state. A shareable one is cached as soon as it is folded.
+ *   <li>{@link #release} caches a mutable state, which only one command may have at a time. An
+ *       immutable or copied state is <em>shareable</em>, and is cached as soon as it is folded.
  * </ol>
  */
 final class Folding<S, E> {
@@ -62,7 +63,7 @@ final class Folding<S, E> {
   private boolean isFresh = true;
 
   /** Whether this command alone has the state, and no read is changing it. */
-  private volatile boolean publishesOnRelease;
+  private volatile boolean cachesOnRelease;
 
   /** The model after the decided events, if they are evolved before their append. */
   private @Nullable DecisionModel<S> evolved;
@@ -73,9 +74,6 @@ final class Folding<S, E> {
   /** By the tag of a command: the events that it has stored before. */
   private final Map<String, List<StreamDomainEvent<?>>> earlierCalls = new ConcurrentHashMap<>();
 
-  /**
-   * @param initial returns the state before the first event
-   */
   Folding(
       CommandService<?, S, E> service,
       EventStore store,
@@ -121,12 +119,12 @@ final class Folding<S, E> {
   /** Takes the remembered state. Returns whether there is one. It may be outdated. */
   boolean recall() {
     Optional<FoldedState<S>> remembered = service.states.get(streamId);
-    remembered.ifPresent(this::goOnWith);
-    publishesOnRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
+    remembered.ifPresent(this::adoptIfNewer);
+    cachesOnRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
     return remembered.isPresent();
   }
 
-  private void goOnWith(FoldedState<S> known) {
+  private void adoptIfNewer(FoldedState<S> known) {
     if (known.isNewerThan(folded)) {
       folded = known;
       isFresh = false;
@@ -167,11 +165,12 @@ final class Folding<S, E> {
   CompletionStage<Void> read() {
     dropDecisions();
     beforeRead = folded;
-    publishesOnRelease = false;
+    cachesOnRelease = false;
     // Start again if events may have expired, or if dropped decisions cannot be undone.
     if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
       folded = FoldedState.unread(initial.get());
       isFresh = true;
+      // A state that is lost to dropped decisions may start from the snapshot again.
       hasSoughtSnapshot &= beforeRead.isExpiring();
     }
     return folded.isReusable() ? readPage() : readFromSnapshot();
@@ -188,7 +187,7 @@ final class Folding<S, E> {
         .find(store, streamId)
         .thenCompose(
             found -> {
-              found.ifPresent(this::goOnWith);
+              found.ifPresent(this::adoptIfNewer);
               return readPage();
             });
   }
@@ -233,23 +232,23 @@ final class Folding<S, E> {
     if (!folded.isReusable()) {
       return;
     }
-    publishesOnRelease = !folded.model().all(HeldState::isShareable);
-    if (!publishesOnRelease) {
-      publish();
+    cachesOnRelease = !folded.model().all(HeldState::isShareable);
+    if (!cachesOnRelease) {
+      snapshotAndCache();
     }
   }
 
   /** Leaves a state that commands cannot share to the next command. */
   void release() {
-    if (publishesOnRelease) {
-      publishesOnRelease = false;
+    if (cachesOnRelease) {
+      cachesOnRelease = false;
       if (folded.model().all(HeldState::takeBack)) {
-        publish();
+        snapshotAndCache();
       }
     }
   }
 
-  private void publish() {
+  private void snapshotAndCache() {
     boolean isSaved =
         service.snapshots != null
             && service.snapshots.save(service.store, streamId, folded, eventsBefore);

@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <p>All decisions rest on the state before the group, and on each other. So none counts before the
  * append is stored, not even a refusal. If the append fails, so do the commands that have events in
  * it. The others stay undecided, as do those for which the group has no room.
+ *
+ * <p>For example, an account has 50, and two commands each withdraw 30. The first yields an event,
+ * and the second is refused. If the append then fails, the account may still have 50, so the second
+ * is decided again in the next group. {@link Handling} calls {@link #decide}, {@link #append}, and
+ * then {@link #stored} or {@link #notStored}.
  */
 final class Group<S> {
-  /**
-   * How a group has ended.
-   *
-   * @param replies complete the callers' stages
-   */
+  /** How a group has ended. Running the replies completes the callers' stages. */
   record End<S>(List<Runnable> replies, List<Command<S>> undecided) {}
 
   /**
@@ -233,11 +234,7 @@ final class Group<S> {
         whole.currentVersion() - (whole.events().size() - from - events));
   }
 
-  /**
-   * Ends a group whose decisions count.
-   *
-   * @param appended the states have taken these events in
-   */
+  /** Ends a group whose decisions count. Its states include the appended events already. */
   End<S> stored(Map<String, AppendBatchResult> appended) {
     List<Runnable> replies = new ArrayList<>();
     int from = 0;

@@ -20,21 +20,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attempts of one {@link Group}, to one stream or to several. Only one step runs at a time, and
- * it starts the next one, so that each step sees the fields that the previous step has written.
+ * Takes one {@link Group} of commands through read, decide and append, and repeats that after a
+ * conflict. Only one step runs at a time, and starts the next one, so the fields need no lock.
  *
- * <p>The first decision may be based on remembered states, although others may have changed the
- * streams since. An append notices this, because it expects exactly the events of these states. If
- * the decision leads to no append, or to one that is refused, it counts for nothing: the group
- * reads the events that it lacks, and is decided again.
+ * <ol>
+ *   <li>The cache has the state at version 4, but another node has appended event 5.
+ *   <li>The group decides, and appends at version 4. The conflict makes it read, and decide again.
+ *       So does a decision without events, because no append has checked its state.
+ *   <li>It loses again although it has just read, so it has a rival. It waits for the {@link
+ *       StreamLock} of each stream, in the order of their ids, and starts over.
+ * </ol>
  *
- * <p>The reads of several streams take place one after the other, so their states may never have
- * existed together. An append notices this, too, because it checks all streams at one moment. A
- * decision without an append counts only after a read that has found nothing new in any stream:
- * when that read began, all states existed together.
- *
- * <p>A group that loses although it has just read has a rival. It then waits for the {@link
- * StreamLock} of each stream, in the order of their ids.
+ * <p>Several streams are read at different moments, so their states may never have existed
+ * together. An append notices this, because it checks all streams at one moment. A decision without
+ * an append counts only after a read that has found nothing new in any stream: when that read
+ * began, all states existed together.
  */
 final class Handling<S> {
   private static final Backoff BACKOFF = Backoff.ofMillis(10, 500);
@@ -54,10 +54,7 @@ final class Handling<S> {
 
   private boolean hasEnded;
 
-  /**
-   * @param locks by stream id, in the order of the ids. The caller releases them
-   * @param ended is called once
-   */
+  /** The locks are sorted by stream id; the caller releases them. Calls {@code ended} once. */
   Handling(Group<S> group, Map<String, StreamLock> locks, Consumer<Group.End<S>> ended) {
     this.group = group;
     this.streams = group.scope.streams().values();
@@ -90,15 +87,15 @@ final class Handling<S> {
   void start() {
     run(
         () -> {
-          boolean knowsAll = true;
+          boolean canUseCache = true;
           for (var stream : group.scope.streams().entrySet()) {
             StreamLock lock = locks.get(stream.getKey());
             stream.getValue().include(tags);
-            knowsAll &= stream.getValue().recall();
-            knowsAll &= lock == null || lock.version() <= stream.getValue().version();
+            canUseCache &= stream.getValue().recall();
+            canUseCache &= lock == null || lock.version() <= stream.getValue().version();
           }
-          if (knowsAll) {
-            findRepeats();
+          if (canUseCache) {
+            findEarlierCalls();
           } else {
             read();
           }
@@ -111,12 +108,12 @@ final class Handling<S> {
         () -> Stages.all(streams, Folding::read),
         done -> {
           isCertain = streams.size() == 1 || streams.stream().noneMatch(Folding::hasChanged);
-          findRepeats();
+          findEarlierCalls();
         },
         this::fail);
   }
 
-  private void findRepeats() {
+  private void findEarlierCalls() {
     if (tags.isEmpty()) {
       decide();
     } else {
@@ -133,6 +130,7 @@ final class Handling<S> {
     } else if (isCertain) {
       end(group.stored(Map.of()));
     } else if (reads > maxAttempts) {
+      // Each read of the several streams has found one of them changed.
       Folding<?, ?> changed =
           streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
       fail(changed.change().afterAttempts(maxAttempts));
@@ -156,14 +154,15 @@ final class Handling<S> {
   private void refused(Throwable failure) {
     boolean isRejected = failure instanceof RejectedException;
     if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
-      decide();
+      decide(); // The batch was too large, or one of its commands is invalid.
     } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
-      read();
+      read(); // The cached state may be outdated, so this attempt does not count.
     } else if (!(failure instanceof ConcurrencyException conflict)) {
       end(group.notStored(failure));
     } else if (reads >= maxAttempts) {
       end(group.notStored(conflict.afterAttempts(reads)));
     } else if (holdsAllLocks()) {
+      // No lock has kept the rival out, so back off.
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
       ask(
           () -> Stages.after(Duration.ofMillis(pauseMillis)),
@@ -198,7 +197,6 @@ final class Handling<S> {
     return BACKOFF.after(attempt).toMillis();
   }
 
-  /** Calls the store and passes its answer on. */
   private <T> void ask(
       Supplier<CompletionStage<T>> request, Consumer<T> next, Consumer<Throwable> failed) {
     BiConsumer<T, @Nullable Throwable> onAnswer =

@@ -9,10 +9,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The streams of a decision in progress, by their ids, and their combined state.
+ * The streams on which a decision depends, and their combined state {@code S}. A command to one
+ * stream uses {@link #of}. A transfer joins the scopes of two accounts with {@link #and}.
  *
- * @param mark is called right after a command's decision. The supplier that it returns is called
- *     after the append, and gives the state for that command's result, without later commands
+ * @param mark captures the state for a command's result, in two calls. If commands 1 and 2 share an
+ *     append, {@link Group} calls it between their decisions. After the append, it calls the
+ *     returned supplier, which gives the state with the events of 1, but without those of 2
+ * @param shown runs a decision on the present state, and returns its new events by stream id
  */
 record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, Shown<S> shown) {
   /** Shows the states to a decision, as {@link Folding#show} does. */

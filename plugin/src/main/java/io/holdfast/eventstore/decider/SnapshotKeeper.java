@@ -32,19 +32,15 @@ final class SnapshotKeeper<S> {
   private static final int MAX_SAVES = 32;
 
   private final StateSnapshots<S> options;
-  private final Function<S, DecisionModel<S>> model;
+  private final Function<S, DecisionModel<S>> modelFromState;
 
-  /** The streams whose snapshots are being saved. */
-  private final Set<String> saving = ConcurrentHashMap.newKeySet();
+  private final Set<String> streamsBeingSaved = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  /**
-   * @param model continues from a state
-   */
-  SnapshotKeeper(StateSnapshots<S> options, Function<S, DecisionModel<S>> model) {
+  SnapshotKeeper(StateSnapshots<S> options, Function<S, DecisionModel<S>> modelFromState) {
     this.options = options;
-    this.model = model;
+    this.modelFromState = modelFromState;
   }
 
   /** The state in the latest snapshot of a stream. The stream may have changed since then. */
@@ -69,7 +65,7 @@ final class SnapshotKeeper<S> {
     return options.stateType().isInstance(snapshot.state())
         ? Optional.of(
             new FoldedState<>(
-                model.apply(options.stateType().cast(snapshot.state())),
+                modelFromState.apply(options.stateType().cast(snapshot.state())),
                 snapshot.firstVersion(),
                 snapshot.version(),
                 StreamMetadata.none(),
@@ -101,8 +97,8 @@ final class SnapshotKeeper<S> {
     if (!isDue
         || state.hasSeveralSubjects()
         || state.model().refusal().isPresent()
-        || saving.size() >= MAX_SAVES
-        || !saving.add(streamId)) {
+        || streamsBeingSaved.size() >= MAX_SAVES
+        || !streamsBeingSaved.add(streamId)) {
       return false;
     }
     // In the stage, because the events are stored: no failure may reach their caller.
@@ -112,7 +108,7 @@ final class SnapshotKeeper<S> {
             .thenComposeAsync(store::saveSnapshot, SharedThreads.workers())
             .whenComplete(
                 (saved, failure) -> {
-                  saving.remove(streamId);
+                  streamsBeingSaved.remove(streamId);
                   if (failure != null) {
                     report(Stages.unwrap(failure));
                   }

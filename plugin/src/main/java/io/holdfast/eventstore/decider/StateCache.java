@@ -15,16 +15,11 @@ final class StateCache<S> {
   @GuardedBy("this")
   private final Map<String, FoldedState<S>> states;
 
-  /**
-   * @param maxStreams 0 to remember nothing
-   */
   StateCache(int maxStreams) {
     this.states = new RecentEntries<>(maxStreams);
   }
 
-  /**
-   * The state of a stream. One that commands cannot share leaves the cache until it is added again.
-   */
+  /** A state that commands cannot share leaves the cache until it is added again. */
   synchronized Optional<FoldedState<S>> get(String streamId) {
     FoldedState<S> state = states.get(streamId);
     if (state != null && state.isOutdated()) {

@@ -9,7 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** One caller's side of a stream's {@link AdvisoryLock}. Call one method after the other. */
+/**
+ * One caller's side of a stream's {@link AdvisoryLock}, with which command services take turns. It
+ * only prevents conflicts; no decision's correctness depends on it. The stream's actor may take it
+ * away after a <em>lease</em> of one second. Call one method after the other.
+ */
 final class StreamLock {
   /** After this time the caller goes on as if it had the lock. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);

@@ -12,18 +12,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps late attempts out of a stream: its actor decides only those with a ticket of its term.
+ * Keeps late attempts out of a stream. An <em>attempt</em> is one sending of a call. The stream's
+ * actor decides it only if its {@link Ticket} names the present <em>term</em>, a random number that
+ * changes with each recovery. Not thread-safe. For example:
  *
- * <p>Each recovery begins a <em>term</em>, so a term lies within one ownership of the stream. A
- * retry is answered only after the fence has confirmed its owner. Then the terms of all other
- * owners that the call knows can write no more, and the retry itself has ended that of this owner.
+ * <ol>
+ *   <li>An append with a ticket of term 7 is delayed, and its sender retries it.
+ *   <li>The retry names term 7 as unanswered. So {@link #admit} begins a new term, say 42.
+ *   <li>The retry gets a ticket of term 42, and is decided.
+ *   <li>The first attempt arrives with term 7. It goes back to its sender, which drops it.
+ * </ol>
  *
- * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner, and each actor that
- * finds it so begins the term of {@link Ticket#FIRST}. A retry therefore creates the stream before
- * it is decided.
+ * <p>A term lies within one ownership of the stream. So the terms of other owners can write no more
+ * once the fence has confirmed this owner, and a retry is answered only then.
+ *
+ * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner to revoke, and each
+ * actor that finds it so begins the term of {@link Ticket#FIRST}. A retry therefore creates it
+ * first.
  *
  * <p>An actor may {@linkplain OpenTerms continue the term} of the previous one on its node, if the
- * ownership is unchanged. To all callers, that is an actor that has never stopped. Not thread-safe.
+ * ownership is unchanged. To all callers, that is an actor that has never stopped.
  */
 public final class Admission {
   /** The next step for an attempt whose turn has come. */
@@ -48,9 +56,7 @@ public final class Admission {
     this(Admission::randomTerm, randomTerm(), /* isBlank= */ false);
   }
 
-  /**
-   * @param newTerms gives numbers that no actor of the stream has used
-   */
+  /** For tests. {@code newTerms} gives numbers that no actor of the stream has used. */
   public Admission(LongSupplier newTerms, long term, boolean isBlank) {
     this.newTerms = newTerms;
     this.term = term;
@@ -88,16 +94,11 @@ public final class Admission {
     term = isBlank ? Ticket.FIRST.term() : newTerms.getAsLong();
   }
 
-  /** Notes that something of the stream is stored. */
   public void created() {
     isBlank = false;
   }
 
-  /**
-   * Must be called right before an attempt is decided.
-   *
-   * @param stream its acknowledged state
-   */
+  /** Must be called right before an attempt is decided, with the stream's acknowledged state. */
   public Verdict admit(Stamp stamp, StreamReply.Info stream) {
     if (stamp.earlier().terms().contains(term)) {
       term = newTerms.getAsLong();
@@ -105,7 +106,9 @@ public final class Admission {
     // A sender on this node needs no ticket in advance: it takes one now, if it still waits.
     Predicate<Ticket> localSender = stamp.sender();
     hasGivenTicket |= localSender == null;
-    if (localSender == null ? stamp.term() != term : !localSender.test(ticket(stream))) {
+    boolean hasTicket =
+        localSender == null ? stamp.term() == term : localSender.test(ticket(stream));
+    if (!hasTicket) {
       return Verdict.RETURN;
     }
     assert !stamp.earlier().terms().contains(term)

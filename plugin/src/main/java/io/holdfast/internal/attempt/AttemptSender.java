@@ -13,11 +13,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open attempts of this node, and the tickets that it has of streams on other nodes.
+ * Sends this node's attempts to each stream in order, with the {@link Ticket} that the stream's
+ * {@link Admission} demands. An <em>attempt</em> is one sending of a call. For example:
  *
- * <p>A stream <em>returns</em> an attempt without a valid ticket to its sender, together with a new
- * ticket. It also returns all that were sent after it. They wait here until the last one is back,
- * and are then sent again in their order (go-back-N).
+ * <ol>
+ *   <li>Attempts 1 and 2 are {@linkplain #open opened}, and sent with an outdated ticket.
+ *   <li>The stream <em>returns</em> 1 with a new ticket. It waits here, because 2 is still out.
+ *   <li>The stream returns 2. Both are sent again in their order (go-back-N).
+ *   <li>Each is {@linkplain Entry#close closed} at its reply or timeout.
+ * </ol>
  *
  * <p>An attempt that gets no definite answer leaves its term in the {@link Doubts}. Each later
  * attempt to the stream names that term, so the attempt can have no effect after a later answer. An
@@ -48,9 +52,7 @@ public final class AttemptSender {
   private final LongSupplier nanoTime;
   private volatile long sweptNanos;
 
-  /**
-   * @param ticketAge how long a ticket is used after its stream has last told its version
-   */
+  /** A ticket is used for {@code ticketAge} after its stream has last told its version. */
   public AttemptSender(Doubts doubts, Duration ticketAge, LongSupplier nanoTime) {
     this.doubts = doubts;
     this.ticketNanos = ticketAge.toNanos();
@@ -75,6 +77,7 @@ public final class AttemptSender {
       sweptNanos = now;
       queues.values().forEach(queue -> queue.removeIfUnused(now));
     }
+    // Repeats if another thread has removed the queue before this one has locked it.
     while (true) {
       StreamQueue queue = queues.computeIfAbsent(streamId, StreamQueue::new);
       synchronized (queue) {

@@ -8,7 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The knowledge that the attempts of one call pass on to the next. Thread-safe. */
+/**
+ * The memory of one append or change over its <em>attempts</em>: the first request and its retries.
+ * The retry loop creates it, and passes it to each attempt. Thread-safe.
+ *
+ * <p>For example, an attempt with a {@link Ticket} of version 5 gets no answer, which is
+ * {@linkplain #addUnanswered noted} here. The retry carries that note. So the stream shuts the
+ * first attempt out, and looks for its events after version 5. If these are deleted, the call is
+ * <em>untraceable</em>.
+ */
 public final class Call {
   /** The reply to an attempt that is not sent because its call has {@linkplain #end ended}. */
   public static final StreamReply.Unavailable ENDED =

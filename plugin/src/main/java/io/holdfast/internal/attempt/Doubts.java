@@ -11,12 +11,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms in which unanswered attempts of this node may still take effect, by stream.
+ * Remembers this node's unanswered writes, so that none takes effect after a later answer. A write
+ * is valid only in the <em>term</em> that its ticket names; see {@link Admission}. For example:
  *
- * <p>A term is kept until its stream has confirmed its end, because an attempt may arrive at any
- * time. So memory is bounded in two other ways: when half of the room is used, streams are asked to
- * end their terms, and when all is used, the node sends no further attempts that could need room.
- * Thread-safe.
+ * <ol>
+ *   <li>An append of term 7 times out in a mailbox. {@link AttemptSender} adds 7 here.
+ *   <li>The node's next attempt to that stream names 7, so the stream ends that term.
+ *   <li>A definite answer confirms that the append can no longer be stored, and 7 is removed.
+ * </ol>
+ *
+ * <p>No term expires, because an attempt may arrive at any time. So memory is bounded in two other
+ * ways: when half of the room is used, streams are asked to end their terms ({@link #surplus}), and
+ * when all is used, attempts that could need room get a {@link #refusal}. Thread-safe.
  */
 public final class Doubts {
   /** Each attempt carries its stream's terms, and a message has little room beside its events. */

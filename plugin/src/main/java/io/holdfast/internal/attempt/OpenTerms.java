@@ -10,9 +10,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms whose actors have left this node's memory after other nodes got tickets of them. The
- * stream's next actor continues such a term. Otherwise a node that evicts its actors faster than
- * callers answer would return each of their attempts for ever. Thread-safe.
+ * Passes a term from an evicted actor to the stream's next actor on this node. A <em>term</em> is
+ * the period in which an actor accepts the same ticket; see {@link Admission}. Thread-safe. Without
+ * this class, a node that is short of memory could make no progress:
+ *
+ * <ol>
+ *   <li>The actor gives a caller on another node a ticket of term 7, and is evicted.
+ *   <li>The caller sends its append with that ticket, which starts an actor with a new term.
+ *   <li>That actor returns the append with another ticket, is evicted, and so on.
+ * </ol>
  */
 public final class OpenTerms {
   /** A term, and the epoch of the ownership in which it lies. */
@@ -30,9 +36,7 @@ public final class OpenTerms {
   private final long keepNanos;
   private final LongSupplier nanoTime;
 
-  /**
-   * @param keep how long a caller waits at most. A term may be forgotten at any time
-   */
+  /** Keeps terms for as long as a caller waits at most. Forgetting one earlier is safe. */
   public OpenTerms(Duration keep, LongSupplier nanoTime) {
     this.keepNanos = keep.toNanos();
     this.nanoTime = nanoTime;

@@ -48,9 +48,7 @@ public final class AdvisoryLock {
   /** The grant whose lease runs. A lease begins only when somebody waits. */
   private long leased;
 
-  /**
-   * @param afterLease passes its argument to {@link #expire} after {@link #LEASE}
-   */
+  /** {@code afterLease} must pass its argument to {@link #expire} after {@link #LEASE}. */
   AdvisoryLock(Supplier<StreamReply.Info> stream, Consumer<Expired> afterLease) {
     this.stream = stream;
     this.afterLease = afterLease;

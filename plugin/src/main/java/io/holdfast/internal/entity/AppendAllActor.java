@@ -21,8 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Appends to several streams when a message asks for it, any number of appends at a time. */
 final class AppendAllActor {
-  /** Makes the names of the actors unique. */
-  private static final AtomicLong COUNTER = new AtomicLong();
+  private static final AtomicLong ACTOR_NUMBERS = new AtomicLong();
 
   private static final int TRIES = 3;
 
@@ -38,7 +37,7 @@ final class AppendAllActor {
       ActorSystem<?> system, Streams streams, EventStoreSettings settings) {
     return system.systemActorOf(
         new AppendAllActor(streams, settings).behavior(),
-        "holdfast-append-all-" + COUNTER.incrementAndGet(),
+        "holdfast-append-all-" + ACTOR_NUMBERS.incrementAndGet(),
         Props.empty());
   }
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends that share one write (group commit). Each append is decided at the version that the
  * appends before it lead to, and each gets its own answer. No append is answered before the write
- * has ended.
+ * has ended. For example, two appends expect version 4. The first joins the write as event 5. The
+ * second is a conflict, but only if that write succeeds; otherwise it is told to try again.
  *
  * <p>A part of a transaction shares its write with nobody. The write ends when the transaction is
  * decided, so everything else that the stream does waits until then.
@@ -33,11 +34,7 @@ final class AppendGroup implements InFlight {
           new StreamReply.Unavailable(
               "the transaction waited too long for this stream; try again"));
 
-  /**
-   * The answer to an append if the write succeeds.
-   *
-   * @param version the stream's version after this append
-   */
+  /** The answer to an append if the write succeeds, and the stream's version after that append. */
   private record Answer(PendingAppend append, StreamState.Decision decision, long version) {
     /**
      * Whether the write contains events of this append. Other appends were only decided at a
@@ -72,7 +69,7 @@ final class AppendGroup implements InFlight {
 
   private final long baseVersion;
   private final long timestampMillis;
-  private final Duration partTimeout;
+  private final Duration partTimeout; // For a part's turn, and again for its decision.
   private final Comparison comparison;
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
@@ -84,10 +81,6 @@ final class AppendGroup implements InFlight {
   /** The part of a transaction that this write is; {@code null} if it is none. */
   private @Nullable TransactionPart part;
 
-  /**
-   * @param partTimeout how long a part of a transaction waits for its turn, and then for the
-   *     decision
-   */
   private AppendGroup(
       long baseVersion, long timestampMillis, Duration partTimeout, Comparison comparison) {
     this.baseVersion = baseVersion;
@@ -179,12 +172,10 @@ final class AppendGroup implements InFlight {
     return Optional.ofNullable(search);
   }
 
-  /** Whether the next append needs the ids of recent events. */
   boolean needsRecentIds() {
     return needsRecentIds;
   }
 
-  /** The stream's version before the write. */
   long baseVersion() {
     return baseVersion;
   }

@@ -59,12 +59,10 @@ public final class CallQueue {
                 .formatted(limits.maxCallBytes(), limits.section()));
   }
 
-  /** A queue in which no call waits. */
   public static CallQueue unlimited() {
     return new CallQueue(NodeLimits.NONE, Duration.ZERO, Clocks.system(), () -> {});
   }
 
-  /** A call, and its result. */
   private final class Waiting<R> {
     final long sinceNanos = clocks.nanoTime().getAsLong();
     final long size;
@@ -91,11 +89,7 @@ public final class CallQueue {
     }
   }
 
-  /**
-   * Runs a query when its turn has come.
-   *
-   * @param query gets the time that is left for it
-   */
+  /** Runs a query when its turn has come, and passes it the time that is left. */
   public CompletionStage<SizedQuery.Answer> query(
       Function<Duration, CompletionStage<SizedQuery.Answer>> query) {
     Clocks.Moment called = clocks.now();
@@ -170,9 +164,7 @@ public final class CallQueue {
     }
   }
 
-  /**
-   * A burst may exceed the queue's limit. Unlike in an overload, its oldest call is still young.
-   */
+  /** A burst may exceed the queue's limit. Unlike in an overload, its oldest call is young. */
   private synchronized boolean isBurst() {
     Waiting<?> first = turns.firstWaiting();
     return first != null

@@ -7,11 +7,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the whole stream that is in flight. A refused one writes nothing, but confirms that
- * this node still owns the stream, because the refusal could otherwise rest on an outdated state.
+ * A deletion, closing or change of metadata, from the moment when {@link StreamEntity} sends it to
+ * the journal until the journal answers. Only then is it applied to the actor's state.
+ *
+ * <p>A refused change writes nothing, but confirms that this node still owns the stream. Suppose
+ * that a deletion expects version 8, and the actor knows 7. Another node may have taken the stream
+ * and appended event 8, so an immediate conflict could be false.
  *
  * @param refusal {@code null} if the change is made
- * @param change {@code null} if no command has asked for it
+ * @param change the caller's command; {@code null} for a {@link #deletion} or a {@link #creation}
  */
 record ChangeInFlight(
     StreamState stream,
@@ -35,7 +39,7 @@ record ChangeInFlight(
     return new ChangeInFlight(stream, new StreamState.Effect(to, Optional.empty()), null, null);
   }
 
-  /** Stores a blank stream as it is, which gives it an owner. */
+  /** Stores an empty stream, so that it has an owner who can shut out late attempts. */
   static ChangeInFlight creation(StreamState stream) {
     return new ChangeInFlight(
         stream, new StreamState.Effect(0, Optional.of(StreamProperties.NONE)), null, null);

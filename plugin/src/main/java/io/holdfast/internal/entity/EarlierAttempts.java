@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds out whether an unanswered attempt has already stored the events of its retry.
+ * Finds out whether an unanswered attempt has already stored the events of its retry. {@link
+ * AppendGroup} asks before it decides an append. A retry names the <em>ticket</em> of each such
+ * attempt, which has a version that the stream had reached before that attempt.
  *
  * <p>Such events lie after the version of that attempt's ticket. An exact expected version says
  * where; otherwise the id of the last event is looked up. For example, two events with a ticket of

@@ -23,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link EventSearch} reads older events, and adds the names that it sees.
  */
 final class EventIndex {
-  /**
-   * The limits of an index.
-   *
-   * @param names the maximum number of types and tags whose last version is known
-   * @param events the number of recent events that are known
-   */
+  /** How many names, and how many recent events, an index remembers. */
   record Limits(int names, int events) {}
 
   /** A type or a tag. */
@@ -67,9 +62,7 @@ final class EventIndex {
   /** Names are dropped with the recent events, until some condition has reached further back. */
   private boolean keepsOldNames;
 
-  /**
-   * @param version the stream's version; nothing is known of the events up to there
-   */
+  /** Begins at the stream's present version, and knows nothing of the events up to there. */
   EventIndex(Limits limits, long version) {
     this.maxNames = limits.names();
     this.recent = new Entry[limits.events()];
@@ -78,7 +71,6 @@ final class EventIndex {
     this.version = version;
   }
 
-  /** Adds the stream's next event. */
   void add(EventData event) {
     version++;
     recent[indexOf(version)] = Entry.of(version, event);
@@ -110,6 +102,7 @@ final class EventIndex {
 
   /** Adds the names that a search has seen in events below those that are known. */
   void addOlder(EventSearch search) {
+    // Ignore a search that leaves a gap to the known events, or reaches no further back.
     if (search.to() < namesAbove || search.namesAbove() >= namesAbove) {
       return;
     }
@@ -136,6 +129,7 @@ final class EventIndex {
     return last;
   }
 
+  /** An item needs any of its types, hence the maximum, and all its tags, hence the minimum. */
   private long lastPossible(EventQuery.Item item) {
     long ofTypes = item.types().isEmpty() ? version : 0;
     for (String type : item.types()) {
@@ -152,12 +146,7 @@ final class EventIndex {
     return lastVersions.getOrDefault(name, namesAbove);
   }
 
-  /**
-   * The last known event that matches.
-   *
-   * @param above only events above this version count
-   * @param to only events up to this version count
-   */
+  /** The last recent event that matches, with {@code above < version <= to}. */
   Optional<Entry> find(EventQuery query, long above, long to) {
     for (long next = to; next > Math.max(above, eventsAbove()); next--) {
       Entry entry = recent[indexOf(next)];

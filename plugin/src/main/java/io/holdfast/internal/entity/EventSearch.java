@@ -12,8 +12,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search in a stream's stored events for the last one that matches a query. It also notes the
- * types and tags that it sees, for the {@link EventIndex}. Used by one thread at a time.
+ * Searches stored events backwards for one that violates an append's condition "no event matches".
+ * For example, the condition covers the events after 20, and the {@link EventIndex} knows only
+ * those after 900. The search visits 900 ({@code to}) down to 21 ({@code above} is 20), up to the
+ * first match. It also notes the <em>names</em>, the types and tags, that it sees. The index takes
+ * them over, so the next append may need no search. Used by one thread at a time.
  */
 public final class EventSearch {
   /**
@@ -23,7 +26,6 @@ public final class EventSearch {
    * @param last the last of them that matches; {@code null} if none does
    */
   public record Result(long to, @Nullable Entry last) {
-    /** Nothing has been searched. */
     public static final Result NONE = new Result(0, null);
   }
 
@@ -42,12 +44,7 @@ public final class EventSearch {
   private boolean isFull;
   private @Nullable Entry found;
 
-  /**
-   * @param above the version above which to search
-   * @param to the version at which to begin
-   * @param version the stream's version; no event above {@code to} matches
-   * @param maxNames the maximum number of names to note
-   */
+  /** No event between {@code to} and the stream's {@code version} matches. */
   EventSearch(EventQuery query, long above, long to, long version, int maxNames) {
     this.query = query;
     this.above = above;

@@ -17,11 +17,7 @@ import java.util.List;
 public final class KeptEvents {
   private KeptEvents() {}
 
-  /**
-   * The part of a range that can be read.
-   *
-   * @param toVersion {@link Long#MAX_VALUE} for the stream's end
-   */
+  /** The part of a range that can be read. The range may reach beyond the stream's end. */
   public static StreamReader.Range range(
       StreamReply.Info info,
       long fromVersion,

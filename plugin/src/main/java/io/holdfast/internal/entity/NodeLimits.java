@@ -33,7 +33,10 @@ public record NodeLimits(
   private static final int HEAP_PER_STREAM = 16 << 10;
   private static final int MOST_STREAMS = 100_000_000;
 
-  /** The default. A user who sets a shorter queue wants a quick refusal, also in a burst. */
+  /**
+   * The default of {@code max-queued-calls}. A user who sets a shorter queue wants a quick refusal,
+   * also in a burst.
+   */
   private static final int LONG_QUEUE = 50_000;
 
   static NodeLimits of(Section section, String path) {

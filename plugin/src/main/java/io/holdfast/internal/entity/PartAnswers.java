@@ -11,17 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides from the answers of all streams whether an append to several streams is written, was
- * stored already, or is refused. All event stores decide alike.
+ * Combines the answers of a transaction's streams, each of which was asked whether its events (its
+ * <em>part</em>) fit. {@link StreamTransaction} and the test kit call it. For streams A and B:
+ *
+ * <ul>
+ *   <li>Both fit: the transaction is written.
+ *   <li>Both have the events: this is a retry, and succeeds.
+ *   <li>A has the events, and B fits: a conflict, because the ids are those of another append.
+ *   <li>A has the events, and B is unavailable: B's refusal, because B may have them, too.
+ * </ul>
  */
 public final class PartAnswers {
   private PartAnswers() {}
 
-  /**
-   * The result of {@link Streams#appendAll} if nothing is to be written; empty if all parts fit.
-   *
-   * @param answers for each stream, {@link StreamReply.Prepared} if its part fits
-   */
+  /** The result of {@link Streams#appendAll} if nothing is written; empty if all parts fit. */
   public static Optional<Map<String, StreamReply.ToAppend>> result(
       List<Part> parts, Map<String, StreamReply.ToPrepare> answers) {
     Map<String, StreamReply.ToAppend> stored = new LinkedHashMap<>();

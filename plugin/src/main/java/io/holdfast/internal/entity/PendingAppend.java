@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param nameBytes the size of the events' types and tags
  * @param searched what a search in storage has found out about the expected version
  * @param part the transaction to which the append belongs; {@code null} for an append of its own
+ * @param stamp lets the stream shut out a late attempt; {@code null} if the sender gave none
  */
 record PendingAppend(
     List<EventData> events,
@@ -84,7 +85,6 @@ record PendingAppend(
         stamp);
   }
 
-  /** This append with the result of a search. */
   PendingAppend withSearched(EventSearch.Result result) {
     return new PendingAppend(
         events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, part, stamp);

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * and their bytes are limited.
  */
 final class PendingCommands {
-  /** A command that waits for its turn. */
   sealed interface Pending permits PendingAppend, PendingChange {
     int bytes();
 
@@ -41,24 +40,21 @@ final class PendingCommands {
 
   private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
-  /** Commands that others may overtake. They count for the limits, too. */
+  /** Appends that wait for an {@link EventSearch} while others pass. They count for the limits. */
   private final ArrayDeque<Pending> deferred = new ArrayDeque<>(0);
 
   private final int maxAppends;
   private final int maxBytes;
-  private final String section;
+  private final String configSection;
   private long bytes;
 
   /** Whether the commands are having their second chance; see {@link #decideAnew}. */
-  private boolean isTakingBack;
+  private boolean isSecondChance;
 
-  /**
-   * @param section the path of the section that sets the limits
-   */
-  PendingCommands(int maxAppends, int maxBytes, String section) {
+  PendingCommands(int maxAppends, int maxBytes, String configSection) {
     this.maxAppends = maxAppends;
     this.maxBytes = maxBytes;
-    this.section = section;
+    this.configSection = configSection;
   }
 
   /** Adds the command, or returns why there is no room. A single command may have any size. */
@@ -69,7 +65,7 @@ final class PendingCommands {
               Locale.ROOT,
               "%,d appends wait in this stream, the limit (%s.max-pending-appends); try again with backoff, or append in batches",
               maxAppends,
-              section));
+              configSection));
     }
     if (bytes > 0 && bytes + command.bytes() > maxBytes) {
       return Optional.of(
@@ -79,7 +75,7 @@ final class PendingCommands {
               bytes,
               command.bytes(),
               maxBytes,
-              section));
+              configSection));
     }
     queue.add(command);
     bytes += command.bytes();
@@ -123,7 +119,6 @@ final class PendingCommands {
     }
   }
 
-  /** Adds a command at the head of the queue. */
   void addFirst(Pending command) {
     queue.addFirst(command);
     bytes += command.bytes();
@@ -137,19 +132,19 @@ final class PendingCommands {
   void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
     Deque<Pending> kept = new ArrayDeque<>();
     for (Pending command : withdrawn) {
-      if (isTakingBack && command.stamp() == null) {
+      if (isSecondChance && command.stamp() == null) {
         command.refuse(refusal);
       } else {
         kept.push(command);
       }
     }
     kept.forEach(this::addFirst);
-    isTakingBack = !isTakingBack;
+    isSecondChance = !isSecondChance;
   }
 
   /** Notes that a request has ended, and has not found the stream taken. */
   void endContest() {
-    isTakingBack = false;
+    isSecondChance = false;
   }
 
   void drain(Consumer<Pending> consumer) {

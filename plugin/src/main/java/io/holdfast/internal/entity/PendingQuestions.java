@@ -18,11 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * number is limited. Not thread-safe.
  */
 final class PendingQuestions {
-  /**
-   * A query about the stream, or a read of its events.
-   *
-   * @param answer sends the answer; it needs only the stream's state
-   */
+  /** A query or a read of events. Its {@code answer} replies, given the stream's state. */
   record Question(
       ReadConsistency consistency,
       ActorRef<? super StreamReply.ToAny> replyTo,
@@ -55,9 +51,6 @@ final class PendingQuestions {
           info -> ask.replyTo().tell(new StreamReply.Existence(info.exists())));
     }
 
-    /**
-     * @param answer reads the events and sends them
-     */
     static Question of(
         StreamCommand.Read read, BiConsumer<StreamReply.Info, StreamCommand.Read> answer) {
       return new Question(read.consistency(), read.replyTo(), info -> answer.accept(info, read));
@@ -66,17 +59,14 @@ final class PendingQuestions {
 
   private final List<Question> questions = new ArrayList<>();
   private final int max;
-  private final String section;
+  private final String configSection;
 
   /** The number of queries that the request in flight answers. They arrived before it began. */
   private int asked;
 
-  /**
-   * @param section the path of the section that sets the limit
-   */
-  PendingQuestions(int max, String section) {
+  PendingQuestions(int max, String configSection) {
     this.max = max;
-    this.section = section;
+    this.configSection = configSection;
   }
 
   /** Adds the query, or refuses it if there is no room. */
@@ -92,7 +82,7 @@ final class PendingQuestions {
                       Locale.ROOT,
                       "%,d queries wait in this stream, the limit (%s.max-pending-appends); try again with backoff",
                       questions.size(),
-                      section)));
+                      configSection)));
     }
   }
 

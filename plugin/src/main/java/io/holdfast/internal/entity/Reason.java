@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  * nodes of earlier builds read and write these strings. So they never change. Only the two ends of
  * a string are interpreted, and never the ids and types between them. Every other reason must begin
  * with words of its own.
+ *
+ * <p>For example, a conflict's reason is "event 9 of type 'Changed' matches, with the id 'e9'". The
+ * caller's node decodes it to {@link Matches}, and reads event 9 to upcast it.
  */
 public sealed interface Reason {
-  /** The string in a reply. */
   String encode();
 
   /** A stored event has the id of an appended one, but another type or payload. */

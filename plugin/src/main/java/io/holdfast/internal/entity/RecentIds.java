@@ -63,7 +63,6 @@ final class RecentIds {
     return !events.isEmpty() && events.values().iterator().next().version() <= version;
   }
 
-  /** The version of the event with this id; empty if the id is not known. */
   OptionalLong versionOf(String id) {
     Event event = events.get(id);
     return event == null ? OptionalLong.empty() : OptionalLong.of(event.version());

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * handed over at once: waking a thread for each reply costs more than the reply. Thread-safe.
  */
 final class ReplyDelivery {
-  /** The replies of one stream that wait. */
   private final class StreamQueue implements Runnable {
     final String streamId;
     final Queue<Runnable> replies = new ArrayDeque<>(1);
@@ -47,20 +46,16 @@ final class ReplyDelivery {
   @GuardedBy("this")
   private List<StreamQueue> burst = new ArrayList<>();
 
-  /**
-   * @param streams runs the streams, in the order in which they became ready
-   */
   ReplyDelivery(Executor streams, Executor callbacks) {
     this.streams = streams;
     this.callbacks = callbacks;
   }
 
-  /**
-   * @param reply must not throw
-   */
+  /** Runs a reply, which must not throw, after the earlier ones of its stream. */
   void deliver(String streamId, Runnable reply) {
     if (add(streamId, reply)) {
-      // This waits behind the other streams of the burst.
+      // The streams' executor runs its tasks in order. So the other streams that are ready add
+      // their replies to the burst before it is handed over.
       streams.execute(() -> callbacks.execute(this::handOver));
     }
   }
@@ -79,6 +74,7 @@ final class ReplyDelivery {
     return burst.size() == 1;
   }
 
+  /** Runs on a thread for callbacks, which serves the burst's first stream itself. */
   private void handOver() {
     List<StreamQueue> ready;
     synchronized (this) {

@@ -19,7 +19,6 @@ final class RequestTimer {
   private final ActorContext<Object> context;
   private final Duration limit;
 
-  /** When the request in flight was sent, by {@link System#nanoTime}. */
   private long sentNanos;
 
   /** Cancelled while no timer runs. */
@@ -30,7 +29,6 @@ final class RequestTimer {
     this.limit = limit;
   }
 
-  /** Notes that a request begins. */
   void start() {
     sentNanos = System.nanoTime();
     if (timer.isCancelled()) {
@@ -46,9 +44,9 @@ final class RequestTimer {
    * Whether the time of the request in flight is over. If it is not, the timer is started again for
    * the rest of it.
    */
-  boolean isOver(boolean underWay) {
+  boolean isOver(boolean isRequestInFlight) {
     timer = Cancellable.alreadyCancelled();
-    if (!underWay) {
+    if (!isRequestInFlight) {
       return false;
     }
     Duration left = limit.minusNanos(System.nanoTime() - sentNanos);

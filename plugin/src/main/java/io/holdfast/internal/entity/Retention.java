@@ -53,7 +53,6 @@ public final class Retention {
     postponedToNanos = System.nanoTime() + time.toNanos();
   }
 
-  /** Notes that a search for such events begins. */
   public void searchBegins(Instant now) {
     nextSearch = now.plus(INTERVAL);
   }
@@ -71,7 +70,6 @@ public final class Retention {
     return first;
   }
 
-  /** Notes that the events could not be deleted. */
   void deletionFailed(Instant now) {
     backoffEnd = now.plus(INTERVAL);
   }

@@ -22,9 +22,10 @@ final class ShardingTuning {
   private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * The coordinator's {@code down-removal-margin}, unless the application sets one. The fence makes
-   * a second coordinator harmless. For this time after the oldest node has left, Pekko asks that
-   * node for the next hand-over, too, so the next oldest cannot leave without a gap.
+   * The coordinator's {@code down-removal-margin}, unless the application sets one. The shard
+   * coordinator runs on the oldest node. Suppose that A, the oldest, leaves, and B follows within
+   * this time. Pekko then still asks A for the hand-over, so there is a gap without a coordinator.
+   * A short margin risks a second coordinator, which the fence makes harmless.
    */
   private static final Duration REMOVAL_MARGIN = Duration.ofMillis(500);
 

@@ -55,7 +55,6 @@ final class StoredEvents {
     return environment.reader().readStored(streamId, range.with(sizes), limit, maxBytes);
   }
 
-  /** Answers a read. */
   void read(StreamReply.Info info, StreamCommand.Read read) {
     EventStoreSettings settings = environment.settings();
     Optional<String> problem =
@@ -148,7 +147,6 @@ final class StoredEvents {
     return new StreamReply.EventAt(event.version(), event.event());
   }
 
-  /** The id of a recent event. */
   record KnownId(String id, long version, long timestampMillis) {}
 
   /** The ids that fall into the stream's window of recent ids, ordered by version. */

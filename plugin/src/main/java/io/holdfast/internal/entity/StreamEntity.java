@@ -121,11 +121,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** Stored events were read, and {@code next} continues with them. */
   private record StoredRead(Reading reading, Supplier<StreamPhase> next) {}
 
-  /**
-   * Storage was searched for an event that stands in the way of an append.
-   *
-   * @param failure {@code null} if the search has succeeded
-   */
+  /** The end of a {@link #search}. */
   private record Searched(EventSearch search, @Nullable Throwable failure) {}
 
   private final Environment environment;
@@ -363,6 +359,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return new CutOff();
   }
 
+  /** The owner's next step. A <em>look ahead</em> is a request that only confirms the ownership. */
   private StreamPhase serve(boolean hasLookedAhead) {
     assert stream.info().equals(acknowledged)
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
@@ -397,7 +394,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return stamp == null ? Admission.Verdict.DECIDE : admission.admit(stamp, acknowledged);
   }
 
-  /** Notes that a request to the journal begins. */
   private void begin() {
     assert !(phase instanceof Busy)
         : TRUE_ANSWERS.violated("one request is in flight at a time", streamId);
@@ -531,7 +527,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return journal.isEndedBy(answer) ? enter(after(answer)) : this;
   }
 
-  /** Ends the request in flight. */
   private StreamPhase after(OwnerAnswer answer) {
     if (answer instanceof OwnerAnswer.Failed failed) {
       return afterFailure(failed.cause(), StreamJournal.hasNoEffect(failed.cause()));

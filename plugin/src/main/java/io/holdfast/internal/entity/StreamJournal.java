@@ -46,13 +46,9 @@ final class StreamJournal {
     this.streamId = streamId;
   }
 
-  /**
-   * Makes this node the stream's owner, without replaying events.
-   *
-   * @param waitingBytes the size of the commands that wait for it
-   */
-  void recover(long waitingBytes) {
-    send(new OwnerRequest.Recover(streamId, begin(), self), waitingBytes);
+  /** Makes this node the stream's owner, without replaying events. */
+  void recover(long bytesOfWaitingCommands) {
+    send(new OwnerRequest.Recover(streamId, begin(), self), bytesOfWaitingCommands);
   }
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */
@@ -60,7 +56,6 @@ final class StreamJournal {
     send(new OwnerRequest.Look(streamId, begin(), self), 0);
   }
 
-  /** Changes the whole stream. */
   void change(StreamState.Effect effect) {
     Optional<String> properties = effect.properties().map(StreamProperties::json);
     send(new OwnerRequest.Change(streamId, begin(), effect.deleteTo(), properties, self), 0);
@@ -80,10 +75,9 @@ final class StreamJournal {
    * Writes the events after {@code version} as a part of a transaction, or keeps the stream as it
    * is if there are none, until the transaction is decided. Success means that events are stored;
    * if there are none, it comes after any decision.
-   *
-   * @param patience the timeout for the decision
    */
-  void takePart(long version, List<RecordedEvent> events, TransactionPart part, Duration patience) {
+  void takePart(
+      long version, List<RecordedEvent> events, TransactionPart part, Duration decisionTimeout) {
     int correlation = begin();
     CompletableFuture<Done> ownTurn = turn;
     send(
@@ -95,7 +89,7 @@ final class StreamJournal {
             requireNonNull(part.transaction(), "transaction"),
             () -> {
               ownTurn.complete(Done.done()); // The transaction's other streams may need the place.
-              return part.prepared(patience);
+              return part.prepared(decisionTimeout);
             },
             self),
         bytesOf(events));

@@ -29,10 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param section the path of the section that sets the limits
  * @param maxIdLength the maximum length of stream ids, event ids and types, in characters
  * @param maxEventBytes the maximum size of an event, as {@link EventData#sizeInBytes()} counts
- * @param maxBatchBytes the maximum size of a batch
- * @param maxBatchEvents the maximum number of events in a batch
- * @param maxBatchEventsSetting the setting that limits this number; it belongs to the stream, the
- *     journal or the keyspace
+ * @param maxBatchEventsSetting the setting of the stream, journal or keyspace behind that limit
  * @param sizeRemedy the setting that raises the two sizes
  */
 public record StreamLimits(

@@ -14,6 +14,9 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>{@link Reading} returns to the state in which it began. A failed request leads to {@link
  * Unloaded}.
+ *
+ * <p>A <em>look</em> reads the stream's version, and leaves the stream with its owner if it can. A
+ * <em>claim</em> makes this node the owner, which a write needs.
  */
 sealed interface StreamPhase {
   /** Whether the actor has a state with which it answers queries of the consistency OWNER. */
@@ -29,7 +32,6 @@ sealed interface StreamPhase {
   /** A request is in flight. */
   sealed interface Busy extends StreamPhase {}
 
-  /** The actor has a state of the stream. */
   sealed interface Loaded extends StreamPhase {
     @Override
     default boolean knowsStream() {

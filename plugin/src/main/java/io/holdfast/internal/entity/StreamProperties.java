@@ -40,11 +40,7 @@ public record StreamProperties(boolean closed, StreamMetadata metadata, long met
     requireNonNull(metadata, "metadata");
   }
 
-  /**
-   * Parses stored properties.
-   *
-   * @throws IllegalArgumentException if the string is not a JSON object of this form
-   */
+  /** Parses stored properties. Throws {@link IllegalArgumentException} for any other string. */
   public static StreamProperties of(@Nullable String json) {
     if (json == null) {
       return NONE;

@@ -46,12 +46,16 @@ import scala.util.Try;
 /**
  * Sends this node's requests to the actors of streams, on the routes that failover gives. A stage
  * fails if no reply came. Thread-safe.
+ *
+ * <p>A write is an {@link #attempt}: one sending of a call, with the stream's permission, its
+ * {@link Ticket}. An unanswered attempt is <em>in doubt</em>: it may still be stored. If a read
+ * then missed its event, the caller would append it twice. So {@link #query} first sends {@link
+ * #endDoubt}.
  */
 final class StreamRequests {
   /**
    * One attempt of a call.
    *
-   * @param events the number of its events
    * @param writes whether it alone can change the stream. A part of a transaction cannot
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
    * @param maxSilence see {@link Handoffs#regionFor}

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * alike. Not thread-safe.
  */
 public final class StreamState {
-  /** The decision about an append. */
   public sealed interface Decision {}
 
   /** The append is stored: its events follow those of the stream. */
@@ -72,7 +71,6 @@ public final class StreamState {
     this.properties = properties;
   }
 
-  /** A stream without events. */
   public static StreamState empty(EventStoreSettings settings) {
     StreamState state = new StreamState(settings, 0, 0, StreamProperties.NONE);
     state.beginRecentIds();
@@ -169,6 +167,7 @@ public final class StreamState {
       EventSearch.Result searched) {
     boolean mayBeStored = !events.isEmpty() && exists();
     if (!isAsExpected(expected)) {
+      // A retry fails its own expectation: it expects 4, but its first attempt has stored 5.
       StreamReply.ToAppend refusal = refusal(events, expected);
       OptionalLong position =
           mayBeStored && !freshIds
@@ -278,6 +277,7 @@ public final class StreamState {
                 ? new StreamReply.Closed()
                 : Duplicates.standsAt(id, stored.getAsLong(), expected, version);
         long first = stored.getAsLong() - i;
+        // With an exact version that is still met, the append cannot have been stored before.
         boolean mayStandAnywhere = !(expected instanceof ExpectedVersion.Exactly);
         return Optional.of(
             mayStandAnywhere && first >= 1
@@ -288,11 +288,7 @@ public final class StreamState {
     return Optional.empty();
   }
 
-  /**
-   * Appends the events to the stream.
-   *
-   * @param freshIds as passed to {@link #decide}
-   */
+  /** Applies an append that {@link #decide} has allowed, with the same {@code freshIds}. */
   public void append(List<EventData> events, boolean freshIds, long timestampMillis) {
     if (!exists() && !freshIds && recentIds == null) {
       // This is the first append that needs recent ids. The stream has no other events whose ids
@@ -327,7 +323,6 @@ public final class StreamState {
     return Optional.empty();
   }
 
-  /** The effect of a change on the present stream. */
   public Effect effectOf(StreamChange change) {
     if (change instanceof StreamChange.Truncate truncate) {
       return new Effect(Math.min(truncate.beforeVersion() - 1, version), Optional.empty());

@@ -43,14 +43,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * events in all streams.
  */
 final class StreamTransaction {
-  /** Reaches the streams and the table of decisions. */
   interface Access {
-    /**
-     * Prepares a stream.
-     *
-     * @param transaction empty to ask only whether the part fits
-     * @param timeout how long to wait for the answer
-     */
+    /** Prepares a stream. Without a transaction, only asks whether the part fits. */
     CompletionStage<StreamReply.ToPrepare> prepare(
         Part part, Optional<UUID> transaction, Duration timeout);
 
@@ -60,7 +54,6 @@ final class StreamTransaction {
      */
     CompletionStage<Boolean> decide(UUID transaction, boolean commit);
 
-    /** Tells a prepared stream the decision. */
     CompletionStage<StreamReply.ToAppend> tell(
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed);
   }
@@ -137,7 +130,6 @@ final class StreamTransaction {
         : answer instanceof StreamReply.AlreadyAppended;
   }
 
-  /** Prepares the parts from that one on, and decides. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> prepareFrom(int next) {
     if (next == parts.size()) {
       return commit();

@@ -18,16 +18,13 @@ final class SystemEnd implements StreamReader.End {
 
   private volatile boolean hasCome;
 
-  /**
-   * @param first runs before the answers fail
-   */
-  void await(ActorSystem<?> system, Runnable first) {
+  void await(ActorSystem<?> system, Runnable beforeAnswersFail) {
     system
         .getWhenTerminated()
         .whenCompleteAsync(
             (done, failure) -> {
               hasCome = true;
-              first.run();
+              beforeAnswersFail.run();
               missing.forEach(Runnable::run);
             },
             SharedThreads.workers());

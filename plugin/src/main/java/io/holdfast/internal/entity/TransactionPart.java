@@ -13,8 +13,15 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream's side of a transaction: from the command that prepares the stream to the answer about
- * the decision. Only the stream's actor uses it, except for {@link #prepared}.
+ * A stream's side of a {@link StreamTransaction}. Only the stream's actor uses it, except for
+ * {@link #prepared}, which the journal calls. It passes these states:
+ *
+ * <ol>
+ *   <li>Queued. It ends here if it is refused, or if it only asks whether it {@link #fits}.
+ *   <li>{@link #prepared}: its events are written, and the stream waits for the decision.
+ *   <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
+ *   <li>{@linkplain #end Ended}: the sender of the decision gets the write's outcome.
+ * </ol>
  */
 final class TransactionPart {
   private final @Nullable UUID transaction;
@@ -27,9 +34,6 @@ final class TransactionPart {
   /** Gets an answer when this stream has acted on the decision. */
   private @Nullable ActorRef<StreamReply.ToAppend> decisionReplyTo;
 
-  /**
-   * @param stream gets the decision
-   */
   TransactionPart(StreamCommand.Prepare command, ActorRef<StreamCommand> stream) {
     this.transaction = command.transaction().orElse(null);
     this.replyTo = command.replyTo();
@@ -45,12 +49,9 @@ final class TransactionPart {
    * Whether this part has waited so long for its turn that its sender may give up before it gets an
    * answer. It would block the stream until its transaction is aborted, and the parts behind it
    * would become stale as well. A quarter of the time is left for the write.
-   *
-   * @param patience how long the sender waits for the answer
-   * @param nowNanos the present {@link System#nanoTime}
    */
-  boolean isStale(Duration patience, long nowNanos) {
-    long maxWaitNanos = transaction == null ? patience.toNanos() : patience.toNanos() / 4 * 3;
+  boolean isStale(Duration senderWait, long nowNanos) {
+    long maxWaitNanos = transaction == null ? senderWait.toNanos() : senderWait.toNanos() / 4 * 3;
     return nowNanos - arrivedNanos > maxWaitNanos;
   }
 
@@ -59,21 +60,15 @@ final class TransactionPart {
     return prepared || decisionReplyTo != null;
   }
 
-  /** Answers that the events could be appended. */
   void fits() {
     replyTo.tell(new StreamReply.Prepared(null));
   }
 
-  /**
-   * Answers that the stream is prepared. On any thread.
-   *
-   * @param patience how long the stream waits for the decision
-   * @return whether the transaction is committed; fails if nobody tells it
-   */
-  CompletionStage<Boolean> prepared(Duration patience) {
+  /** Answers "prepared". The result is true for a commit, and fails if no decision comes. */
+  CompletionStage<Boolean> prepared(Duration decisionTimeout) {
     prepared = true;
     replyTo.tell(new StreamReply.Prepared(stream));
-    return Stages.limited(patience, committed, SharedThreads.workers());
+    return Stages.limited(decisionTimeout, committed, SharedThreads.workers());
   }
 
   /** Hears the decision. Returns false if it is about another transaction. */

@@ -23,11 +23,7 @@ record DecodedSources(EventCodec codec) {
   /** An item, and a codec that can decode it. */
   record Ready<I>(I item, EventCodec codec) {}
 
-  /**
-   * Loads the keys with which events are encrypted, or waits for the serializers of actors.
-   *
-   * @param event the event of an item
-   */
+  /** The first step: loads the keys of encrypted events, or awaits the serializers of actors. */
   <I> Source<Ready<I>, NotUsed> withKeys(
       Source<I, NotUsed> items, Function<I, VersionedEvent> event) {
     return codec.isReady()

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encryption {@code null} if no payload is encrypted for a subject. Otherwise, only a codec
  *     from {@link #toEncode} or {@link #toDecode} has the keys
- * @param written the payloads that were serialized; {@code null} if they are not kept
+ * @param written caches the serialized payloads; {@code null} except after {@link #forOneAppend}
  */
 record EventCodec(
     EventSerializer serializer,
@@ -50,7 +50,6 @@ record EventCodec(
     this(serializer, idGenerator, encryption, null);
   }
 
-  /** A codec that encrypts nothing for subjects. */
   EventCodec(EventSerializer serializer, IdGenerator idGenerator) {
     this(serializer, idGenerator, null);
   }
@@ -59,7 +58,7 @@ record EventCodec(
     return new EventCodec(loaded, idGenerator, encryption, written);
   }
 
-  /** A codec for all rounds of one append. It serializes each event once. */
+  /** Serializes each event once, although {@link UpcastAppends} may send its append many times. */
   EventCodec forOneAppend() {
     return new EventCodec(
         serializer, idGenerator, encryption, Collections.synchronizedMap(new IdentityHashMap<>()));
@@ -181,7 +180,7 @@ record EventCodec(
       CompletableFuture<List<TypedPayload>> ofActor = versioned.payloads();
       List<TypedPayload> payloads =
           ofActor != null
-              ? ofActor.join()
+              ? ofActor.join() // A persistent actor's event; toDecode has waited for it.
               : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
       List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
       for (TypedPayload read : payloads) {

@@ -93,7 +93,7 @@ public final class MetadataJson {
    */
   private static @Nullable EventMetadata readNamed(String json) {
     @Nullable String[] values = new String[NAMED.size()];
-    int at = 0;
+    int at = 0; // At the brace or comma before the next field.
     for (int i = 0; i < values.length; i++) {
       String name = NAMED.get(i);
       if (json.startsWith(name, at + 1) && json.charAt(at) == (at == 0 ? '{' : ',')) {

@@ -29,7 +29,6 @@ final class Refusals {
 
   private Refusals() {}
 
-  /** The exception for a reply that refuses a command. */
   static EventStoreException of(String streamId, StreamReply reply) {
     if (reply instanceof StreamReply.Conflict conflict) {
       return new ConcurrencyException(
@@ -68,7 +67,7 @@ final class Refusals {
         : Optional.empty();
   }
 
-  /** Throws the exception for input that has a problem. */
+  /** Throws if a check of the input has found a problem. */
   static void reject(String streamId, Optional<String> problem) {
     if (problem.isPresent()) {
       throw new RejectedException(streamId, "stream '%s': %s".formatted(streamId, problem.get()));
@@ -97,11 +96,7 @@ final class Refusals {
         cause);
   }
 
-  /**
-   * The exception for a change that is not one of a stream.
-   *
-   * @param problem what was not done
-   */
+  /** The exception for a failed write of a snapshot or of a subject's key. */
   static EventStoreException notStored(String streamId, String problem, Throwable failure) {
     Throwable cause = Stages.unwrap(failure);
     if (cause instanceof EventStoreException known) {
@@ -113,7 +108,6 @@ final class Refusals {
         : new UnknownOutcomeException(streamId, message, cause);
   }
 
-  /** The exception for events that could not be read. */
   static EventStoreException readFailure(String streamId, Throwable failure) {
     Throwable cause = Stages.unwrap(failure);
     if (cause instanceof EventStoreException known) {

@@ -37,11 +37,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends appends, and recognizes a retry whose payloads have other bytes than the stored ones, as
- * when a set was serialized in another order. A stream has neither keys nor classes, so it answers
- * with a conflict. The caller's node then compares the {@linkplain PayloadMeaning meanings}, and
- * sends the append again with the stored bytes of the payloads that are the same. The stream still
- * decides whether the append was stored.
+ * Sends appends, and recognizes a retry whose payloads have other bytes than the stored ones:
+ *
+ * <ol>
+ *   <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
+ *   <li>The stream has neither keys nor classes, so it reports a conflict: e1 differs.
+ *   <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the
+ *       same}.
+ *   <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
+ * </ol>
+ *
+ * <p><em>Fresh</em> ids were generated just now, so they cannot be stored, and need no comparison.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   /** A larger append is compared and sent again for as long as that replaces a payload. */

@@ -12,16 +12,20 @@ import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
-/** Passes everything on, and tells the {@link WaitListener} of a failure that a retry will hide. */
+/**
+ * Passes everything on. {@link Subscriptions} restarts a failed feed, so its reader sees only
+ * silence. This stage sees the failure before the restart, and tells the reader's {@link
+ * WaitListener}.
+ */
 final class RetryNotice<T> extends GraphStage<FlowShape<T, T>> {
   private final Inlet<T> in = Inlet.create("RetryNotice.in");
   private final Outlet<T> out = Outlet.create("RetryNotice.out");
   private final FlowShape<T, T> shape = FlowShape.of(in, out);
-  private final Predicate<Throwable> holdsUp;
+  private final Predicate<Throwable> holdsUpReader;
   private final Duration backoff;
 
-  RetryNotice(Predicate<Throwable> holdsUp, Duration backoff) {
-    this.holdsUp = holdsUp;
+  RetryNotice(Predicate<Throwable> holdsUpReader, Duration backoff) {
+    this.holdsUpReader = holdsUpReader;
     this.backoff = backoff;
   }
 
@@ -50,7 +54,7 @@ final class RetryNotice<T> extends GraphStage<FlowShape<T, T>> {
 
               @Override
               public void onUpstreamFailure(Throwable failure) {
-                if (holdsUp.test(failure)) {
+                if (holdsUpReader.test(failure)) {
                   WaitListener.in(attributes)
                       .waits("the feed cannot be read: " + failure.getMessage(), backoff);
                 }

@@ -16,23 +16,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request again and again until its outcome is certain or its time is over. The request
- * must be safe to retry. A definite failure of the first try is returned without a retry.
+ * Sends a request to a stream until its outcome is certain or its time is over. The request must be
+ * safe to retry. One instance serves one call, and {@link #onReply} decides after each attempt.
  *
- * @param <R> the type of the answer
+ * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1
+ * times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries go on
+ * until a reply such as "appended" or "conflict" covers both. Without one, the answer is "unknown".
  */
 final class RetryUntilCertain<R extends StreamReply> {
   private static final String NOT_REACHED =
       "the request was not sent, because this node has not reached the cluster's streams ";
 
-  /**
-   * The last answer.
-   *
-   * @param call knows what the attempts before the last one may have done
-   */
+  /** The last reply. Its call knows what the earlier attempts may have done. */
   record Answer<R>(R reply, Call call) {}
 
-  /** Sends one attempt. */
   @FunctionalInterface
   interface Request<R> {
     CompletionStage<R> send(Call call, boolean repeated);
@@ -79,23 +76,19 @@ final class RetryUntilCertain<R extends StreamReply> {
         .run(
             bytes,
             window.timeout(),
-            () -> begin(streamId, request, unknown, unsent, window.since(called)),
+            () ->
+                new RetryUntilCertain<>(streamId, request, unknown, window.since(called))
+                    .begin(unsent),
             refusal -> new Answer<>(unsent.apply(refusal), new Call()));
   }
 
-  private static <R extends StreamReply> CompletionStage<Answer<R>> begin(
-      String streamId,
-      Request<R> request,
-      Function<StreamReply.Unknown, R> unknown,
-      Function<StreamReply.ToAny, R> unsent,
-      RetryWindow window) {
-    RetryUntilCertain<R> asking = new RetryUntilCertain<>(streamId, request, unknown, window);
+  private CompletionStage<Answer<R>> begin(Function<StreamReply.ToAny, R> unsent) {
     if (window.limit() == null) {
-      asking.send(1);
+      send(1);
     } else {
-      asking.sendInTime(unsent, window.limit().toMillis());
+      sendInTime(unsent, window.limit().toMillis());
     }
-    return asking.result;
+    return result;
   }
 
   /**

@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Reads one page of the events that a {@link TypeSelection} includes. The other events that storage
- * returns do not count for the limits. Use it once.
+ * Fills one result of {@code readStream} when only upcasting shows which events are wanted; see
+ * {@link TypeSelection}. For example, the limit is 10, and 3 of the first 10 stored events are
+ * wanted. The others do not count, so it reads 80 more, then 640, until it has 10. Use it once.
  */
 final class SelectedPage {
   /** Reads grow to this number of events while they return unwanted ones. */

@@ -30,6 +30,10 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Appends to several streams, all or none: checks and serializes the events, and tries until the
  * outcome is certain. Thread-safe.
+ *
+ * <p>{@link RetryUntilCertain} judges one reply, but each try of a transaction has one for each
+ * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try. If
+ * the outcome is unknown, or no try was answered, the one reply counts for the first stream.
  */
 record SeveralAppends(StreamAppends appends) {
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
@@ -71,7 +75,6 @@ record SeveralAppends(StreamAppends appends) {
         input.batches().stream()
             .flatMap(batch -> batch.events().stream())
             .allMatch(event -> event.id() == null);
-    // The retry loop sees one summary for all streams. Their own replies are kept here.
     Try notTried = new Try(UUID.randomUUID(), Map.of());
     AtomicReference<Try> lastTry = new AtomicReference<>(notTried);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
@@ -126,6 +129,7 @@ record SeveralAppends(StreamAppends appends) {
 
   /** One answer for all: that of a stream whose events are not, or perhaps not, stored. */
   private static StreamReply.ToAppend summary(Map<String, StreamReply.ToAppend> replies) {
+    // Stands for "all are stored"; nobody reads its numbers.
     StreamReply.ToAppend summary = new StreamReply.Appended(0, 0);
     for (StreamReply.ToAppend reply : replies.values()) {
       if (reply instanceof StreamReply.Unknown) {

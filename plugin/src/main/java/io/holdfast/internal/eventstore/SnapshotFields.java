@@ -25,9 +25,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds snapshots that may have lost a field. Earlier builds stored a state without its fields that
- * have no getter. Now the serializer refuses to lose a value, so a snapshot whose JSON lacks a
- * field is marked as checked when it is saved. Without the mark, such a snapshot is not used.
+ * Finds snapshots that may have lost a field. Earlier builds left out a field without a getter, so
+ * a private {@code balance} of 70 came back as 0. {@link Snapshots} therefore ignores a snapshot
+ * whose JSON lacks a field of its class ({@link #requireWhole}).
+ *
+ * <p>But a field may be missing for a good reason, as when a constructor computes it. The
+ * serializer now refuses to lose a value, so such a snapshot is {@link #marked} when it is saved,
+ * and trusted.
  */
 final class SnapshotFields {
   private static final String CHECKED = "; fields=checked";

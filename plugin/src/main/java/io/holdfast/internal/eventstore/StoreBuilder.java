@@ -33,7 +33,6 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** The streams, and clocks whose wall clock sets their timestamps. */
   private record Hosted(Streams streams, Clocks clocks) {}
 
-  /** Starts to host streams. */
   @FunctionalInterface
   private interface Start {
     Hosted start(EventStoreSettings settings, @Nullable InstantSource clock);
@@ -78,11 +77,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         Clocks.of(sharding.clock(), system.executionContext()));
   }
 
-  /**
-   * Builds an event store over other streams, for a test kit.
-   *
-   * @param streams creates the streams with the builder's clock
-   */
+  /** Builds an event store over a test kit's streams, which get the builder's clock. */
   public static StoreBuilder over(
       EventStoreSettings settings, Function<InstantSource, Streams> streams) {
     requireNonNull(settings, "settings");

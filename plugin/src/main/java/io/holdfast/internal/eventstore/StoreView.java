@@ -15,14 +15,15 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view of a store as one caller has it, taken apart so that the appends of several callers can
- * become one. Each caller keeps its timeout and its span.
+ * One caller's {@link EventStore}, taken apart so that a command service can merge the appends of
+ * several callers. For example, two commands to one stream come from two traces. Each passes its
+ * events through its own {@code tracing}, and so keeps its span. Then one {@code sender} appends
+ * them all. Callers with different timeouts are not merged; see {@link #sendsLike}.
  *
- * @param store serves the caller on any thread
+ * @param store the whole store, which serves the caller on any thread
  * @param sender the store without the caller's tracing
  * @param tracing adds that tracing to an append
- * @param timeout of an append
- * @param streams {@code null} behind a decorator of the application
+ * @param streams {@code null} if the application has wrapped the store in a class of its own
  */
 public record StoreView(
     EventStore store,
@@ -36,10 +37,9 @@ public record StoreView(
   private static final Map<Class<?>, Function<EventStore, StoreView>> DECORATORS =
       new ConcurrentHashMap<>();
 
-  /** Sends an append. */
   public interface Append extends Function<AppendBatchInput, CompletionStage<AppendBatchResult>> {}
 
-  /** Lets one of Holdfast's decorators give its view, without a method in the public API. */
+  /** Lets the tracing store give its view, without a method in the public API. */
   public static <T extends EventStore> void register(Class<T> type, Function<T, StoreView> view) {
     DECORATORS.put(type, store -> view.apply(type.cast(store)));
   }

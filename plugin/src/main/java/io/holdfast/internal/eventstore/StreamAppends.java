@@ -114,11 +114,7 @@ record StreamAppends(
                 ended(outcome(streamId, events, data, null, generatedIds, answer.reply()), began));
   }
 
-  /**
-   * The outcome that corresponds to a reply.
-   *
-   * @param transaction the transaction of this append; {@code null} for none
-   */
+  /** Converts a stream's reply for the caller. An append to one stream has no transaction. */
   static AppendOutcome outcome(
       String streamId,
       List<? extends NewEvent<?>> events,
@@ -170,7 +166,6 @@ record StreamAppends(
     return AppendOutcome.of(Refusals.of(streamId, reply));
   }
 
-  /** Measures an append. */
   AppendOutcome ended(AppendOutcome outcome, long began) {
     if (measurements != null) {
       measurements.completed(TimedOperation.APPEND, measured(outcome), System.nanoTime() - began);

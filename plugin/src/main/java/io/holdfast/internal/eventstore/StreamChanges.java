@@ -13,15 +13,18 @@ import io.holdfast.internal.entity.Streams;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
- * Changes whole streams, and retries each request until its outcome is known.
+ * Deletes, truncates or closes a stream, or sets its metadata, and retries until the outcome is
+ * known. A change leaves no id by which a retry could find it, so a second execution must do
+ * nothing. A deletion therefore names its last version, and new metadata names the revision that it
+ * replaces. If a retry gets a conflict, the stream's state tells what an earlier attempt has done:
  *
- * <p>A change leaves no id by which a retry could find it, so a second execution must do nothing. A
- * request that deletes therefore names the last version to delete. A request that sets metadata
- * names the revision that it replaces. If a retry gets a conflict, the stream's state tells what an
- * earlier attempt has done.
+ * <ol>
+ *   <li>A deletion expects version 5. Its answer is lost, and another caller appends event 6.
+ *   <li>The retry gets a conflict, so this class asks how far the stream is deleted.
+ *   <li>Up to 5 means success, and less means a real conflict. If more is gone, nobody can tell.
+ * </ol>
  */
 final class StreamChanges {
   private static final String CANNOT_TELL =
@@ -81,12 +84,7 @@ final class StreamChanges {
             });
   }
 
-  /**
-   * If others change the stream between two attempts, the first may have made the change although
-   * the second gets a conflict.
-   *
-   * @param outcome decides by the stream's state after such a conflict
-   */
+  /** Sends a change. If an earlier attempt may have acted, {@code outcome} judges a conflict. */
   private CompletionStage<StreamReply.ToChange> askAndCheck(
       String streamId,
       StreamChange change,
@@ -197,32 +195,24 @@ final class StreamChanges {
   }
 
   private CompletionStage<StreamReply.ToGetInfo> info(String streamId, Moment began) {
-    return retryUntilCertain(
+    return RetryUntilCertain.ask(
             streamId,
+            /* bytes= */ 0,
             (call, repeated) -> streams.info(streamId, ReadConsistency.LINEARIZABLE),
             unknown -> (StreamReply.ToGetInfo) new StreamReply.Unavailable(unknown.reason()),
             unsent -> unsent,
-            began)
+            attempts.since(began))
         .thenApply(RetryUntilCertain.Answer::reply);
   }
 
   private CompletionStage<RetryUntilCertain.Answer<StreamReply.ToChange>> ask(
       String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
-    return retryUntilCertain(
+    return RetryUntilCertain.ask(
         streamId,
+        /* bytes= */ 0,
         (call, repeated) -> streams.change(streamId, change, expected, call),
         unknown -> (StreamReply.ToChange) unknown,
         unsent -> unsent,
-        began);
-  }
-
-  private <R extends StreamReply> CompletionStage<RetryUntilCertain.Answer<R>> retryUntilCertain(
-      String streamId,
-      RetryUntilCertain.Request<R> request,
-      Function<StreamReply.Unknown, R> unknown,
-      Function<StreamReply.ToAny, R> unsent,
-      Moment began) {
-    return RetryUntilCertain.ask(
-        streamId, /* bytes= */ 0, request, unknown, unsent, attempts.since(began));
+        attempts.since(began));
   }
 }

@@ -22,8 +22,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Asks streams for their versions, closed flags and metadata. Thread-safe. */
 record StreamInfos(Streams streams) {
-  /** The maximum number of streams that one call asks at the same time. */
-  private static final int CONCURRENT_QUESTIONS = 64;
+  private static final int MAX_CONCURRENT_QUERIES_PER_CALL = 64;
 
   /** A stream's state, and what is known of its rows. */
   record Sized(StreamReply.Info info, SizeBound sizes) {}
@@ -65,7 +64,7 @@ record StreamInfos(Streams streams) {
   private CompletionStage<Map<String, Long>> versions(
       Iterator<String> ids, ReadConsistency consistency, Map<String, Long> found) {
     List<String> asked = new ArrayList<>();
-    while (ids.hasNext() && asked.size() < CONCURRENT_QUESTIONS) {
+    while (ids.hasNext() && asked.size() < MAX_CONCURRENT_QUERIES_PER_CALL) {
       asked.add(ids.next());
     }
     return Stages.resultsByItem(asked, id -> info(id, consistency))

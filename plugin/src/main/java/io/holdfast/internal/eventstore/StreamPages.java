@@ -35,21 +35,16 @@ public final class StreamPages {
     this.section = settings.section();
   }
 
-  /**
-   * Reads the events that a selection includes.
-   *
-   * @param pageBytes the caller's limit
-   */
   CompletionStage<Page> read(
       String streamId,
       Range range,
       int limit,
-      long pageBytes,
+      long callersMaxBytes,
       TypeSelection types,
       EventCodec codec) {
-    long maxBytes = Math.min(pageBytes, bytes.result());
+    long maxBytes = Math.min(callersMaxBytes, bytes.result());
     BiFunction<Range, Integer, CompletionStage<Page>> pages =
-        (rest, count) -> readStored(streamId, rest, count, maxBytes, pageBytes);
+        (rest, count) -> readStored(streamId, rest, count, maxBytes, callersMaxBytes);
     // With upcasters, storage is asked for more types than the caller wants. Some events are then
     // dropped after decoding, so one result may need several pages.
     return types.isWider()
@@ -58,14 +53,14 @@ public final class StreamPages {
   }
 
   private CompletionStage<Page> readStored(
-      String streamId, Range range, int limit, long maxBytes, long pageBytes) {
+      String streamId, Range range, int limit, long maxBytes, long callersMaxBytes) {
     return streams
         .stored()
         .readPage(streamId, range, limit, maxBytes)
         .thenApply(
             page -> {
               boolean isCut = page.continueFrom().isPresent() && page.events().size() < limit;
-              if (isCut && bytes.isAuto() && maxBytes < pageBytes) {
+              if (isCut && bytes.isAuto() && maxBytes < callersMaxBytes) {
                 warn(streamId, page);
               }
               return page;

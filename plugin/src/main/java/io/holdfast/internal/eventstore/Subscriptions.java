@@ -74,13 +74,13 @@ final class Subscriptions {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  /** One run of a subscription to a stream. */
+  /** One run of a subscription. It restarts at {@code next}, but only once it has begun. */
   private final class StreamRun {
     private final String streamId;
     private final long fromVersion;
     private volatile boolean begun;
     private volatile long next;
-    private volatile long oldestMillis;
+    private volatile long oldestMillis; // What maxAge kept when the subscription began.
 
     StreamRun(String streamId, long fromVersion) {
       this.streamId = streamId;

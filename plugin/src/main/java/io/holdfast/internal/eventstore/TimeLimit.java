@@ -25,11 +25,7 @@ record TimeLimit(Clocks clocks, @Nullable Duration limit) {
     return limited(streamId, checked(question), UnavailableException::new);
   }
 
-  /**
-   * Fails a stage that is not complete when the time of this view is over.
-   *
-   * @param late makes the exception from the id of the stream and a message
-   */
+  /** Fails a stage that is not complete in time, with {@code late(streamId, message)}. */
   <T> CompletionStage<T> limited(
       String streamId,
       CompletionStage<T> stage,

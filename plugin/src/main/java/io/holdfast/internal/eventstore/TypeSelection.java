@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An upcaster may split an event into <em>parts</em>, such as Registered into Created and Named.
  * A reader of the stored type, Registered, gets both. A reader of Named gets only that part.
+ *
+ * <p>For that reader, Named is {@code wanted}. The query {@code declared} adds Registered if its
+ * upcaster says that it produces Named. The query {@code stored} also adds each type whose upcaster
+ * declares nothing. A codec is <em>ready</em> if it has the keys for the event.
  */
 public final class TypeSelection {
   /** The advice for an event that may or may not be wanted. */
@@ -51,7 +55,6 @@ public final class TypeSelection {
     this.isWider = !isSame && !stored.equals(wanted);
   }
 
-  /** The selection of a filter's types. */
   public static TypeSelection of(List<TypeChange> changes, FeedFilter filter) {
     return new TypeSelection(
         changes, new EventQuery(List.of(new EventQuery.Item(filter.eventTypes(), Set.of()))));

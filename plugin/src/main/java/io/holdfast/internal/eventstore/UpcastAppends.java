@@ -88,7 +88,6 @@ record UpcastAppends(
         SeveralAppends::refused);
   }
 
-  /** The rounds of one append. */
   private final class Rounds {
     private final Map<String, UpcastCondition> conditions = new HashMap<>();
     private final Moment began = clocks.now();

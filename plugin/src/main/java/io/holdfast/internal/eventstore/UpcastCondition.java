@@ -25,10 +25,19 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The condition of one append that no event matches, if upcasters may make other stored types
- * match. The stream knows only stored types, so it is asked for all that may match. If it finds
- * one, the caller's node reads these events. If none of them matches, the append is sent again with
- * a condition that begins after them. Call one method after the other.
+ * Checks an append's condition "no event matches this query" when upcasters may change types. The
+ * stream's actor knows only stored types, so the caller's node must judge its conflicts. Suppose
+ * that the condition is "no Cancelled", and an upcaster turns some stored Changed into Cancelled:
+ *
+ * <ol>
+ *   <li>{@link #toSend} widens the condition to "no Cancelled and no Changed".
+ *   <li>The stream reports a conflict with its last such event, a Changed at version 9.
+ *   <li>{@link #check} upcasts such events, from 9 down. If one is a Cancelled, the conflict is
+ *       real.
+ *   <li>Otherwise {@link UpcastAppends} sends the append again, for the events after 9 only.
+ * </ol>
+ *
+ * <p>An instance serves one stream of one append. Call one method after the other.
  */
 final class UpcastCondition {
 
@@ -61,7 +70,7 @@ final class UpcastCondition {
     this.checkedTo = condition.afterVersion();
   }
 
-  /** The condition for the stream. If the stored types are too many, it asks for tags only. */
+  /** The widened condition. If it has too many types for a message, it asks for tags only. */
   ExpectedVersion toSend() {
     ExpectedVersion wide = ExpectedVersion.noneMatching(types.stored(), checkedTo);
     if (limits.checkExpectedVersion(wide).isEmpty()) {
@@ -76,7 +85,7 @@ final class UpcastCondition {
     return ExpectedVersion.noneMatching(new EventQuery(anyType), checkedTo);
   }
 
-  /** The stream's conflict, with the condition of the caller. */
+  /** The stream's conflict, with the caller's condition in place of the widened one. */
   private ConcurrencyException restated(ConcurrencyException conflict) {
     return new ConcurrencyException(
         streamId, condition, conflict.actualVersion(), conflict.reason().orElse(null));
@@ -90,13 +99,14 @@ final class UpcastCondition {
    */
   CompletionStage<Optional<EventStoreException>> check(ConcurrencyException conflict) {
     if (!(Reason.decode(conflict.reason().orElse(null)) instanceof Reason.Matches match)) {
-      return completedFuture(Optional.of(restated(conflict)));
+      return completedFuture(Optional.of(restated(conflict))); // No event has caused it.
     }
     long last = match.version();
     return new StreamInfos(streams)
         .info(streamId, ReadConsistency.OWNER)
         .thenCompose(
             info -> {
+              // The reported event is beyond the known end, so it cannot be read to refute it.
               if (last > info.version()) {
                 return completedFuture(Optional.of(restated(conflict)));
               }
@@ -122,7 +132,7 @@ final class UpcastCondition {
             from,
             last,
             /* reverse= */ true,
-            Long.MIN_VALUE,
+            /* oldestMillis= */ Long.MIN_VALUE,
             KeptEvents.filter(types.stored()),
             SizeBound.NONE);
     return streams
@@ -145,20 +155,21 @@ final class UpcastCondition {
   private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {
     return codec
         .toDecode(events)
-        .thenApply(ready -> events.stream().filter(event -> matches(ready, event)).findFirst());
+        .thenApply(decoder -> events.stream().filter(event -> matches(decoder, event)).findFirst());
   }
 
-  private boolean matches(EventCodec ready, VersionedEvent event) {
+  private boolean matches(EventCodec decoder, VersionedEvent event) {
     EventData data = event.event().data();
     if (types.isNamed(data)) {
-      return true;
+      return true; // The query names its stored type.
     } else if (!types.mayChange(data)) {
-      return false;
+      return false; // No upcaster takes it.
     } else if (types.isDeclared(data)) {
-      return types.includes(ready, streamId, event);
-    } else if (!types.decode(ready, streamId, event, null).isEmpty()) {
-      return true;
-    } else if (ready.decode(streamId, event, null).stream()
+      // Its upcaster declares a wanted type, so it also matches if it is erased or unreadable.
+      return types.includes(decoder, streamId, event);
+    } else if (!types.decode(decoder, streamId, event, null).isEmpty()) {
+      return true; // An upcaster that declares nothing has produced a wanted type.
+    } else if (decoder.decode(streamId, event, null).stream()
         .anyMatch(part -> part.payload() instanceof ErasedPayload)) {
       throw new RejectedException(
           streamId,

@@ -16,7 +16,11 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
-/** The fail-over of one event store on this node. Thread-safe. */
+/**
+ * The routes of one event store on this node. A sender asks {@link #routeOf} before each request.
+ * The route is Cluster Sharding, unless {@link FailoverActor} has <em>diverted</em> the stream's
+ * shard because a member is unreachable. Then the request goes to {@link #diversion}. Thread-safe.
+ */
 public final class Failover {
   /** A request that does not go through Cluster Sharding. */
   public record Diverted(Route route, ShardingEnvelope<Object> envelope)
@@ -51,23 +55,17 @@ public final class Failover {
     this.standIns = actor;
   }
 
-  /**
-   * Starts to take part in fail-over, unless it is turned off.
-   *
-   * @param entity makes the actor of a stream
-   * @param dispatcher the path of the dispatcher of these actors
-   * @param connect completes when this node can use Cassandra
-   */
+  /** Takes part in failover, if it is on. {@code connect} completes when Cassandra is usable. */
   public void start(
       ActorRef region,
       Function<String, Behavior<StreamCommand>> entity,
-      String dispatcher,
+      String dispatcherPath,
       Supplier<CompletionStage<Void>> connect) {
     if (settings.isOn()) {
       standIns =
           system.systemActorOf(
-              Props.create(StandIns.class, () -> new StandIns(this, region, entity, dispatcher))
-                  .withDispatcher(dispatcher),
+              Props.create(StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
+                  .withDispatcher(dispatcherPath),
               settings.standInsName());
       actor =
           system.systemActorOf(

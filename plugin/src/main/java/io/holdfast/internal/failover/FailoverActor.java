@@ -35,10 +35,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the routes of this node. From the suspicion of a member on, it asks the other nodes for
- * their reports, and applies the {@link RoutingRule}. When the member has returned or is removed,
- * each shard goes back to Cluster Sharding as soon as a {@linkplain ShardProbes probe} gets
- * through. In normal operation the nodes exchange only {@link Pings}.
+ * Decides whether this node's requests go through Cluster Sharding, or around a lost member. Each
+ * node runs one, and the others are its <em>peers</em>. Seen from node A, in a cluster of A, B, C:
+ *
+ * <ol>
+ *   <li>Normal: the nodes exchange only {@link Pings}.
+ *   <li>C is silent, and becomes a <em>suspect</em>. At each tick, A asks B and itself for a
+ *       <em>report</em>: whom they reach, and which shards they host.
+ *   <li>The {@link RoutingRule} <em>diverts</em>: C's streams get temporary actors, {@link
+ *       StandIns}, on A and B. Requests in flight on a former route are retried.
+ *   <li>C returns or is removed. Each shard goes back to Cluster Sharding as soon as a {@linkplain
+ *       ShardProbes probe} gets through.
+ * </ol>
  */
 final class FailoverActor extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(FailoverActor.class);
@@ -72,7 +80,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Set<String> replaced = new HashSet<>();
 
   private @Nullable CompletableFuture<Void> connecting;
-  private boolean hasDoubted;
+  private boolean hasEverDoubtedShards;
   private long ticks;
 
   FailoverActor(Failover failover, ActorRef region, Supplier<CompletionStage<Void>> connect) {
@@ -163,7 +171,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (probes.unconfirmed().isEmpty() && membership.suspects().isEmpty()) {
       reports.clear();
     }
-    hasDoubted = true;
+    hasEverDoubtedShards = true;
     probes.doubtAll();
   }
 
@@ -247,7 +255,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (report.isReady()) {
       peers.setReady(report.from());
     }
-    if (report.isDiverting() && !hasDoubted) {
+    if (report.isDiverting() && !hasEverDoubtedShards) {
       doubtAllShards(); // This node has joined after the loss.
     }
     if (isFailingOver() && !report.equals(reports.put(report.from(), report))) {

@@ -33,7 +33,7 @@ public record FailoverSettings(
     return new HashCodeMessageExtractor<>(numberOfShards).shardId(streamId);
   }
 
-  /** For each shard, the id of an entity that is no stream. */
+  /** For each shard, an entity id that is no stream's. A probe is sent to it. */
   Map<String, String> probeIds() {
     Map<String, String> ids = new HashMap<>();
     // Random, because consecutive numbers miss most shards if their count is a multiple of 31.

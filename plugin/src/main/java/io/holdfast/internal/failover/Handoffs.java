@@ -35,9 +35,19 @@ import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fails the requests that Cluster Sharding {@linkplain ShardStay may have lost} in a hand-off, so
- * that their callers retry them. When this node's region has ended, requests go through that of
- * another node. All probes are Pekko's own, so nodes of any release answer. Thread-safe.
+ * Fails the requests that Cluster Sharding may have lost in a <em>hand-off</em>, the orderly move
+ * of a shard to another node. Their callers then retry them long before the timeout. Thread-safe.
+ *
+ * <ol>
+ *   <li>{@link #regionFor} notes in which {@link ShardStay}, one life of the shard's actor, a
+ *       request is sent.
+ *   <li>While it has no answer, the {@link Watcher} sends <em>probes</em> to the shard. These are
+ *       Pekko's own messages, so nodes of any release answer.
+ *   <li>If the shard turns up with a new actor, and the request stays unanswered, it is failed.
+ * </ol>
+ *
+ * <p>At shutdown, this class {@linkplain #giveShardsAway gives this node's shards away}. When the
+ * node's shard region has ended, requests go through that of another node.
  */
 public final class Handoffs {
   private static final Duration TICK = Duration.ofMillis(100);

@@ -8,7 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** The knowledge of fail-over that the streams' actors on one node need. Thread-safe. */
+/**
+ * Tells the streams' actors on one node whether their stream has another actor here, and whether
+ * the node is <em>cut off</em>: on the losing side of a network partition. The other side then
+ * serves its streams with {@link StandIns}, and this node must not take them back. Thread-safe.
+ */
 public final class LocalStreams {
   /** A node that was frozen suspects all others until the next heartbeat. */
   private static final long WAKING_NANOS = Duration.ofSeconds(2).toNanos();

@@ -13,11 +13,14 @@ import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 
-/** The members of this node's data centre, and those that it suspects. Not thread-safe. */
+/**
+ * The members of this node's data centre, for {@link FailoverActor}. A <em>suspect</em> is a member
+ * that is down, or silent by {@link Pings} or Pekko's failure detector. Not thread-safe.
+ */
 final class Membership {
   private static final long RETURN_MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /** A member that keeps coming back is suspected later: by this time for each repeated return. */
+  /** Delays the suspicion of a flapping member: 2 s after two recent returns, 4 s after three. */
   private static final long GRACE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Cluster cluster;
@@ -62,11 +65,7 @@ final class Membership {
     returns.computeIfAbsent(id, added -> new ArrayList<>()).add(now);
   }
 
-  /**
-   * Reads the state of the cluster.
-   *
-   * @return the members that are gone since the last call, each with whether it has left in order
-   */
+  /** Reads the cluster's state. Returns for each newly removed member whether it left in order. */
   Map<String, Boolean> update(long now) {
     CurrentClusterState state = cluster.state();
     List<Node> found = new ArrayList<>();

@@ -9,9 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of this node to streams that have no reply yet. Thread-safe. */
+/**
+ * This node's requests to streams that have no reply yet. {@link FailoverActor} and {@link
+ * Handoffs} go through them, and fail those that a dead node or a moving shard may have lost. Their
+ * callers then retry without waiting for the timeout. Thread-safe.
+ */
 public final class OpenRequests {
-  /** One request. It is open until it is answered or has failed. */
   public final class Request {
     private final String streamId;
     private final Route route;
@@ -39,7 +42,7 @@ public final class OpenRequests {
       return reply;
     }
 
-    /** Notes that the stream has returned the request's message. */
+    /** Notes that the stream has sent the message back for lack of a ticket, so it is not lost. */
     public void returned() {
       sent = null;
     }

@@ -16,32 +16,29 @@ final class Pings {
   private static final Duration LEAST_SILENCE = Duration.ofSeconds(2);
 
   private final long roundsOfSilence;
-  private final Map<String, Long> unanswered = new HashMap<>();
+  private final Map<String, Long> unansweredByPeer = new HashMap<>();
 
-  /**
-   * @param round the time between two pings of a peer
-   */
-  Pings(Config config, Duration round) {
+  Pings(Config config, Duration pingInterval) {
     Config detector = config.getConfig("pekko.cluster.failure-detector");
     Duration half =
         detector
             .getDuration("heartbeat-interval")
             .plus(detector.getDuration("acceptable-heartbeat-pause"))
             .dividedBy(2);
-    roundsOfSilence = Math.max(half.dividedBy(round), LEAST_SILENCE.dividedBy(round));
+    roundsOfSilence = Math.max(half.dividedBy(pingInterval), LEAST_SILENCE.dividedBy(pingInterval));
   }
 
   /** Notes a round of pings, and forgets all other peers. */
   void sent(Collection<String> peers) {
-    unanswered.keySet().retainAll(peers);
-    peers.forEach(peer -> unanswered.merge(peer, 1L, Long::sum));
+    unansweredByPeer.keySet().retainAll(peers);
+    peers.forEach(peer -> unansweredByPeer.merge(peer, 1L, Long::sum));
   }
 
   void answered(String peer) {
-    unanswered.remove(peer);
+    unansweredByPeer.remove(peer);
   }
 
   boolean isSilent(String peer) {
-    return unanswered.getOrDefault(peer, 0L) >= roundsOfSilence;
+    return unansweredByPeer.getOrDefault(peer, 0L) >= roundsOfSilence;
   }
 }

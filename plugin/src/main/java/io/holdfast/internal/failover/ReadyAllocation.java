@@ -29,13 +29,15 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.util.Try;
 
 /**
- * Gives shards only to nodes that are known to be ready, and takes them from nodes that are known
- * not to be. While no node is ready, the others get shards, so that callers learn the cause.
+ * Tells Pekko's shard coordinator on which region (node) a shard lives. It wraps Pekko's {@code
+ * usual} strategy, but gives shards only to nodes that are <em>ready</em>, which means that they
+ * can use the keyspace. It takes shards from nodes that are known not to be. While no node is
+ * ready, the others get shards, so that callers learn the cause. Thread-safe.
  *
  * <p>It also empties a node that is about to stop. The coordinator stores two changes for each
- * shard that moves, one after the other. If a region gave up all its shards at once, calls to each
- * of them would wait for nearly all these changes. So the shards move in <em>steps</em> of a few.
- * Thread-safe.
+ * shard that moves, one after the other. If a region gave up 30 shards at once, calls to each would
+ * wait for nearly 60 changes. So the stopping node calls {@link #nextStep} again and again, and
+ * each {@link #rebalance} moves three shards, once the previous three have new homes.
  */
 final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private static final ExecutionContext DIRECT = ExecutionContext.parasitic$.MODULE$;
@@ -51,7 +53,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final Map<ActorRef, State> states = new HashMap<>();
 
   @GuardedBy("this")
-  private final Map<ActorRef, CompletableFuture<Void>> requests = new HashMap<>();
+  private final Map<ActorRef, CompletableFuture<Void>> readinessRequests = new HashMap<>();
 
   /**
    * The homes of shards that have waited together. They all came with the same allocation, and
@@ -125,7 +127,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   private synchronized Future<ActorRef> unlessUnanswered(
       ActorRef region, Supplier<Future<ActorRef>> chooseAgain) {
-    CompletableFuture<Void> request = requests.get(region);
+    CompletableFuture<Void> request = readinessRequests.get(region);
     return request == null || states.containsKey(region)
         ? Future.successful(region)
         : after(request, chooseAgain);
@@ -146,7 +148,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
       scala.collection.immutable.Map<ActorRef, IndexedSeq<String>> current,
       Set<String> inProgress) {
     if (inProgress.nonEmpty()) {
-      return Promise.<Set<String>>apply().future(); // The coordinator would log each answer.
+      // This future never completes, because the coordinator would log each answer.
+      return Promise.<Set<String>>apply().future();
     }
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
     stopping.keySet().retainAll(regions.keySet());
@@ -159,7 +162,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     }
     balancedNanos = System.nanoTime();
     askReadiness(regions);
-    return after(Stages.all(requests.values()), () -> toMove(regions, inProgress));
+    return after(Stages.all(readinessRequests.values()), () -> toMove(regions, inProgress));
   }
 
   /**
@@ -217,11 +220,11 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   @GuardedBy("this")
   private void askReadiness(Map<ActorRef, IndexedSeq<String>> regions) {
     states.keySet().retainAll(regions.keySet());
-    requests.keySet().retainAll(regions.keySet());
-    requests.values().removeIf(CompletableFuture::isDone);
+    readinessRequests.keySet().retainAll(regions.keySet());
+    readinessRequests.values().removeIf(CompletableFuture::isDone);
     for (ActorRef region : regions.keySet()) {
-      if (states.get(region) != State.READY && !requests.containsKey(region)) {
-        requests.put(
+      if (states.get(region) != State.READY && !readinessRequests.containsKey(region)) {
+        readinessRequests.put(
             region,
             readiness.apply(region).thenAccept(state -> note(region, state)).toCompletableFuture());
       }

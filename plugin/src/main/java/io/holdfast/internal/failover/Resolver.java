@@ -59,10 +59,13 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
     return switch (strategy) {
       case MAJORITY -> here > there || (here == there && side.contains(counted.get(0).id()));
       case QUORUM -> here >= quorumSize && counted.size() < 2L * quorumSize;
-      case OLDEST ->
-          side.contains(counted.stream().min(Comparator.comparingInt(Node::age)).orElseThrow().id())
-              ? !(downIfAlone && here == 1 && there >= 2)
-              : downIfAlone && there == 1 && here >= 2;
+      case OLDEST -> {
+        Node oldest = counted.stream().min(Comparator.comparingInt(Node::age)).orElseThrow();
+        // The oldest member's side wins, unless down-if-alone finds it alone against several.
+        yield side.contains(oldest.id())
+            ? !(downIfAlone && here == 1 && there >= 2)
+            : downIfAlone && there == 1 && here >= 2;
+      }
       case NONE -> false;
     };
   }

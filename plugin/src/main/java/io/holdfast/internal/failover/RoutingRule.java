@@ -15,8 +15,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Decides where a node sends requests while Cluster Sharding cannot deliver them. All nodes of one
- * side decide alike, because they ask each other. {@code RoutingSearchTest} searches the rule.
+ * Decides where a node sends requests while Cluster Sharding cannot deliver them. {@link
+ * FailoverActor} applies it. All nodes of one side decide alike, because they exchange
+ * <em>reports</em> of whom they reach. {@code RoutingSearchTest} searches the rule.
+ *
+ * <p>For example, A and B lose contact with C, their <em>suspect</em>. The split brain resolver
+ * will keep A and B, so both decide {@link Divert}, and share C's shards. C decides {@link
+ * All#CUT_OFF}. If B still reached C, A would stay with {@link All#SHARDING}, because B would go on
+ * using C.
  *
  * @param role of the members that host streams
  */
@@ -31,7 +37,6 @@ record RoutingRule(Resolver resolver, String role) {
   record View(
       List<Node> members, Set<String> suspects, Set<String> peers, Map<String, Report> reports) {}
 
-  /** The result of the rule. */
   sealed interface Decision {}
 
   /** A decision that is the same for all shards. */

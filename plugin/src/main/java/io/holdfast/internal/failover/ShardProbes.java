@@ -9,8 +9,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The shards to which Cluster Sharding has not delivered since a member was lost. A probe starts an
- * entity, which needs no storage. It follows all earlier requests through the buffers of Sharding.
+ * Tells {@link FailoverActor} when a shard can go back to Cluster Sharding after a member was lost.
+ * At the loss, {@link #doubtAll} makes all shards <em>unconfirmed</em>. When no member is suspected
+ * any more, each gets a <em>probe</em>: a request to start an entity, which needs no storage. The
+ * probe follows all earlier requests through Sharding's buffers, and its answer confirms the shard.
  * Not thread-safe.
  */
 final class ShardProbes {

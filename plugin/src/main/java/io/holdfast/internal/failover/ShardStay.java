@@ -24,11 +24,7 @@ final class ShardStay {
 
   private static final Backoff PROBES = Backoff.ofMillis(200, 2_000);
 
-  /**
-   * A message without an answer.
-   *
-   * @param maxSilence how long its shard may leave a probe unanswered; {@code null} for any time
-   */
+  /** An unanswered message. {@code maxSilence} limits how long its shard may ignore a probe. */
   record Sent(ShardStay stay, long nanos, @Nullable Duration maxSilence) {}
 
   enum Step {
@@ -80,7 +76,8 @@ final class ShardStay {
 
   /** Decides about a message to this shard, which may be of an earlier stay. */
   Step next(Sent sent, long now) {
-    if (sent.stay() != this && shardActor != null && now - foundNanos >= GRACE_NANOS) {
+    boolean hasNewActor = sent.stay() != this && shardActor != null;
+    if (hasNewActor && now - foundNanos >= GRACE_NANOS) {
       return Step.GIVE_UP;
     }
     Duration maxSilence = sent.maxSilence();
@@ -90,8 +87,8 @@ final class ShardStay {
         && Math.min(waited, now - silentSinceNanos) >= maxSilence.toNanos()) {
       return Step.GIVE_UP;
     }
-    if (Math.min(waited, now - probedNanos)
-        < PROBES.after(Math.max(1, unansweredProbes)).toNanos()) {
+    long probeInterval = PROBES.after(Math.max(1, unansweredProbes)).toNanos();
+    if (Math.min(waited, now - probedNanos) < probeInterval) {
       return Step.WAIT;
     }
     silentSinceNanos = unansweredProbes == 0 ? now : silentSinceNanos;

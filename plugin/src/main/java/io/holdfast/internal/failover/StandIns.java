@@ -21,14 +21,18 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
 /**
- * The parent of the stand-ins on this node, which are ordinary actors of streams outside Cluster
- * Sharding. It also sends this node's diverted requests.
+ * The parent of this node's <em>stand-ins</em>: ordinary actors of streams that run outside Cluster
+ * Sharding while their own node is unreachable. A stand-in starts with its first request. It stops
+ * when its stream is routed elsewhere, when it is idle, or when there are too many.
+ *
+ * <p>On the caller's node, this actor gets a request as {@link Diverted}, and sends it along its
+ * route. On the node that stands in, it gets the bare envelope, and delivers it.
  */
 final class StandIns extends AbstractActorWithTimers {
   private static final Duration TICK = Duration.ofMillis(250);
 
   /** Other nodes may change their routes later than this one. */
-  private static final long LINGER = Duration.ofSeconds(1).toNanos();
+  private static final long MIN_IDLE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** Each stand-in that stops causes reads of its stream. */
   private static final int STOPS_PER_TICK = 100;
@@ -146,7 +150,7 @@ final class StandIns extends AbstractActorWithTimers {
   private boolean isUnused(StandIn standIn, long now) {
     long idle = now - standIn.usedNanos();
     Duration limit = failover.settings.passivateAfter();
-    return idle > LINGER
+    return idle > MIN_IDLE_NANOS
         && (!failover.routeOf(standIn.streamId()).equals(here)
             || (!limit.isZero() && idle > limit.toNanos()));
   }

@@ -19,8 +19,13 @@ import java.util.function.Supplier;
 /**
  * Encrypts all keys of subjects with a new master key, for {@link
  * io.holdfast.eventstore.Subjects#reencryptKeys}. A store with only the former master key could add
- * a key behind the scan. So the key of the {@link MasterKeyCheck} is encrypted first. Such a store
- * then fails that check, and the scan finds every key for which it has passed it before.
+ * a key behind the scan, which would be lost with that master key. So the order is:
+ *
+ * <ol>
+ *   <li>Encrypt the test key of the {@link MasterKeyCheck}. Such a store now fails to create keys.
+ *   <li>Wait for the keys that it has sent already.
+ *   <li>Scan all keys. Skip those that cannot be decrypted, and report them at the end.
+ * </ol>
  */
 final class KeyRotation {
   /**

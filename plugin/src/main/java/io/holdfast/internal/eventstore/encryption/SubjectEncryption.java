@@ -24,8 +24,11 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each operation a serializer with the keys that it needs. They are loaded before, because a
- * serializer must not block. Thread-safe if the serializer and the function are.
+ * Gives each append or read a serializer with the keys that it needs. A <em>subject</em> is a
+ * person whose payloads have a key of their own. The keys are loaded first, because a serializer
+ * must not block. A payload may be stored with a <em>redacted form</em>, a copy without personal
+ * data, which readers get after the key is erased. Thread-safe if the serializer and the functions
+ * are.
  */
 public final class SubjectEncryption {
   private final EventSerializer plain;
@@ -34,11 +37,7 @@ public final class SubjectEncryption {
   private final SubjectKeys keys;
   private final StreamLimits limits;
 
-  /**
-   * @param plain serializes what is encrypted then
-   * @param subjectOf the subject of a payload with a type
-   * @throws IllegalStateException if the library that encrypts is not on the class path
-   */
+  /** Throws {@link IllegalStateException} if the library that encrypts is not on the class path. */
   public SubjectEncryption(
       EventSerializer plain,
       BiFunction<String, Object, Optional<String>> subjectOf,
@@ -130,13 +129,8 @@ public final class SubjectEncryption {
 
     private final EventSerializer plain;
 
-    /** By the object, and then by its type. */
     private final IdentityHashMap<Object, Map<String, Written>> written = new IdentityHashMap<>();
 
-    /**
-     * @param plain serializes the payloads, in this call
-     * @param subjectOf the subject of a payload with a type
-     */
     WrittenPayloads(
         EventSerializer plain,
         Iterable<TypedPayload> payloads,

@@ -19,8 +19,10 @@ import java.util.function.BiFunction;
 import javax.crypto.SecretKey;
 
 /**
- * Encrypts the payloads of subjects, and reads them. It only knows the keys that were loaded for
- * it. Thread-safe if the other serializer and the function are.
+ * Encrypts each payload with the key of its <em>subject</em>, the person whom it is about. {@link
+ * SubjectEncryption} creates one for each operation, with the keys loaded. After a subject is
+ * erased, readers get the payload's <em>redacted form</em>, a stored copy without personal data, or
+ * else an {@link ErasedPayload}. Thread-safe if the other serializer and the function are.
  */
 public final class SubjectSerializer implements EventSerializer {
   /** The loaded keys, as the serializer that encrypts wants them. */
@@ -44,10 +46,7 @@ public final class SubjectSerializer implements EventSerializer {
   private final EventSerializer encrypting;
   private final BiFunction<String, Object, Optional<SerializedPayload>> redacted;
 
-  /**
-   * @param plain serializes what is encrypted then, and what belongs to no subject
-   * @throws IllegalStateException if the library that encrypts is not on the class path
-   */
+  /** Writes no redacted forms. Throws if the library that encrypts is not on the class path. */
   SubjectSerializer(
       EventSerializer plain,
       BiFunction<String, Object, Optional<String>> subjectOf,

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The application's serializer and its function for subjects, with {@linkplain WithheldFailures
- * failures that quote no payload} that has a subject, or may have one.
+ * Wraps the application's serializer, and {@linkplain WithheldFailures removes the messages} of its
+ * failures if the payload may belong to a <em>subject</em>, a person whose data can be erased. A
+ * message such as "cannot write Ann Smith" would stay in a log after that. Reads pass unchanged,
+ * because decrypted payloads are read through {@link #ofSubject}.
  */
 public record WithholdingSerializer(
     EventSerializer plain, BiFunction<String, Object, Optional<String>> subjects)

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Protects objects that the states of all streams may share, so that a change for one stream
  * reaches no other. These <em>constants</em> are the objects of an initial state that is always the
  * same, and those in static final fields of their own class or of the decider. Thread-safe.
+ *
+ * <p>For example, {@code initialState()} returns a static list, and {@code evolve} adds to it for
+ * stream A. Stream B would then begin with A's element. So {@link UndeclaredState} runs {@code
+ * evolve} within {@link #guarding}: A keeps a copy of the changed list, and the list is restored.
  */
 @SuppressWarnings("ReferenceEquality")
 final class Constants {

@@ -9,8 +9,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of a decider, which the application reaches only through these methods. Thread-safe if
- * it {@link #isShareable}; otherwise it belongs to one command at a time.
+ * Guards a decider's cached state, so that a change in place cannot reach the next command unless
+ * its event is stored. A command calls {@link #show} to decide, {@link #afterNew} with its events,
+ * and {@link #takeBack} if their append fails. Thread-safe if it {@link #isShareable}. Otherwise it
+ * belongs to one command at a time, and events <em>use it up</em>: they may change it in place.
  */
 public interface HeldState<S> {
   /**

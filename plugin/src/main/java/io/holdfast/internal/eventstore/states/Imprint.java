@@ -12,9 +12,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a state, each with the {@link Parts} that it had at one moment. An imprint finds
- * later changes, undoes them, and makes copies. It calls no method of the state but those of
- * collections and the constructors of records.
+ * Records the objects of a decider's state, each with its fields and elements (its {@link Parts}).
+ * For a cart with the list [a], it records "cart: list" and "list: a". If a decider then adds b,
+ * {@link #hasChanged} notices it, and {@link #undoing} refills the same list with a. A {@link
+ * #copy} of the list also copies the cart, its <em>owner</em>. An imprint calls no method of the
+ * state but those of collections and the constructors of records.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class Imprint {
@@ -39,7 +41,6 @@ public final class Imprint {
     }
   }
 
-  /** The imprint of a decider's state. */
   public static Imprint of(@Nullable Object state, Class<?> decider) {
     return new Imprint(new Parts(decider, decider), Collections.singleton(state), part -> false);
   }
@@ -98,7 +99,7 @@ public final class Imprint {
 
   void reportChanges() {
     if (isMutable && !parts.hasReportedChange(nodes.get(0).object().getClass())) {
-      var unused = changed();
+      var unused = changed(); // Only for its warning.
     }
   }
 

@@ -87,6 +87,7 @@ final class JdkParts {
     return null;
   }
 
+  /** Whether the object is an array, or a container of the JDK that this class can read. */
   static boolean has(Object object) {
     return object.getClass().isArray()
         || (!ObjectFields.hasOnlyOwnFields(object.getClass())
@@ -113,6 +114,7 @@ final class JdkParts {
     return isView(object) && !object.getClass().getName().contains("$Unmodifiable");
   }
 
+  /** Whether {@code other} may be the collection behind a view. */
   static boolean mayShow(Object view, Object other) {
     return has(other)
         && !isReadOnly(other)

@@ -32,8 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes single objects apart, and puts them together. The parts of an object are its fields,
- * followed by its {@link JdkParts}.
+ * Takes single objects apart by reflection, so that an {@link Imprint} can restore or copy a
+ * decider's state. The <em>parts</em> of an object are its fields, followed by its {@link
+ * JdkParts}. A <em>value</em>, such as a string, is immutable and never taken apart. A copy is made
+ * with {@link #blank} and {@link #fill}, or with {@link #construct} if it is a record or read-only.
+ * The packages of the decider and its events tell which classes are the application's.
  */
 @SuppressWarnings("ReferenceEquality")
 record Parts(Class<?> decider, Class<?> eventType) {

@@ -8,9 +8,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state without a policy. The decider gets the objects that it has returned, so {@code ==} holds,
- * and {@code evolve} may change them in place. Changes that must not last are undone: those of
- * {@code decide}, those for events that were not stored, and those to {@link Constants}.
+ * A decider's state without a {@code StatePolicy}. The decider gets the objects that it has
+ * returned, so {@code ==} holds, and {@code evolve} may change them in place. Changes that must not
+ * last are undone from an {@link Imprint}, a record of all fields and elements. For the list [a]:
+ *
+ * <ol>
+ *   <li>{@link #show} runs {@code decide}, and at once undoes any change to the list.
+ *   <li>{@link #afterNew} runs {@code evolve} for the new event, which makes the list [a, b].
+ *   <li>The append gets a conflict. {@link #takeBack} restores [a] for the next decision.
+ * </ol>
+ *
+ * <p>Changes to {@link Constants}, which the state <em>borrows</em> from all streams, are always
+ * undone.
  */
 final class UndeclaredState<S> implements HeldState<S> {
   private final S state;
@@ -20,10 +29,7 @@ final class UndeclaredState<S> implements HeldState<S> {
   /** Undoes {@link #afterNew}. A shareable state needs none. */
   private @Nullable Runnable undo;
 
-  /**
-   * @param own the state without its constants
-   * @param borrowed those of its constants that can be changed
-   */
+  /** The state without its constants, and the constants in it that can be changed. */
   private record Contents(Imprint own, List<Object> borrowed) {}
 
   UndeclaredState(S state, Constants constants) {
