@@ -150,7 +150,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.settings().partitionSize();
   }
 
-  /** The most rows in a page of events. */
   public int pageSize() {
     return connection.settings().pageSize();
   }
@@ -162,7 +161,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         .thenApply(pages -> new ReadAhead<>(readBudget(), use, pages, System::nanoTime));
   }
 
-  /** A cursor at the beginning of a range of one stream's rows. */
   public CompletionStage<EventPages> eventPages(String persistenceId, EventPages.Range range) {
     return connect()
         .thenApply(
@@ -170,7 +168,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
                 tables.events().read(persistenceId, range, () -> readDeletedTo(persistenceId)));
   }
 
-  /** Reads ranges of several streams, see {@link EventRanges}. */
   public CompletionStage<EventRanges.Found> readRanges(
       List<EventRanges.StreamRange> ranges, int parallelism, long room) {
     return with(
@@ -189,17 +186,14 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return connection.reads();
   }
 
-  /** The most bytes that reads of this actor system hold. */
   public long maxReadBytes() {
     return connection.reads().maxBytes();
   }
 
-  /** The bytes that reads of this actor system hold now. */
   public long heldReadBytes() {
     return connection.reads().heldBytes();
   }
 
-  /** The sequence number up to which the stream's events are deleted; 0 for none. */
   private CompletionStage<Long> readDeletedTo(String persistenceId) {
     return readOwnership(persistenceId)
         .thenApply(row -> row.map(StreamOwnership::deletedTo).orElse(0L));
@@ -384,7 +378,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     connection.tables().thenAccept(tables -> tables.copies().insert(copies, countLost));
   }
 
-  /** Whether this node's readers use copies of batches. */
   public boolean readsCopies() {
     return connection.settings().copies();
   }
@@ -449,7 +442,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     return with(tables -> tables.writers().readSummary());
   }
 
-  /** The entry with that number, if there is one. */
   public CompletionStage<Optional<RegisteredWriter>> readWriter(long number) {
     return with(tables -> tables.writers().readOne(number));
   }

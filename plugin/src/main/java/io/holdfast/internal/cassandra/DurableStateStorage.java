@@ -29,7 +29,6 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 public final class DurableStateStorage {
   private final CassandraConnection connection;
 
-  /** The storage of the store whose sections have this path. */
   public DurableStateStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
   }
@@ -46,12 +45,10 @@ public final class DurableStateStorage {
     return states(table -> table.read(persistenceId, use));
   }
 
-  /** See {@link DurableStatesTable#decide}. */
   public CompletionStage<DurableStateRow> decide(LogEntry write, Use use) {
     return states(table -> table.decide(write, use));
   }
 
-  /** See {@link DurableStatesTable#readIds}. */
   public CompletionStage<PersistenceIdPages> readIds(Optional<String> firstId) {
     return states(
         table ->

@@ -21,8 +21,10 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a connected node to the commands that need the store for themselves, and shuts the node out
- * if one of them has locked the store. Thread-safe.
+ * Protects commands that need all nodes stopped, such as {@code prepare-restore}, from this node.
+ * The {@link NodeRecord} shows the node, so that they refuse to run. A frozen node's record
+ * expires, so they also lock the store; the {@link NodeAdmission} then shuts the node out when it
+ * wakes. {@link CassandraConnection} enters after connecting, and leaves at its end. Thread-safe.
  */
 final class Presence {
   /** An idle node notices a lock after this time. No guarantee depends on it. */
@@ -39,9 +41,7 @@ final class Presence {
   @GuardedBy("this")
   private @Nullable CompletionStage<Void> left;
 
-  /**
-   * @param shutOut refuses all further requests
-   */
+  /** {@code shutOut} refuses all further requests of this node. */
   Presence(
       ActorSystem system,
       CqlSession session,

@@ -18,10 +18,7 @@ public final class SnapshotStorage {
   private final CassandraConnection connection;
   private final Duration roomTimeout;
 
-  /**
-   * @param store the path of the store's sections in the system's configuration
-   * @param roomTimeout how long an operation waits for room in the {@code ReadBudget}
-   */
+  /** An operation waits at most {@code roomTimeout} for memory in the {@code ReadBudget}. */
   public SnapshotStorage(ClassicActorSystemProvider system, String store, Duration roomTimeout) {
     this.connection = CassandraConnection.get(system, store);
     this.roomTimeout = roomTimeout;
@@ -55,7 +52,6 @@ public final class SnapshotStorage {
                         tables.snapshotLoads().load(persistenceId, criteria, roomTimeout, use)));
   }
 
-  /** Deletes all snapshots that match. */
   public CompletionStage<Void> delete(String persistenceId, SnapshotCriteria criteria) {
     return connection.change(
         () -> connected(tables -> tables.snapshotWrites().delete(persistenceId, criteria)));

@@ -25,7 +25,6 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
   private final CassandraConnection connection;
   private final Executor executor;
 
-  /** The storage of the store whose sections have this path. */
   public SubjectKeyStorage(ClassicActorSystemProvider system, String store) {
     this.connection = CassandraConnection.get(system, store);
     this.executor = system.classicSystem().dispatcher();

@@ -85,7 +85,8 @@ public record Tables(
         new EventCopiesTable(requests, statements, settings, version.hasLanes());
     return new Tables(
         new EventsTable(requests, statements, settings, writes, reads),
-        new StreamsTable(requests, statements, settings, writes, !version.hasBirths()),
+        new StreamsTable(
+            requests, statements, settings, writes, /* birthsNeedClaim= */ !version.hasBirths()),
         new RevocationsTable(requests, statements),
         new TransactionsTable(requests, statements),
         new CommitLogTable(requests, statements),
@@ -97,7 +98,7 @@ public record Tables(
             statements,
             address,
             Schema.VERSION,
-            version.number() > Schema.CLAIMING_VERSION),
+            /* proposes= */ version.number() > Schema.CLAIMING_VERSION),
         new SnapshotWrites(snapshots, chunks, reads),
         new SnapshotLoads(snapshots, chunks, reads),
         new StreamSnapshotsTable(requests, statements, reads, settings),

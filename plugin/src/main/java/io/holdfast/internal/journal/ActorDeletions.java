@@ -102,8 +102,8 @@ public record ActorDeletions(
   }
 
   /**
-   * Takes a stream from its owner for a change. The node's own writer must not do that: it would
-   * then confirm the outdated state of a running actor.
+   * Takes a stream from its owner for a change. The node's own writer must not do that: if an actor
+   * here is at event 5, and another node has written 6, it would then confirm the outdated state.
    */
   public CompletionStage<Void> takeOver(
       String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {

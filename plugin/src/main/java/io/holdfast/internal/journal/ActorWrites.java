@@ -17,7 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.persistence.AtomicWrite;
 
-/** The writes and deletions of persistent actors. */
+/**
+ * Executes the writes and deletions that persistent actors send to the journal. A write passes the
+ * circuit breaker of {@link WriteRequests} and the event adapters, is serialized into a {@link
+ * WritePlan}, and is stored by {@link EventWrites}.
+ */
 public record ActorWrites(
     CurrentWriter writer,
     EventWrites writes,
@@ -27,7 +31,6 @@ public record ActorWrites(
     JournalSettings settings,
     Duration callTimeout,
     Measurements measurements) {
-  /** Deletes events up to a sequence number. */
   public CompletionStage<Void> deleteTo(String persistenceId, long toSequenceNr) {
     return Stopwatch.start(measurements, TimedOperation.DELETION)
         .stopAfter(
@@ -35,11 +38,7 @@ public record ActorWrites(
                 w -> deletions.delete(w, PersistenceIds.checked(persistenceId), toSequenceNr)));
   }
 
-  /**
-   * Writes the events of a request, and answers it.
-   *
-   * @param adapt runs the event adapters
-   */
+  /** Runs the event adapters ({@code adapt}), writes the events, and answers the request. */
   public void execute(WriteRequest request, Supplier<List<AtomicWrite>> adapt) {
     requests.execute(
         request,
@@ -54,6 +53,7 @@ public record ActorWrites(
         });
   }
 
+  /** A rejection is a write, too: {@link WritePlan} fills the sequence numbers that it used. */
   private CompletionStage<List<Optional<Exception>>> reject(
       WriteRequest request, Exception reason) {
     List<AtomicWrite> all = request.writes();

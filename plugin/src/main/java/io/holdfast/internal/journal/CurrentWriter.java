@@ -17,17 +17,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal's current writer, which is replaced when an operation finds it unfit. An expired
- * writer may have missed revocations, and is closed at once. A writer with a full inbox or a closed
- * log first completes its operations in flight, and then ends. Thread-safe.
+ * Runs the journal's operations on its current {@link Writer}, and first replaces an unfit one:
+ *
+ * <ul>
+ *   <li>An <em>expired</em> writer has not reached Cassandra for a day. It may have missed
+ *       revocations, which tell it of lost streams, so it is closed at once.
+ *   <li>A writer's <em>inbox is full</em> after 1,000 revocations, which slow each write down. Its
+ *       <em>log is closed</em> if other nodes took it for dead. In these two cases it moves to
+ *       {@link #former}, completes its operations in flight, ends its log, and is forgotten.
+ * </ul>
  *
  * <p>The last writer ends with the journal's actor ({@link #stop}) or, before that, in the {@link
- * StoreShutdown}.
+ * StoreShutdown}. Thread-safe.
  */
 public final class CurrentWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CurrentWriter.class);
 
-  /** A writer, with the number of its operations in progress. */
   private static final class ActiveWriter {
     final Writer<EventRow> writer;
     int inFlight;

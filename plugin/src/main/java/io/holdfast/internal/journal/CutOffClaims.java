@@ -17,10 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes takeovers whose claimer may have died. Once a claimer has revoked an owner, readers
- * cannot tell whether the stream's last batch will stay, and wait for the claim. If nobody uses the
- * stream again, they would wait for ever. So they report it, and this class claims it after a
- * delay. The delay only spares a slow claimer: a claim is safe at any time. Thread-safe.
+ * Completes takeovers (claims) whose claimer may have died. Thread-safe.
+ *
+ * <ol>
+ *   <li>Writer B revokes the owner A, whose last event is 5, and dies before it takes the stream.
+ *   <li>A reader cannot tell whether B will keep event 5, and waits. If nobody uses the stream
+ *       again, it would wait for ever. So it publishes an {@link UnsettledStream}.
+ *   <li>The journal passes that to {@link #add}. After {@link #DELAY}, an {@link Adoption} claims
+ *       the stream. The delay only spares a slow claimer: a claim is safe at any time.
+ * </ol>
  */
 public final class CutOffClaims {
   private static final Logger LOG = LoggerFactory.getLogger(CutOffClaims.class);

@@ -24,15 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Erases the {@linkplain ActorDeletions deleted events} that the feed has kept long enough. Only
- * the owner of a stream can do that, so there are two tasks. Thread-safe.
+ * Removes (<em>erases</em>) the rows of {@linkplain ActorDeletions deleted events} when {@code
+ * feed.keep-deleted-events} has passed. Only a stream's owner can do that. Suppose that an actor on
+ * node A deletes events on Monday, and they are kept for two days:
  *
  * <ul>
- *   <li>Each node regularly erases in the streams that it owns and remembers. This disturbs no
- *       actor.
- *   <li>One node in each {@link #SCAN_INTERVAL} scans all streams, and takes those over whose
- *       erasure is overdue. A claim is safe at any time; at worst it costs a live owner a recovery.
+ *   <li>If A still owns and remembers the stream on Wednesday, it erases them. No actor notices.
+ *   <li>If A has restarted, and the actor has not run since, nobody remembers the stream. So one
+ *       node in each {@link #SCAN_INTERVAL} scans all streams, and takes those over whose erasure
+ *       is overdue. That is safe at any time; at worst it costs a live owner a recovery.
  * </ul>
+ *
+ * <p>Thread-safe.
  */
 public final class DeletionExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionExpiry.class);
@@ -168,7 +171,7 @@ public final class DeletionExpiry {
                     page.stream()
                         .filter(one -> one.owner().filter(this::isOverdue).isPresent())
                         .toList();
-                return Stages.tryEach(overdue, this::erase)
+                return Stages.tryEach(overdue, this::eraseOrTakeOver)
                     .exceptionally(
                         failed -> {
                           failure = failed;
@@ -181,11 +184,12 @@ public final class DeletionExpiry {
     private boolean isOverdue(StreamOwnership row) {
       long allowanceMillis = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
       long ownedSinceMillis = TimeUnit.MICROSECONDS.toMillis(row.epoch());
-      return ownedSinceMillis < nowMillis - allowanceMillis
+      boolean ownerHadTime = ownedSinceMillis < nowMillis - allowanceMillis;
+      return ownerHadTime
           && KeptDeletions.in(row.properties()).madeBy(cutoffMillis - allowanceMillis) > 0;
     }
 
-    private CompletionStage<Void> erase(StoredStream stream) {
+    private CompletionStage<Void> eraseOrTakeOver(StoredStream stream) {
       String id = stream.persistenceId();
       return eraseIfOwn(stream)
           .exceptionally(failed -> false)

@@ -24,10 +24,8 @@ import org.apache.pekko.persistence.PersistentRepr;
  */
 public record EventReplay(EventMapper mapper, Measurements measurements, Executor executor) {
   /**
-   * Replays events.
+   * Passes at most {@code max} events to the consumer, in order.
    *
-   * @param max the most events
-   * @param consumer receives the events, in order
    * @param running waits for the actor after each page
    * @return fails with the exception of the first event that cannot be deserialized, after the
    *     events before it

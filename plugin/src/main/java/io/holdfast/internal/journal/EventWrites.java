@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes events, and measures and logs how that ends. Thread-safe. */
 public final class EventWrites {
-  /** The events that a request writes. */
   public record EventRange(String persistenceId, long first, long last) {}
 
   private final CurrentWriter writer;

@@ -23,10 +23,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes sure that the feed gets a batch that is stored although its write has failed on this node.
- * The writer lists each such stream as a {@link Doubt}. Usually its actor recovers soon, and that
- * claim logs or clears the batch. If a doubt lasts for {@link SilentWriters#TIMEOUT}, or if the
- * writer ends, an {@link Adoption} does so instead. Thread-safe.
+ * Brings a batch into the feed that is stored although its write has failed here. Thread-safe.
+ *
+ * <ol>
+ *   <li>The write of events 5–7 times out, but Cassandra stores them. The feed does not get them,
+ *       and the writer lists the stream as a {@link Doubt}.
+ *   <li>Usually the actor recovers soon. That claims the stream, which logs or clears the batch.
+ *   <li>If the doubt lasts for {@link SilentWriters#TIMEOUT}, or the writer ends, this class has an
+ *       {@link Adoption} make the claim.
+ * </ol>
  */
 public final class FailedWriteAdoption {
   private final Clocks clocks;
@@ -43,10 +48,7 @@ public final class FailedWriteAdoption {
   @GuardedBy("this")
   private boolean isAdopting;
 
-  /**
-   * @param adoptions begins an adoption from the selected writers
-   * @param hasFeed whether writers keep logs; otherwise there is nothing to do
-   */
+  /** Without the feed, writers keep no logs, and nothing is adopted. */
   public FailedWriteAdoption(
       Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions, boolean hasFeed) {
     this.clocks = clocks;
@@ -86,10 +88,10 @@ public final class FailedWriteAdoption {
   }
 
   /**
-   * Ends a writer: seals it, and then adopts its streams in doubt. The seal may go first because it
-   * lists those streams; their claims may take longer than the node has left. If the adoption
-   * fails, the writer is not retired. It falls silent, and other nodes {@linkplain StreamSweep
-   * sweep}.
+   * Ends a writer: stores its seal (the record of an orderly end), and then adopts its streams in
+   * doubt. The seal may go first because it lists those streams; their claims may take longer than
+   * the node has left. If the adoption fails, the writer is not retired. It falls silent, and other
+   * nodes {@linkplain StreamSweep sweep}.
    */
   CompletionStage<Void> end(Writer<?> writer) {
     return writer.end(doubts -> writer.seal().thenCompose(stored -> adopt(writer, doubts)));

@@ -27,11 +27,7 @@ public record JournalParts(
     ActorRecoveries recoveries,
     OwnerRequests ownerRequests,
     Maintenance maintenance) {
-  /**
-   * Builds the parts, or throws if a setting is wrong.
-   *
-   * @param journal the journal's section of the configuration
-   */
+  /** Builds the parts, or throws if a setting is wrong. */
   public static JournalParts of(
       ActorContext context,
       CassandraStorage storage,

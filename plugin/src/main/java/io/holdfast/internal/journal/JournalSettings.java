@@ -12,7 +12,6 @@ import java.time.Duration;
  * once. {@code reference.conf} explains their keys.
  *
  * @param maxBatchSizePath the path of the setting that limits the events of a batch
- * @param maxBatchBytesPath the path of {@code maxBatchBytes}
  * @param replayPatience how long a replay waits for memory for its reads; shorter than the timeout
  *     of the actor's recovery
  */

@@ -31,7 +31,6 @@ public record Maintenance(
     storage.connect();
   }
 
-  /** Begins the work that is due. */
   public void run() {
     requests.expire();
     writerLog.sumUp();

@@ -18,9 +18,6 @@ public final class MisconfiguredPlugin {
 
   private final JournalException failure;
 
-  /**
-   * @param path the path of the plugin's section
-   */
   public MisconfiguredPlugin(String path, RuntimeException wrong) {
     this.failure =
         new JournalException(

@@ -8,17 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The journal's answer to an {@link OwnerRequest}. */
 public sealed interface OwnerAnswer extends NoSerializationVerificationNeeded {
-  /** The correlation number of the request. */
   long correlation();
 
   /** This actor system owned the stream at some moment after the request was sent. */
   record Confirmed(long correlation) implements OwnerAnswer {}
 
-  /**
-   * All events are stored, and this actor system owned the stream.
-   *
-   * @param sizes of these events
-   */
+  /** All events are stored, and this actor system owned the stream. */
   record Appended(long correlation, SizeBound sizes) implements OwnerAnswer {}
 
   /** The events exceed a limit. They are not stored and never will be. */

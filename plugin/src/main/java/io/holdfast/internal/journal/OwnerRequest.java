@@ -19,13 +19,11 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
  * Each request is answered once, with an {@link OwnerAnswer}.
  */
 public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
-  /** The stream. */
   String persistenceId();
 
   /** A number that the answer repeats. */
   long correlation();
 
-  /** The receiver of the {@link OwnerAnswer}. */
   ActorRef replyTo();
 
   /**

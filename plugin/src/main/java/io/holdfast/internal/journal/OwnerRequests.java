@@ -22,7 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 
-/** Answers the requests of an event store's streams to the journal. Thread-safe. */
+/**
+ * Executes, for the journal, the {@link OwnerRequest}s of the event store's actors. Thread-safe.
+ */
 public final class OwnerRequests {
   private final CassandraStorage storage;
   private final JournalSettings settings;
@@ -31,9 +33,6 @@ public final class OwnerRequests {
   private final WriteRequests requests;
   private final Measurements measurements;
 
-  /**
-   * @param requests guards the appends
-   */
   public OwnerRequests(
       CassandraStorage storage,
       JournalSettings settings,
@@ -93,15 +92,16 @@ public final class OwnerRequests {
                 return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
               });
     }
-    CompletionStage<RecoveredStream> state =
-        request instanceof OwnerRequest.Change change
-            ? Stopwatch.start(measurements, TimedOperation.DELETION)
-                .stopAfter(
-                    writer.change(
-                        w -> w.change(persistenceId, stream -> withKeptDeletions(change, stream))))
-            : Stopwatch.start(measurements, TimedOperation.RECOVERY)
-                .stopAfter(writer.use(w -> w.recover(persistenceId)));
-    return state.thenApply(stream -> stateOf(request, stream));
+    if (request instanceof OwnerRequest.Change change) {
+      return Stopwatch.start(measurements, TimedOperation.DELETION)
+          .stopAfter(
+              writer.change(
+                  w -> w.change(persistenceId, stream -> withKeptDeletions(change, stream))))
+          .thenApply(stream -> stateOf(request, stream));
+    }
+    return Stopwatch.start(measurements, TimedOperation.RECOVERY)
+        .stopAfter(writer.use(w -> w.recover(persistenceId)))
+        .thenApply(stream -> stateOf(request, stream));
   }
 
   private static OwnerAnswer.State stateOf(OwnerRequest request, RecoveredStream stream) {

@@ -13,7 +13,10 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.Scheduler;
 
-/** Asks a journal of the same actor system for its parts. */
+/**
+ * Asks a journal's actor in the same actor system for its {@link JournalParts}. So cleanups and the
+ * snapshot store can use operations that Pekko's journal protocol lacks.
+ */
 public record PartsRequest(CompletableFuture<JournalParts> result)
     implements NoSerializationVerificationNeeded {
 

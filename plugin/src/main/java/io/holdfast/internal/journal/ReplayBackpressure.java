@@ -35,8 +35,6 @@ public final class ReplayBackpressure {
 
   /**
    * Remembers the actor of a request before its replay begins, unless there is nothing to replay.
-   *
-   * @param highestSequenceNr the highest sequence number of the actor's stream
    */
   public void expect(ReplayRequest request, long highestSequenceNr) {
     long to = Math.min(request.toSequenceNr(), highestSequenceNr);

@@ -58,8 +58,8 @@ public record SnapshotSelection(
         .thenCompose(
             loaded -> {
               if (loaded instanceof Unreadable latest) {
-                int attempt = 2;
-                return older(persistenceId, criteria.below(latest.sequenceNr()), latest, attempt)
+                SnapshotCriteria below = criteria.below(latest.sequenceNr());
+                return older(persistenceId, below, latest, /* attempt= */ 2)
                     .thenApply(Optional::of);
               }
               return completedFuture(

@@ -42,16 +42,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the last batches of silent writers into the feed. Nothing lists the batches that a writer
- * has in flight, because each append would pay for that. So the sweep scans the table {@code
- * streams} for the streams of these writers, and passes them to an {@link Adoption}.
+ * Brings the last batches of crashed writers into the feed. Thread-safe.
  *
- * <p>A {@link Silence} is a writer without heartbeats, at one of three <em>stages</em> of duration.
- * Each stage has a sweep of its own, because a batch may reach a quorum late. The sweep after a
- * long silence is a step of a {@link LogClosing}.
+ * <ol>
+ *   <li>Writer A stores events 5–7, and dies before it logs them. The feed reads only the logs.
+ *   <li>After 30 s without a heartbeat, {@link SilentWriters} reports a {@link Silence}.
+ *   <li>Nothing lists A's batches in flight, because each append would pay for that. So a
+ *       <em>sweep</em> scans the table {@code streams}, and an {@link Adoption} logs or clears
+ *       them.
+ *   <li>A batch may reach a quorum late, so further sweeps follow after 3 minutes and 4 hours: the
+ *       <em>stages</em> 2 and 3. From stage 2 on, a {@link LogClosing} also ends A's log.
+ * </ol>
  *
  * <p>The table is swept in token ranges (<em>parts</em>), in random order, and each finished part
- * is recorded. So nodes share the work, and a later node does not repeat it. Thread-safe.
+ * is recorded. So nodes share the work, and a later node does not repeat it.
  */
 public final class StreamSweep {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSweep.class);
@@ -86,9 +90,7 @@ public final class StreamSweep {
 
   private volatile boolean closed;
 
-  /**
-   * @param adoptions begins an adoption from the selected writers
-   */
+  /** {@code adoptions} begins an adoption from the writers that a predicate selects. */
   public StreamSweep(
       CassandraStorage storage, Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions) {
     this.storage = storage;

@@ -32,9 +32,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * the limits allow, and says for each write whether it is rejected. A write is never split between
  * two batches.
  *
- * <p>Rejected events are replaced with fillers before the actor gets its answer. Suppose that event
- * 7 is rejected, and the actor saves a snapshot at 7. Without a filler, a later event could get the
- * number 7, and the snapshot would hide it.
+ * <p>Rejected events are replaced with empty rows (<em>fillers</em>) before the actor gets its
+ * answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a filler,
+ * a later event could get the number 7, and the snapshot would hide it.
  */
 public final class WritePlan {
   private static final int ROW_OVERHEAD = 128;
@@ -83,8 +83,6 @@ public final class WritePlan {
    * Creates the plan. It is complete when all events are serialized. Events are serialized
    * concurrently and keep their order. An exception of a serializer rejects the event's write. The
    * stage never fails.
-   *
-   * @param writes the writes of one persistent actor
    */
   public static CompletableFuture<WritePlan> of(
       List<AtomicWrite> writes, EventMapper mapper, JournalSettings settings) {

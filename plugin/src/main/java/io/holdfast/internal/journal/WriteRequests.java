@@ -49,18 +49,15 @@ public final class WriteRequests {
   /** Whether a write is in progress that tests whether the breaker can close. */
   private final AtomicBoolean hasTrialWrite = new AtomicBoolean();
 
-  /**
-   * @param settings the section {@code circuit-breaker}
-   */
-  public WriteRequests(Section settings, Scheduler scheduler, Clocks clocks) {
+  public WriteRequests(Section breakerSection, Scheduler scheduler, Clocks clocks) {
     this.clocks = clocks;
-    this.callTimeout = settings.positiveTime("call-timeout");
-    this.callTimeoutPath = settings.pathOf("call-timeout");
-    this.resetTimeout = settings.positiveTime("reset-timeout");
+    this.callTimeout = breakerSection.positiveTime("call-timeout");
+    this.callTimeoutPath = breakerSection.pathOf("call-timeout");
+    this.resetTimeout = breakerSection.positiveTime("reset-timeout");
     this.breaker =
         new CircuitBreaker(
             scheduler,
-            settings.integer("max-failures", 1, Integer.MAX_VALUE),
+            breakerSection.integer("max-failures", 1, Integer.MAX_VALUE),
             DurationConverters.toScala(callTimeout),
             DurationConverters.toScala(resetTimeout),
             ExecutionContext.parasitic$.MODULE$);

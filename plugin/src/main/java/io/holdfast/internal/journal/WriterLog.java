@@ -124,9 +124,7 @@ public final class WriterLog {
     @GuardedBy("this")
     private long leftOut;
 
-    /**
-     * @param what the name of the events, as in "17 more …"
-     */
+    /** {@code what} names the events, as in "17 more …". */
     RateLimitedLog(Logger log, Level level, String what, LongSupplier nanoTime) {
       this.log = log;
       this.level = level;

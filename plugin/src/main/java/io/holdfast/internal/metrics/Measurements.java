@@ -75,11 +75,7 @@ public final class Measurements implements Extension {
     }
   }
 
-  /**
-   * Reports a problem. Must be repeated at least once a minute while the problem lasts.
-   *
-   * @param text what is wrong, for people
-   */
+  /** Reports a problem. Must be repeated at least once a minute while the problem lasts. */
   public void report(Problem problem, String text) {
     problems.add(problem, text);
     for (Recorder recorder : recorders) {

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.LongAdder;
 public final class SubscriptionMeters {
   static final List<String> STATES = List.of("running", "retrying", "paused");
 
-  /** The latest values of an instance. */
   public record Instance(String state, Duration lag, int parked) {}
 
   final String store;

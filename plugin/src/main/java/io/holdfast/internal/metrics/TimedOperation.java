@@ -10,10 +10,7 @@ import static io.holdfast.internal.metrics.OperationOutcome.UNREADABLE;
 
 import java.util.Set;
 
-/**
- * The operations that are timed. Each has one timer for each of its outcomes. For Holdfast's own
- * use.
- */
+/** The operations that are timed. Each has one timer for each of its outcomes. */
 public enum TimedOperation {
   APPEND(
       "holdfast.eventstore.appends",

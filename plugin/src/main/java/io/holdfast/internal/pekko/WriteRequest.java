@@ -30,11 +30,7 @@ public final class WriteRequest {
     this.journal = journal;
   }
 
-  /**
-   * Returns {@code null} if the message is something else.
-   *
-   * @param journal the sender of the answer
-   */
+  /** Returns {@code null} if the message is something else. */
   public static @Nullable WriteRequest of(Object message, ActorRef journal) {
     return message instanceof WriteMessages write ? new WriteRequest(write, journal) : null;
   }
@@ -86,11 +82,7 @@ public final class WriteRequest {
 
   /** Tells the actor that all its writes have failed. */
   public void fail(Throwable cause) {
-    int writes = 0;
-    for (PersistentEnvelope message : messages()) {
-      writes += message instanceof AtomicWrite ? 1 : 0;
-    }
-    tell(new JournalProtocol.WriteMessagesFailed(cause, writes), journal);
+    tell(new JournalProtocol.WriteMessagesFailed(cause, writes().size()), journal);
     int instance = request.actorInstanceId();
     for (PersistentEnvelope message : messages()) {
       tell(message, event -> new JournalProtocol.WriteMessageFailure(event, cause, instance));

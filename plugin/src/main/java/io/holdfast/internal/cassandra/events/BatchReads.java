@@ -21,8 +21,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /**
- * Reads batches of the table {@code events}: where a stream ends, and which rows belong together.
- * Claims decide on what these reads find. {@code FenceStorage} specifies the public methods.
+ * Finds a stream's last batch, its <em>tail</em>, and checks which rows of a batch are stored. A
+ * claim (takeover) keeps or clears the tail by these reads; {@code FenceStorage} specifies them.
+ * The <em>head</em> is where the stream ended when its present owner took it.
+ *
+ * <p>One row proves nothing about the rest of its batch:
+ *
+ * <ol>
+ *   <li>The write of events 5–7 reaches only one replica.
+ *   <li>{@link #readTail} meets row 7 there. Read repair copies only that row to a second replica.
+ *   <li>Another quorum would now find 7 without 5 and 6. So {@link #readWholeTail} reads all three
+ *       rows, which either repairs them or shows that some are missing.
+ * </ol>
  */
 public final class BatchReads {
   private final EventsTable.Reading table;

@@ -11,7 +11,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the rows of one batch, as {@link EventsTable#SELECT_BATCH} selects them. */
+/**
+ * Collects the rows that {@link BatchReads} finds in a batch's range, to tell whether the batch is
+ * whole and to rebuild its log entry. After a takeover, the range may have rows of another batch or
+ * epoch. Those are ignored. A row is <em>complete</em> if it has all columns that its header names.
+ */
 public final class BatchRows {
   private final String persistenceId;
   private final Tail batch;
@@ -61,7 +65,10 @@ public final class BatchRows {
     tags.addAll(header.tags());
   }
 
-  /** The epoch of a row. Its header may be in either of two columns. */
+  /**
+   * The epoch of a row. It is the write time of {@code header}, or in schema version 1 of {@code
+   * batch_first_seq_nr}.
+   */
   public static long epoch(Row row) {
     return Math.max(row.getLong("writetime(header)"), row.getLong("writetime(batch_first_seq_nr)"));
   }

@@ -40,9 +40,7 @@ public enum ContentColumn {
 
   private final int bit;
 
-  /**
-   * @param bit the column's bit in a header; never changes
-   */
+  /** The column's bit is stored in headers, so it never changes. */
   ContentColumn(int bit) {
     this.index = Columns.indexOf(toString(), EventsTable.COLUMNS);
     this.writtenIndex = Columns.indexOf(toString(), EventsTable.WRITTEN_COLUMNS);

@@ -10,11 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds the rows to delete if an event is stored in two partitions.
+ * Fails a read that meets an event in two partitions, and tells the operator what to delete.
  *
  * <p>Before schema version 3, a claim could treat the first rows of an unacknowledged batch as
  * history and leave the other rows. The stream then continued in the next partition, with the same
- * sequence numbers and a later epoch. So the older rows are at the end of the lower partition.
+ * sequence numbers and a later epoch. With partitions of 100, the batch 99–102 is in partition 0.
+ * If the claim kept 99–100, a new 101 went to partition 1, and the old 101–102 must go.
  */
 final class DuplicateRows {
   private final Requests requests;

@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param content of all other columns but the header
  */
 record EventChecksums(int names, int content) {
-  /**
-   * @param columns the bytes of each column; null if it is unset
-   */
+  /** {@code columns} gives null for a column that is unset. */
   static EventChecksums of(
       ByteBuffer persistenceId,
       long sequenceNr,

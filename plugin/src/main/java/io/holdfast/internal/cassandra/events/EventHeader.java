@@ -30,10 +30,8 @@ import org.jspecify.annotations.Nullable;
  * before each of these. One checksum covers the header itself, since claims decide by headers which
  * rows they clear.
  *
- * @param batchFirstSequenceNr the first sequence number of the row's batch
  * @param batchLastSequenceNr the last sequence number of the row's batch; {@link #UNKNOWN} before
  *     schema version 3
- * @param writer the writer of the row
  * @param logPosition the writer's next free log position when it issued the batch
  * @param timestampMillis when the event was recorded, in milliseconds since 1970
  * @param writerUuid the persistent actor's incarnation; may be empty
@@ -69,12 +67,7 @@ public record EventHeader(
   private static final int TRANSACTION_BYTES = 1 + 2 * Long.BYTES;
   private static final int CHECKSUM_BYTES = 3 * Integer.BYTES;
 
-  /**
-   * The Pekko serializer that reads the event.
-   *
-   * @param id the serializer's id in the actor system's configuration
-   * @param manifest the manifest that the serializer needs in addition to the bytes; may be empty
-   */
+  /** The Pekko serializer that reads the event. The manifest may be empty. */
   record Serializer(int id, String manifest) {}
 
   /** The values that all rows of one batch share. */
@@ -118,13 +111,13 @@ public record EventHeader(
         place.batchLastSequenceNr(),
         place.writer(),
         place.logPosition(),
-        0,
-        "",
-        "",
-        Set.of(),
-        null,
-        null,
-        0,
+        /* timestampMillis= */ 0,
+        /* writerUuid= */ "",
+        /* manifest= */ "",
+        /* tags= */ Set.of(),
+        /* serializer= */ null,
+        /* metadata= */ null,
+        /* columns= */ 0,
         place.transaction(),
         checksums,
         place.sizes());

@@ -14,8 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the ids, types and tags of a stream's events without their payloads, from the highest
- * sequence number down. Only for settled events: each replica of some quorum has their whole rows,
- * so it does no harm that a read repairs only the columns that it selects. Thread-safe.
+ * sequence number down. Only for settled events, which no takeover can remove: each replica of some
+ * quorum has their whole rows, so it does no harm that a read repairs only the columns that it
+ * selects. Thread-safe.
+ *
+ * <p>This is the fast path of {@code StreamReader.visit}. If a search from 900 down to 1 meets a
+ * row at 400 that it cannot use, it returns 400. The caller then reads whole rows from there.
  */
 public final class EventOutlines {
   public interface Visitor {
@@ -113,19 +117,19 @@ public final class EventOutlines {
       String id = row.getString(EVENT_ID);
       String type = row.getString(EVENT_TYPE);
       if (row.getLong(SEQUENCE_NR) != next || encoded == null || id == null || type == null) {
-        return new Passed(next, true, largestBytes);
+        return new Passed(next, /* isOver= */ true, largestBytes);
       }
       largestBytes = Math.max(largestBytes, encoded.remaining());
       EventHeader header = intactHeader(search.persistenceId(), row, encoded);
       if (header == null) {
-        return new Passed(next, true, largestBytes);
+        return new Passed(next, /* isOver= */ true, largestBytes);
       }
       if (!search.visitor().visit(next, id, type, header.tags())) {
-        return new Passed(FINISHED, true, largestBytes);
+        return new Passed(FINISHED, /* isOver= */ true, largestBytes);
       }
       next--;
     }
-    return new Passed(next, false, largestBytes);
+    return new Passed(next, /* isOver= */ false, largestBytes);
   }
 
   /** The header; null if the row was changed. The reader of whole rows reports that. */

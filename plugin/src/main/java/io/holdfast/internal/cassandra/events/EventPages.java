@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * range has no row and no deletion explains this, the read fails: nothing is skipped. Rows that
  * arrive and do not fit their page are dropped, and read again for the next one. Not thread-safe.
  *
- * <p>With a query, only the candidates of the {@link TagIndex} are read, part by part. Close
- * candidates such as 7, 8, 10 are a <em>run</em>, which is read as the range 7–10. Scattered ones
- * such as 7, 900, 4000 are <em>listed</em> after {@code IN}.
+ * <p>With a query, only <em>candidates</em> are read: rows that the {@link TagIndex} cannot rule
+ * out. They are split into <em>parts</em>, each with its own cursor. Close candidates such as 7, 8,
+ * 10 are a <em>run</em>, which is read as the range 7–10. Scattered ones such as 7, 900, 4000 are
+ * <em>listed</em> after {@code IN}.
  */
 public final class EventPages implements PageCursor<EventRow> {
   /**
@@ -45,7 +46,6 @@ public final class EventPages implements PageCursor<EventRow> {
    * @param to the highest sequence number, inclusive
    * @param limit the most rows that will be used, from 1; no page is requested after them
    * @param maxPageRows the most rows in a page, from 1
-   * @param reverse whether the highest comes first
    * @param filter selects the rows that will be used. The others are read, but not held
    * @param query each row that the filter selects matches one of its items; {@code null} for none
    * @param sizes what is known of the stream's rows
@@ -59,7 +59,6 @@ public final class EventPages implements PageCursor<EventRow> {
       Predicate<EventRow> filter,
       @Nullable List<QueryItem> query,
       SizeBound sizes) {
-    /** All rows of the range. */
     public Range(long from, long to, long limit, int maxPageRows, boolean reverse) {
       this(from, to, limit, maxPageRows, reverse, row -> true, null, SizeBound.NONE);
     }
@@ -70,11 +69,7 @@ public final class EventPages implements PageCursor<EventRow> {
     }
   }
 
-  /**
-   * The rows of one request, in order; perhaps none.
-   *
-   * @param bytes their stored size
-   */
+  /** The rows of one request, in order (perhaps none), and their stored size. */
   public record Page(List<EventRow> rows, long bytes) {
     public long heldBytes() {
       return PageSize.held(rows.size(), bytes);

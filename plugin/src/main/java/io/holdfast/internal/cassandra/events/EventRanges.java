@@ -16,8 +16,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads ranges of several streams in parallel, the earliest first, until about one page is full.
- * The requests divide the room that the caller has reserved. It can be read only once. Thread-safe.
+ * Fetches the events for one page of the feed: ranges of several streams, in parallel. Call {@link
+ * #read} once. Thread-safe.
+ *
+ * <p>The caller has reserved memory, the <em>room</em>. Each request borrows a share, and gives
+ * back what its rows do not need. Each answer starts further requests, the earliest range first,
+ * until the room is used up or a page is full. So a read of A 1–3, B 1–900 and C 7–8 may return
+ * only A 1–3 and B 1–200. The caller asks for the rest later.
  */
 public final class EventRanges {
   private static final int MAX_PAGE_ROWS = 1_000;
@@ -82,11 +87,7 @@ public final class EventRanges {
   @GuardedBy("this")
   private @Nullable Throwable failure;
 
-  /**
-   * @param deletedTo reads up to where a stream's events are deleted
-   * @param parallelism how many ranges are read at a time
-   * @param room the reserved bytes
-   */
+  /** {@code deletedTo} reads up to where a stream's events are deleted. */
   public EventRanges(
       EventsTable table,
       List<StreamRange> ranges,

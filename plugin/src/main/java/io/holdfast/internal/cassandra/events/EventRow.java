@@ -24,8 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param timestampMillis when the event was recorded, in milliseconds since 1970
  * @param writerUuid the persistent actor's incarnation; may be empty
  * @param manifest the event adapter's manifest; may be empty
- * @param tags the tags of a tagged event
- * @param content the event itself
  * @param metadata only for a persistent actor's event
  */
 public record EventRow(

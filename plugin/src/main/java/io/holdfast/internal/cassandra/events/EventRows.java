@@ -133,9 +133,8 @@ public final class EventRows {
    * @throws StorageException if the row is incomplete or was changed
    */
   static Optional<EventRow> read(String persistenceId, Row row) {
-    long sequenceNr = sequenceNr(row);
     if (!HeaderColumns.isIn(row)) {
-      throw Damage.incomplete(persistenceId, sequenceNr, "its header");
+      throw Damage.incomplete(persistenceId, sequenceNr(row), "its header");
     }
     return read(persistenceId, row, HeaderColumns.read(persistenceId, row));
   }

@@ -25,7 +25,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/** The table {@code events}. A row's write time is its epoch, and {@link Partitions} places it. */
+/**
+ * The table {@code events}; {@link Partitions} places its rows. A row's write time is its owner's
+ * <em>epoch</em>, which rises with each takeover. So a former owner's late row replaces nothing.
+ */
 public final class EventsTable {
   /**
    * All columns of a row, except its partition. Every read of the table selects all of them, except
@@ -367,11 +370,7 @@ public final class EventsTable {
                 persistenceId));
   }
 
-  /**
-   * Reads a range of a stream's rows, page by page.
-   *
-   * @param deletedTo reads up to where the stream's events are deleted
-   */
+  /** Reads a range of a stream's rows, page by page. */
   public EventPages read(
       String persistenceId, EventPages.Range range, Supplier<CompletionStage<Long>> deletedTo) {
     TableStatement select = range.reverse() ? SELECT_BACKWARDS : SELECT;

@@ -48,9 +48,9 @@ final class FormerRows {
             : new EventHeader.Serializer(
                 row.getInt("ser_id"), ObjectColumns.text(row, "ser_manifest")),
         ObjectColumns.metadata(row),
-        EventHeader.UNKNOWN,
-        null,
-        null,
+        /* columns= */ EventHeader.UNKNOWN,
+        /* transaction= */ null,
+        /* checksums= */ null,
         SizeBound.NONE);
   }
 

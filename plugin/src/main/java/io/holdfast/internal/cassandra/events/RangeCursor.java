@@ -8,8 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a range of a stream's rows has been read, in either direction, across the partitions that
- * may have them. Not thread-safe.
+ * Tracks which row {@link EventPages} expects next, to find missing and duplicate rows. After row
+ * 4, it expects 5. If 7 arrives, 5–6 is a {@link Gap}; if 4 arrives again, it is stored twice. The
+ * cursor runs in either direction, and begins before its first partition. Not thread-safe.
  */
 final class RangeCursor {
   /** Sequence numbers that have no row, both inclusive. */
@@ -59,7 +60,6 @@ final class RangeCursor {
             .toList();
   }
 
-  /** The partition that is being read. */
   long partitionNr() {
     return partitionNr;
   }

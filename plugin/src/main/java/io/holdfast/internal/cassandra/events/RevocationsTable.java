@@ -23,10 +23,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The table {@code revocations}. It has an inbox for each writer, which is almost always empty, and
- * one for each stream that a writer loses. If a writer has died, nobody removes the revocations
- * from its inbox, which may have a row for each of its streams. So a reader that asks about one
- * stream uses the inbox of that stream.
+ * The table {@code revocations}. Before writer B takes a stream from A, it puts a revocation into
+ * A's partition, its <em>inbox</em>. A reads that before it acknowledges a write (the <em>fence
+ * read</em>), and almost always finds it empty.
+ *
+ * <p>Nobody empties the inbox of a dead writer, which may get a row for each of its streams. So a
+ * copy goes to an inbox for that writer and stream, for readers that ask about one stream.
  */
 public final class RevocationsTable {
   public static final TableDefinition DEFINITION =

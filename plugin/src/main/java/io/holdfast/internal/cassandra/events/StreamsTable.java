@@ -31,9 +31,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code streams}. All columns except {@code births}, {@code bids} and {@code contested}
- * are written by conditional statements. A writer <em>announces</em> its bid in one of the first
- * two. A full claim first <em>contests</em> the stream, so that no bid wins meanwhile.
+ * The table {@code streams}: who owns each stream, and up to where it is deleted. A writer becomes
+ * the owner in one of two ways:
+ *
+ * <ul>
+ *   <li>If nobody owns the stream, it {@linkplain #announce announces} a <em>bid</em> with a plain
+ *       write, and wins if there is no other. The bid for a new stream is a <em>birth</em>.
+ *   <li>Otherwise it makes a <em>full claim</em>. It {@linkplain #contest contests} the stream with
+ *       a plain write, so that no bid wins meanwhile, and then {@linkplain #take takes} it.
+ * </ul>
+ *
+ * <p>All other writes are conditional. An <em>epoch</em> numbers a period of ownership.
  */
 public final class StreamsTable {
   public static final TableDefinition DEFINITION =
@@ -161,7 +169,6 @@ public final class StreamsTable {
   private final boolean birthsNeedClaim;
 
   /**
-   * @param writes to add bids with
    * @param birthsNeedClaim whether there may be nodes that do not know births
    */
   public StreamsTable(

@@ -18,9 +18,7 @@ final class TailSearch {
   private final Partitions partitions;
   private final LongFunction<CompletionStage<Tail>> lastOf;
 
-  /**
-   * @param lastOf reads the last batch of a partition; {@link Tail#NONE} if the partition is empty
-   */
+  /** {@code lastOf} reads the last batch of a partition, or {@link Tail#NONE} if it is empty. */
   TailSearch(Partitions partitions, LongFunction<CompletionStage<Tail>> lastOf) {
     this.partitions = partitions;
     this.lastOf = lastOf;
@@ -31,8 +29,7 @@ final class TailSearch {
       return gallop(partitions.after(head), Tail.NONE, 0);
     }
     // The batch that holds the row after the deleted ones may begin in the partition before.
-    // With partitions of 100 and deletedTo = 104, row 105 is in 0 if its batch began at 98, else in
-    // 1.
+    // With partitions of 100, row 105 is in partition 0 if its batch began at 98.
     long low = Math.max(partitions.after(head), partitions.lowestOf(deletedTo + 1));
     return gallop(low, Tail.NONE, 0)
         .thenCompose(

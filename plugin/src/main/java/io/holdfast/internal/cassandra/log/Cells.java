@@ -79,7 +79,6 @@ final class Cells {
     return index < 0 ? null : value(index);
   }
 
-  /** The memory that the cells take. */
   long bytes() {
     long bytes = 0;
     for (int i = 0; i < keys.length; i++) {

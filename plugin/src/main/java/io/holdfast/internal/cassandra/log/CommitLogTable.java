@@ -38,14 +38,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code commit_log}: each writer's rows, in partitions of ten thousand. A log begins at
- * position 1. Lower positions hold facts about it, in the columns of an ordinary row:
+ * The table {@code commit_log}: the writer logs, from which the feed is read. This is not
+ * Cassandra's own commit log. It has each writer's {@link LogRow}s, in partitions of ten thousand.
+ * A log begins at position 1. Lower positions hold facts about it, in the columns of an ordinary
+ * row:
  *
  * <pre>
  *   position          fact                                     column
  *   BEGIN             the first position that is not deleted   settled_to
- *   LIMIT             the limit of a closed log                settled_to
- *   SEAL              the log's end; the streams in doubt      settled_to; voided
+ *   LIMIT             the end when others began to close it    settled_to
+ *   SEAL              an orderly end; the streams in doubt     settled_to; voided
  *   sweptPosition()   a part of a sweep is done                none
  * </pre>
  */
@@ -528,7 +530,7 @@ public final class CommitLogTable {
     return readBegin(writer)
         .thenCompose(
             begin ->
-                gallop(writer, 0, begin.position() / BUCKET_SIZE - 1, 1)
+                findLastSettledTo(writer, 0, begin.position() / BUCKET_SIZE - 1, 1)
                     .thenCompose(
                         settledTo -> readToEnd(writer, Math.max(begin.position(), settledTo))));
   }
@@ -579,14 +581,17 @@ public final class CommitLogTable {
    * Finds the {@code settled_to} of the log's last row. The step doubles while buckets have rows.
    * After an empty bucket, it begins at 1 again, from the last bucket that had some.
    */
-  private CompletionStage<Long> gallop(UUID writer, long settledTo, long bucket, long step) {
+  private CompletionStage<Long> findLastSettledTo(
+      UUID writer, long settledTo, long bucket, long step) {
     return readSettledTo(writer, bucket + step, Long.MAX_VALUE)
         .thenCompose(
             found -> {
               if (found > 0) {
-                return gallop(writer, found, bucket + step, step * 2);
+                return findLastSettledTo(writer, found, bucket + step, step * 2);
               }
-              return step > 1 ? gallop(writer, settledTo, bucket, 1) : completedFuture(settledTo);
+              return step > 1
+                  ? findLastSettledTo(writer, settledTo, bucket, 1)
+                  : completedFuture(settledTo);
             });
   }
 

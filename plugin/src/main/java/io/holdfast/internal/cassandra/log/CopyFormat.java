@@ -27,8 +27,9 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key and the bytes of a batch's copy, as {@code docs/internals/storage-format.md} describes
- * them. A copy is read as the same events as the batch's rows.
+ * The key and the bytes of a batch's copy in the {@link EventCopiesTable}, as {@code
+ * docs/internals/storage-format.md} describes them. A copy is read as the same events as the
+ * batch's rows.
  */
 public final class CopyFormat {
   /** Larger batches get no copy: a read of their stream is cheap beside their bytes. */

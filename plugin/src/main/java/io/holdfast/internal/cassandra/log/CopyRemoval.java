@@ -33,13 +33,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the copies of a stream before its first deletion, because readers of copies do not check
- * for deletions. The header of each event names the place of its batch's copy. Every node does
- * this, whatever its settings and the schema version were at its start: other nodes may make
- * copies. Like {@code EventOutlines}, it reads only some columns of settled rows.
+ * Removes a stream's {@linkplain EventCopiesTable copies of events} before its first deletion,
+ * because readers of copies do not check for deletions. Every node does this, whatever its settings
+ * and the schema version were at its start: other nodes may make copies. Thread-safe.
  *
- * <p>If a header is lost, the writer log usually has the place of the copy, soon after the entry of
- * the batch before. Otherwise all copies are scanned. Thread-safe.
+ * <p>Copies are stored by writer and log position (their <em>place</em>), so they must be found:
+ *
+ * <ol>
+ *   <li>Each event's header names the place. Like {@code EventOutlines}, this reads no payloads.
+ *   <li>If the header of event 7 is lost, the writer log usually has its place soon after event 6.
+ *   <li>If that fails, too, all copies are scanned.
+ * </ol>
  */
 public final class CopyRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(CopyRemoval.class);

@@ -30,7 +30,9 @@ import java.util.function.IntConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * The table {@code event_copies}: copies of small batches, in the order of their writers' logs.
+ * The table {@code event_copies}: copies of small batches, in the order of their writers' logs. The
+ * feed gets the events of many streams from here with one request. A copy may be missing: the feed
+ * then reads the stream.
  *
  * <p>A removal replaces a copy by an empty value. Unlike a tombstone, that value hides a late copy
  * for ever, and reads do not count it. Thread-safe.

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** The bytes of one lane's entries in a log row; see {@code docs/internals/storage-format.md}. */
+/**
+ * Encodes the entries of a log row that belong to one {@linkplain Lanes lane}, as one value of the
+ * map in {@link LaneEntries}. {@code docs/internals/storage-format.md} describes the bytes.
+ */
 final class LaneCell {
   /** About how much shorter an entry is here than in {@link LogEntries}. */
   static final int SAVED_BYTES = 50;

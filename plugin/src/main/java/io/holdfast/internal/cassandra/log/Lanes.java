@@ -8,11 +8,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A set of lanes. A lane is a fixed range of 32 slices. Entries of logs and copies are stored in
- * maps whose keys begin with the lane, so that a node selects only the lanes of its readers, and a
- * write is still one mutation.
- *
- * @param bits one for each lane
+ * A set of lanes, with a bit for each. Stream ids are hashed into 1,024 slices, and a lane is a
+ * range of 32 of them: a reader of the slices 0–255 needs the lanes 0–7. Entries of logs and copies
+ * are stored in maps whose keys begin with the lane, so that a node selects only the lanes of its
+ * readers, and a write is still one mutation.
  */
 public record Lanes(int bits) {
   public static final Lanes ALL = new Lanes(-1);

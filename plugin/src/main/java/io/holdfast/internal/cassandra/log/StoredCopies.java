@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies at one place, as a read has found them. They stay in the bytes of their column, and
- * are decoded on demand. Immutable.
+ * The copies of batches in one row of the {@link EventCopiesTable} (a <em>place</em>), as a read
+ * has found them. They stay in the bytes of their column, and are decoded on demand. Immutable.
  */
 public final class StoredCopies {
   /** The memory that a place takes in addition to its copies. */
@@ -23,16 +23,13 @@ public final class StoredCopies {
   private final Cells former;
   private final Cells byLane;
 
-  /**
-   * @param former the copies that were written before schema version 9
-   */
+  /** The {@code former} copies were written before schema version 9 */
   StoredCopies(CopyPlace place, Cells former, Cells byLane) {
     this.place = place;
     this.former = former;
     this.byLane = byLane;
   }
 
-  /** A place without copies. */
   public static StoredCopies none(CopyPlace place) {
     return new StoredCopies(place, Cells.NONE, Cells.NONE);
   }
@@ -46,7 +43,6 @@ public final class StoredCopies {
     return former.size() + byLane.size();
   }
 
-  /** The memory that the copies take. */
   public long bytes() {
     return PLACE_BYTES + former.bytes() + byLane.bytes();
   }

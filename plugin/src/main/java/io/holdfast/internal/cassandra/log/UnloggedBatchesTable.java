@@ -17,8 +17,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The table {@code unlogged_batches}: batches that may be stored, and that their writer's log does
- * not have as acknowledged ones. A batch that fails is the last one of its epoch.
+ * The table {@code unlogged_batches}: batches whose write failed, but which may be stored.
+ *
+ * <p>Suppose that the write of events 5–7 times out, and the stream is next claimed a month later.
+ * The claim must log the batch for the feed (<em>adopt</em> it), unless its writer has. But that
+ * part of the log may be deleted by then. The batch then counts as logged unless it is listed here.
+ * A failed batch is the last one of its epoch, so the epoch is its key.
  */
 public final class UnloggedBatchesTable {
   public static final TableDefinition DEFINITION =

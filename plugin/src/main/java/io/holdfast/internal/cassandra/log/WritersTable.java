@@ -35,9 +35,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code writers}: a list that only grows. Each writer appends itself with a conditional
- * insert, so the numbers have no gaps and no two writers have the same number. All later changes of
- * an entry are plain writes, which do not compete.
+ * The table {@code writers}: the list in which readers of the feed find all writers' logs, with
+ * their heartbeats and ends. It only grows. Each writer appends itself with a conditional insert,
+ * so the numbers have no gaps and no two writers have the same number. All later changes of an
+ * entry are plain writes, which do not compete.
  *
  * <p>Writers that start together propose themselves as <em>candidates</em> in the first free row,
  * and one of them enters all with one conditional write. The <em>summary</em> in row 0 names the
@@ -170,6 +171,7 @@ public final class WritersTable {
         .thenApply(stored -> null);
   }
 
+  /** The candidates that wait for a number; an empty optional if a writer has it already. */
   public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
     return send(
             "read the candidates for number " + number,
@@ -265,11 +267,7 @@ public final class WritersTable {
         idleAt);
   }
 
-  /**
-   * Ends a log.
-   *
-   * @param closed whether the writer may still be alive
-   */
+  /** Ends a log. It is {@code closed} if others end it while the writer may still be alive. */
   public CompletionStage<Boolean> retire(
       UUID writer, long number, long end, Instant now, boolean closed) {
     return update(
@@ -366,6 +364,7 @@ public final class WritersTable {
         .thenApply(stored -> null);
   }
 
+  /** The entries that the summary names; none if it does not match the list any more. */
   public CompletionStage<List<RegisteredWriter>> readSummary() {
     return send("read the summary of the writers", SELECT_SUMMARY)
         .thenCompose(

@@ -18,9 +18,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages of a cursor within the {@link ReadBudget}. Each page has its own reservation,
- * until the next page is requested. One page is read ahead if the previous one was used quickly and
- * half of the budget is free.
+ * Reads the pages of a cursor within the {@link ReadBudget}. A page waits for its memory
+ * (<em>room</em>), is in flight, is in use, and is released when the caller asks for the next one.
+ * One page is read ahead if the previous one was used quickly and half of the budget is free. So a
+ * slow reader holds only one page.
  *
  * <p>{@link #close} can be called at any time, and must always be called. Call the other methods
  * only while no stage of {@link #next} is incomplete.
@@ -88,7 +89,6 @@ public final class ReadAhead<T> implements AutoCloseable {
             });
   }
 
-  /** Releases the page in use, if there is one. */
   public void release() {
     InUse used = inUse;
     if (used != null) {

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
  * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
  *
- * <p>Consumers leave a quarter to the node, so actors recover however slowly consumers take their
- * events. Only a read that needs more than a quarter can exceed the budget: it is admitted when no
+ * <p>With a budget of 64 MiB, consumers of sources may hold 48. The last quarter is left to the
+ * node, so actors recover however slowly consumers take their events. {@link Holder#CHECK} has 8
+ * more. Only a read that needs more than a quarter can exceed the budget: it is admitted when no
  * other read of its holder has anything.
  */
 public final class ReadBudget {

@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Chooses the size of groups from the latency of writes. Cassandra writes the partitions of a
- * request one after the other, and waits for a sync after each. So a group saves CPU time, but on a
- * slow disk it costs much latency.
+ * Tells {@link GroupedWrites} how many writes should share a request (a <em>group</em>). Cassandra
+ * writes the partitions of a request one after the other, and waits for a sync after each. So a
+ * group saves CPU time, but on a slow disk it costs much latency: with 10 ms for a sync, a group of
+ * 8 takes 80 ms.
  *
  * <p>On a slow disk, groups are only large enough to keep the requests in flight at {@link
  * #TARGET_REQUESTS}: 200 writes go in groups of 4. Load can make a quick disk look slow, but not
@@ -48,10 +49,7 @@ final class DiskPace {
 
   /** The most writes that should share a request. */
   int groupSize(long nowNanos) {
-    return isSlow(nowNanos) ? 1 + (writesInFlight.get() - 1) / TARGET_REQUESTS : Integer.MAX_VALUE;
-  }
-
-  private boolean isSlow(long nowNanos) {
-    return nowNanos - lastQuickNanos >= RECENT_NANOS && waitsForDisk.getAsBoolean();
+    boolean isSlow = nowNanos - lastQuickNanos >= RECENT_NANOS && waitsForDisk.getAsBoolean();
+    return isSlow ? 1 + (writesInFlight.get() - 1) / TARGET_REQUESTS : Integer.MAX_VALUE;
   }
 }

@@ -26,7 +26,6 @@ public final class DiskUsage {
     this.requests = requests;
   }
 
-  /** The addresses of these nodes. */
   public CompletionStage<List<String>> readFullNodes() {
     return requests
         .readAll(SELECT, () -> "read the disk usage of Cassandra's nodes")

@@ -66,20 +66,13 @@ final class RequestGroups<T> {
   private final Request<T> request;
   private final Map<Set<Node>, ReplicaQueue<T>> queues = new ConcurrentHashMap<>();
 
-  /**
-   * @param maxItems the number of items that fill a request at present
-   */
   RequestGroups(CassandraSettings settings, IntSupplier maxItems, Request<T> request) {
     this.maxItems = maxItems;
     this.settings = settings;
     this.request = request;
   }
 
-  /**
-   * Sends an item now or soon.
-   *
-   * @param bytes its size in the request
-   */
+  /** Sends an item, which adds this many bytes to a request, now or soon. */
   void add(Set<Node> replicas, T item, int bytes) {
     ReplicaQueue<T> queue = queues.computeIfAbsent(replicas, key -> new ReplicaQueue<>());
     List<T> full = null;

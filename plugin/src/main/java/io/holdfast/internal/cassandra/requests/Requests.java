@@ -46,7 +46,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends statements, and converts failures to the protocol's exceptions. */
+/**
+ * The way from the table classes to the driver. Each method chooses a {@link RetryRule}, by which
+ * {@link Attempts} retries the statement. A final failure becomes a {@link StorageException}, which
+ * says whether the statement may have taken effect.
+ */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
   /** The factor by which the number of rows is reduced after a page was too large. */
@@ -90,7 +94,8 @@ public final class Requests {
   }
 
   /**
-   * @param admission see {@code Reconnection#admission}
+   * @param keyspaceCheck throws if this node must no longer use the keyspace
+   * @param admission delays requests after a reconnection, until the store is known to be the same
    * @param isShared whether the session belongs to the application
    * @param problems gets what failures tell about Cassandra
    * @param onHedge is called for each further copy of a slow request
@@ -152,7 +157,7 @@ public final class Requests {
     return inLimits;
   }
 
-  /** See {@code CommitLogSyncCheck#waitsForDisk}. */
+  /** Whether writes wait for a disk sync; see {@code CommitLogSyncCheck#waitsForDisk}. */
   boolean waitsForDisk() {
     return waitsForDisk.getAsBoolean();
   }

@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  *       gets it at once, and any other after a backoff.
  *   <li>After half the hedge delay, an unanswered request starts a search for silent nodes. After
  *       the delay, and again after twice the delay, a request that may be repeated is also sent to
- *       a node that answers, within the {@link HedgeBudget}.
+ *       a node that answers (a <em>hedge</em>), within the {@link HedgeBudget}.
  * </ul>
  *
  * <p>The first success counts. A request fails only when no attempt is in flight, and its failure
- * is <em>clean</em> (proves that nothing was applied) only if that of each attempt was.
- * Thread-safe.
+ * is <em>clean</em> (proves that nothing was applied) only if that of each attempt was. If a write
+ * times out on node A, and B refuses the retry, the caller gets the timeout: A may still apply the
+ * write. Thread-safe.
  */
 public final class Attempts {
   /**

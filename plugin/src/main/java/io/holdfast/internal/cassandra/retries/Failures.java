@@ -167,12 +167,7 @@ public final class Failures {
             || refused.getReasonMap().containsValue(READ_TOO_MANY_TOMBSTONES));
   }
 
-  /**
-   * The meaning of a failure for Cassandra as a whole.
-   *
-   * @param failure an error of the driver
-   * @return empty if the failure may concern the request alone
-   */
+  /** The problem of Cassandra that a driver's error shows; empty if it may concern one request. */
   public static Optional<Problem> problem(Throwable failure) {
     if (failure instanceof AllNodesFailedException all && !all.getAllErrors().isEmpty()) {
       // The answer of one node says more than the silence of another.

@@ -65,7 +65,6 @@ final class NodeSearch {
   /** Unresolved. */
   private final Set<InetSocketAddress> contactPoints = new LinkedHashSet<>();
 
-  /** The results of one search. */
   private record Found(Map<UUID, EndPoint> nodes, Set<String> failures) {}
 
   NodeSearch(CqlSession session, Executor blocking) {

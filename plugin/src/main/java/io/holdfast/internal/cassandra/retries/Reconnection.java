@@ -48,7 +48,6 @@ public final class Reconnection {
   private final AtomicReference<@Nullable CompletableFuture<Void>> storeCheck =
       new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-  /** The failures of the last search. */
   private volatile List<String> searchFailures = List.of();
 
   private volatile CompletableFuture<Void> searching = CompletableFuture.completedFuture(null);

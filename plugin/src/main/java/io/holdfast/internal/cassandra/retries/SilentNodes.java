@@ -20,9 +20,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Finds the Cassandra nodes that keep their connections and do not answer. The driver does not tell
- * where an unanswered request went, so each node gets a probe. A node is <em>silent</em> while its
- * probe is overdue. Only speed depends on this. Thread-safe.
+ * Finds the Cassandra nodes that keep their connections and do not answer, as in a long GC pause.
+ * {@link Attempts} starts a search when a request is slow, and then avoids these nodes. The driver
+ * does not tell where an unanswered request went, so each node gets a probe. A node is
+ * <em>silent</em> while its probe is overdue. Only speed depends on this. Thread-safe.
  */
 final class SilentNodes {
   private static final SimpleStatement PROBE =

@@ -102,7 +102,6 @@ public record Addition(String name, @Nullable String condition, String statement
     return name.equals(Schema.SCHEMA_VERSION) ? "no node of an earlier build may run" : null;
   }
 
-  /** The name and the condition, for people. */
   public String text() {
     return condition == null ? name : "%s (%s)".formatted(name, condition);
   }

@@ -24,16 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's row in the {@link NodesTable}. Earlier builds have no rows, so the row also
- * names the members of this node's cluster. A failed write is only logged. While the row is
- * missing, the node delays a new schema version, and a command that needs the store locks the node
- * out instead of refusing to run. Thread-safe.
+ * Shows the command-line tool that this node runs, and which schema version it supports. {@code
+ * Presence} calls {@link #begin} after connecting, and {@link #end} at shutdown. In between, the
+ * node's row in the {@link NodesTable} is renewed, so that it does not expire. Thread-safe.
+ *
+ * <p>The row also lists the cluster's members, because builds before schema version 9 write no row.
+ * If A lists A and B, and B has no row, {@code schema migrate} takes B for such a build.
+ *
+ * <p>A failed write is only logged, because a missing row is safe. It delays a migration. And a
+ * command that needs all nodes stopped overlooks this node, but its store lock shuts the node out.
  */
 public final class NodeRecord {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRecord.class);
 
   private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofMillis(500);
-  private static final Duration RENEWAL = NodesTable.TIME_TO_LIVE.dividedBy(3);
+  private static final Duration RENEWAL_INTERVAL = NodesTable.TIME_TO_LIVE.dividedBy(3);
 
   private final UUID id = UUID.randomUUID();
   private final ActorSystem system;
@@ -51,8 +56,9 @@ public final class NodeRecord {
   @GuardedBy("this")
   private @Nullable Cancellable renewals;
 
+  /** Set by {@link #end}. No write may follow, because it would bring the row back. */
   @GuardedBy("this")
-  private @Nullable CompletionStage<Void> deleted;
+  private @Nullable CompletionStage<Void> deletion;
 
   public NodeRecord(ActorSystem system, CqlSession session, Statements statements) {
     this.system = system;
@@ -65,21 +71,25 @@ public final class NodeRecord {
 
   /** Writes the row, and renews it until the {@link #end}. The stage never fails. */
   public synchronized CompletionStage<Void> begin() {
-    if (deleted == null) {
+    if (deletion == null) {
       renewals =
           system
               .scheduler()
               .scheduleWithFixedDelay(
-                  MEMBER_CHECK_INTERVAL, MEMBER_CHECK_INTERVAL, this::renew, system.dispatcher());
+                  MEMBER_CHECK_INTERVAL,
+                  MEMBER_CHECK_INTERVAL,
+                  this::writeIfDue,
+                  system.dispatcher());
     }
-    return renew();
+    return writeIfDue();
   }
 
-  private synchronized CompletionStage<Void> renew() {
+  private synchronized CompletionStage<Void> writeIfDue() {
     Set<String> members = cluster.map(NodeRecord::membersOf).orElse(Set.of());
     long now = System.nanoTime();
-    boolean isDue = !members.equals(writtenMembers) || now - writtenNanos > RENEWAL.toNanos();
-    if (deleted != null || !isDue) {
+    boolean isDue =
+        !members.equals(writtenMembers) || now - writtenNanos > RENEWAL_INTERVAL.toNanos();
+    if (deletion != null || !isDue) {
       return completedFuture(null);
     }
     writtenMembers = members;
@@ -93,10 +103,10 @@ public final class NodeRecord {
     if (renewals != null) {
       renewals.cancel();
     }
-    if (deleted == null) {
-      deleted = send(NodesTable.DELETE, id);
+    if (deletion == null) {
+      deletion = send(NodesTable.DELETE, id);
     }
-    return deleted;
+    return deletion;
   }
 
   private CompletionStage<Void> send(TableStatement statement, Object... values) {

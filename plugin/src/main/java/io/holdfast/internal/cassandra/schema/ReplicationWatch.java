@@ -44,19 +44,14 @@ public final class ReplicationWatch {
     this.settings = settings;
   }
 
-  /**
-   * @param datacenter the data centre whose replicas make a quorum; empty if the replicas of all
-   *     data centres do
-   */
+  /** Sets the data centre whose replicas make a quorum; empty if those of all data centres do. */
   void countReplicasIn(Optional<String> datacenter) {
     this.datacenter = datacenter.orElse(null);
   }
 
   /**
-   * Begins to watch. The driver's own interface for listeners is only for sessions that are not
-   * open yet.
-   *
-   * @return ends that
+   * Begins to watch, and returns the action that ends this. The driver's own interface for
+   * listeners is only for sessions that are not open yet.
    */
   public Runnable listenTo(CqlSession session) {
     EventBus events = ((InternalDriverContext) session.getContext()).getEventBus();

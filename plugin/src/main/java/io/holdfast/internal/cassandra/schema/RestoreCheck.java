@@ -48,9 +48,7 @@ public final class RestoreCheck {
 
   private RestoreCheck() {}
 
-  /**
-   * @param tables the keyspace's rows of {@code system_schema.tables}
-   */
+  /** Checks the keyspace's rows of {@code system_schema.tables}. */
   static CompletionStage<Void> run(SetupRequests requests, List<Row> tables, SchemaCheck check) {
     if (tables.stream().anyMatch(row -> PLAN.equals(name(row)))) {
       check.unfinishedPreparation();

@@ -157,12 +157,7 @@ public final class Schema {
         : Optional.of(Replication.of(replication));
   }
 
-  /**
-   * All statements, as a script for {@code cqlsh}.
-   *
-   * @param config an application's configuration
-   * @param store the path of the store's sections there
-   */
+  /** All statements for the store at this path, as a script for {@code cqlsh}. */
   public static String script(Config config, String store) {
     return new Schema(CassandraSettings.of(config, store)).script();
   }

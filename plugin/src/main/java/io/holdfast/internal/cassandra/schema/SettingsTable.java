@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code settings}. It always has something to read, as {@link #probe} needs. */
+/**
+ * The table {@code settings}: the values on which all nodes must agree, such as the schema version.
+ * That row always exists, so {@link #probe} reads it as a health check.
+ */
 public final class SettingsTable {
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -115,7 +118,6 @@ public final class SettingsTable {
             });
   }
 
-  /** The statement that selects all settings. */
   public static String selectAll(String keyspace) {
     return "SELECT name, value FROM %s.settings".formatted(keyspace);
   }
@@ -146,11 +148,7 @@ public final class SettingsTable {
     return "comment = '%s%s'".formatted(REPLICATION, quoted(replication.toString()));
   }
 
-  /**
-   * The recorded replication; empty if there is none.
-   *
-   * @param comment the comment on the table
-   */
+  /** The replication that the table's comment records; empty if there is none. */
   static Optional<Replication> recordedReplication(@Nullable String comment) {
     return comment != null && comment.startsWith(REPLICATION)
         ? Optional.of(Replication.parse(comment.substring(REPLICATION.length())))

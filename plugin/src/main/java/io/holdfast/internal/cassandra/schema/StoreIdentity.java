@@ -9,13 +9,13 @@ import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells a store from others with the same keyspace name. A restore keeps the store's id, but
- * changes the id of the table {@code settings}.
+ * Tells a store from others with the same keyspace name. A node reads it at its start, and verifies
+ * it after it has lost all connections. A restore keeps the store's id, but changes the id of the
+ * table {@code settings}.
  */
 public record StoreIdentity(String keyspace, String storeId, String tableId) {
   private static final String NONE = "none";
 
-  /** Reads the identity that the keyspace has now. */
   public static CompletionStage<StoreIdentity> read(SetupRequests requests, String keyspace) {
     String table =
         "SELECT id FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name = 'settings'"

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code store_lock}, as one node uses it. One row has the {@link LockState}. Each node
- * has a partition with its registered writers. A restore keeps this table. Thread-safe.
+ * registers its writers in a partition of its own, so that a command that locks the store can stop
+ * them; see {@link NodeAdmission}. A restore keeps this table. Thread-safe.
  */
 public final class StoreLockTable implements NodeAdmission.Storage {
   public static final TableDefinition DEFINITION =

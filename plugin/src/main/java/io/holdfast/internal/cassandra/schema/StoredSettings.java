@@ -33,7 +33,6 @@ public final class StoredSettings {
     this.schema = new Schema(settings);
   }
 
-  /** The stored settings, by name. */
   public CompletionStage<Map<String, String>> read() {
     return requests
         .rows(SettingsTable.selectAll(settings.keyspace()))

@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
  * @param maxRequestPartitions the most partitions that one request writes to
  * @param maxRequestBytes the most bytes that a request to several partitions writes
  * @param largestEventBytes the assumed size of an event before it is read
- * @param maxBatchBytes the most bytes of a batch
  * @param maxPartialRequests while this many requests are in flight, others wait until they are full
  */
 public record CassandraSettings(
@@ -97,7 +96,6 @@ public record CassandraSettings(
         section.positiveTime("connect.retry-interval"));
   }
 
-  /** The limits for reads in a section {@code cassandra}. */
   public static ReadBudget.Limits reads(Section section) {
     return new ReadBudget.Limits(
         ReadSettings.maxReadBytes(section),

@@ -82,7 +82,6 @@ public record Replication(TreeMap<String, String> options) {
         .collect(Collectors.joining(", "));
   }
 
-  /** The form in CQL. */
   public String cql() {
     return options.entrySet().stream()
         .map(option -> "'%s': '%s'".formatted(option.getKey(), option.getValue()))

@@ -27,15 +27,12 @@ public final class SharedSession {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSession.class);
 
   private final CqlSession session;
-  private final Duration timeout;
+  private final Duration maxWaitForTurn;
   private final RequestLimit turns;
 
-  /**
-   * @param timeout the longest time that a request waits for its turn
-   */
-  public SharedSession(CqlSession session, CassandraSettings settings, Duration timeout) {
+  public SharedSession(CqlSession session, CassandraSettings settings, Duration maxWaitForTurn) {
     this.session = session;
-    this.timeout = timeout;
+    this.maxWaitForTurn = maxWaitForTurn;
     this.turns =
         new RequestLimit(
             settings.maxConcurrentRequests(),
@@ -86,11 +83,11 @@ public final class SharedSession {
 
   private CompletableFuture<Boolean> limited(Turn turn) {
     return Stages.translated(
-        Stages.limited(timeout, turn, SharedThreads.workers()),
+        Stages.limited(maxWaitForTurn, turn, SharedThreads.workers()),
         failure ->
             failure instanceof TimeoutException
                 ? new RequestThrottlingException(
-                    "the request has waited for its turn for " + timeout)
+                    "the request has waited for its turn for " + maxWaitForTurn)
                 : failure);
   }
 }

@@ -87,8 +87,7 @@ public final class SnapshotChunksTable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                // Nothing refers to these chunks. Chunks that cannot be deleted now stay, and do no
-                // harm.
+                // Nothing refers to these chunks. If their deletion fails, they do no harm.
                 delete(persistenceId, id);
               }
             });

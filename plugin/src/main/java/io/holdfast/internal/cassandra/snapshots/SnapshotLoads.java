@@ -26,8 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads snapshots. If several rows have the same sequence number, the highest id counts. A row that
- * lacks columns does not count.
+ * Loads the snapshots of persistent actors, within memory (<em>room</em>) of the {@link
+ * ReadBudget}. Of rows with one sequence number, the highest id counts. A row that lacks columns
+ * does not count.
+ *
+ * <p>A load may race with a deletion, which removes the row and then its chunks. The load finds the
+ * row at 20, but misses a chunk. So it begins again, and finds the snapshot that now is the latest.
+ * If it finds the same row again, the chunk is lost.
  */
 public final class SnapshotLoads {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoads.class);
@@ -68,11 +73,7 @@ public final class SnapshotLoads {
     return Need.of(Math.max(USUAL_ROW_BYTES, SnapshotChunksTable.COPIES * largestRow.bytes()));
   }
 
-  /**
-   * @param incomplete the id of the snapshot that was found before, with a chunk missing. Usually
-   *     it has been deleted or replaced meanwhile: first its row, then its chunks. Then the
-   *     snapshot that has taken its place is loaded. If its row still exists, a chunk was lost
-   */
+  /** {@code incomplete} is the snapshot of which the previous attempt has missed a chunk. */
   private CompletionStage<Optional<SnapshotRow>> load(
       String persistenceId,
       SnapshotCriteria criteria,
@@ -175,36 +176,33 @@ public final class SnapshotLoads {
                     && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
   }
 
-  /**
-   * @param passedOver the ids of rows that are incomplete
-   */
   private CompletionStage<Optional<Row>> latest(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> passedOver) {
-    if (!criteria.hasTimeBounds() && passedOver.isEmpty()) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds) {
+    if (!criteria.hasTimeBounds() && incompleteIds.isEmpty()) {
       return rows.readLatest(persistenceId, criteria)
           .thenCompose(
               found ->
                   found.isEmpty()
                       ? completedFuture(Optional.empty())
-                      : wholeOrNext(persistenceId, criteria, passedOver, found.get(0)));
+                      : wholeOrNext(persistenceId, criteria, incompleteIds, found.get(0)));
     }
-    return rows.find(persistenceId, criteria, 1, passedOver)
+    return rows.find(persistenceId, criteria, 1, incompleteIds)
         .thenCompose(
             keys ->
                 keys.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : read(persistenceId, criteria, passedOver, keys.get(0).key()));
+                    : read(persistenceId, criteria, incompleteIds, keys.get(0).key()));
   }
 
   private CompletionStage<Optional<Row>> read(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> passedOver, SnapshotKey key) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds, SnapshotKey key) {
     return rows.read(persistenceId, key)
         .thenCompose(
             found ->
                 // If there is none, the snapshot was deleted or replaced meanwhile.
                 found.isEmpty()
-                    ? latest(persistenceId, criteria, passedOver)
-                    : wholeOrNext(persistenceId, criteria, passedOver, found.get(0)));
+                    ? latest(persistenceId, criteria, incompleteIds)
+                    : wholeOrNext(persistenceId, criteria, incompleteIds, found.get(0)));
   }
 
   /**
@@ -213,7 +211,7 @@ public final class SnapshotLoads {
    * copied a part of it to another replica.
    */
   private CompletionStage<Optional<Row>> wholeOrNext(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> passedOver, Row row) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds, Row row) {
     if (SnapshotsTable.isWhole(row)) {
       return completedFuture(Optional.of(row));
     }
@@ -222,7 +220,7 @@ public final class SnapshotLoads {
         "The snapshot of '{}' at {} lacks columns, since its save was never acknowledged; an earlier one is loaded, if there is one",
         persistenceId,
         key.sequenceNr());
-    Set<UUID> more = new HashSet<>(passedOver);
+    Set<UUID> more = new HashSet<>(incompleteIds);
     more.add(key.id());
     return latest(persistenceId, criteria, more);
   }

@@ -27,10 +27,10 @@ import java.util.concurrent.CompletionStage;
  * reads. To delete those at 20 and 30 but keep that at 10, the range 11–29 is deleted, and 30 by
  * its id. An actor that is still at 30 can then save there again.
  *
- * <p>Nothing depends on a clock. The write times, in ascending order, are those of a row, of its
- * deletion by id, of ranges, of a row that is saved again, and of that row's deletion by id. So a
- * range also hides a later save, if the actor has gone back to an old state. Therefore each save
- * checks that its row is visible, and otherwise saves it again.
+ * <p>Whatever the clocks say, a range has a later write time than a usual row. So if the actor goes
+ * back to an old state and saves at 25, the range 11–29 hides the new row. Therefore each save
+ * checks that its row is visible, and otherwise saves it again at {@link #SECOND_WRITE_TIME}, above
+ * all ranges. A deletion by id has its row's write time plus 1.
  */
 public final class SnapshotWrites {
   /** The usual write time of a row. */
@@ -62,12 +62,13 @@ public final class SnapshotWrites {
 
   private CompletionStage<Void> saveAll(SnapshotRow snapshot, int chunkSize) {
     int checksum = snapshot.checksum();
+    SnapshotCriteria sameNumber = SnapshotCriteria.at(snapshot.sequenceNr());
     UUID id = ChecksumIds.snapshotId(Uuids.timeBased(), checksum);
     return insert(snapshot, id, chunkSize, FIRST_WRITE_TIME)
-        .thenCompose(done -> rows.find(snapshot.persistenceId(), at(snapshot), Integer.MAX_VALUE))
+        .thenCompose(done -> rows.find(snapshot.persistenceId(), sameNumber, Integer.MAX_VALUE))
         .thenCompose(
             found -> {
-              boolean isVisible = isAmong(found, id);
+              boolean isVisible = found.stream().anyMatch(one -> one.key().id().equals(id));
               if (isVisible && found.get(0).key().id().equals(id)) {
                 return deleteBefore(snapshot.persistenceId(), id, found);
               }
@@ -97,14 +98,6 @@ public final class SnapshotWrites {
         id,
         Instant.ofEpochMilli(snapshot.timestampMillis()),
         bytes <= chunkSize ? 0 : (bytes + chunkSize - 1) / chunkSize);
-  }
-
-  private static SnapshotCriteria at(SnapshotRow snapshot) {
-    return SnapshotCriteria.at(snapshot.sequenceNr());
-  }
-
-  private static boolean isAmong(List<Found> found, UUID id) {
-    return found.stream().anyMatch(one -> one.key().id().equals(id));
   }
 
   private CompletionStage<Void> insert(

@@ -160,7 +160,6 @@ public final class SnapshotsTable {
                 .thenApply(SnapshotsTable::first));
   }
 
-  /** The row with that key; empty if there is none. */
   CompletionStage<List<Row>> read(String persistenceId, SnapshotKey key) {
     BoundStatement select = statements.get(SELECT).bind(persistenceId, key.sequenceNr(), key.id());
     return send("load a snapshot of", persistenceId, select).thenApply(SnapshotsTable::first);
@@ -194,7 +193,6 @@ public final class SnapshotsTable {
         ObjectColumns.metadata(row));
   }
 
-  /** Deletes a row by its id. */
   CompletionStage<Void> delete(String persistenceId, SnapshotKey key, long writeTime) {
     return send(
             "delete a snapshot of",

@@ -28,7 +28,9 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table {@code stream_snapshots}, with a partition for each stream.
+ * The table {@code stream_snapshots}: cached states of event store streams. A state includes the
+ * events from {@code first_version} to {@code version}. Here, the <em>schema version</em> is that
+ * of the application's state, not of the keyspace.
  *
  * <p>Nothing depends on a clock or on the order in which requests arrive. The write time of a
  * snapshot follows from its version, so the one with the highest version remains. A snapshot that

@@ -68,7 +68,6 @@ public record CommitLogSyncModes(SortedMap<String, String> byNode) {
     return node.getValue() + " on " + node.getKey();
   }
 
-  /** All nodes with their modes, for people. */
   @Override
   public String toString() {
     return String.join(", ", byNode.entrySet().stream().map(CommitLogSyncModes::describe).toList());

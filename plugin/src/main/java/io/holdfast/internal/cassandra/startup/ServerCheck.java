@@ -46,9 +46,7 @@ record ServerCheck(
         context.getTopologyMonitor() instanceof CloudTopologyMonitor);
   }
 
-  /**
-   * @throws IllegalStateException that names the server, and the guarantee that would not hold
-   */
+  /** Throws if the server is refused, and names the guarantee that would not hold. */
   void run() {
     Optional<String> problem = problem();
     if (problem.isPresent()) {

@@ -202,7 +202,6 @@ public final class SetupRequests {
         "it refuses '%s': %s".formatted(cql, cause.getMessage()), cause);
   }
 
-  /** The rows of all pages. */
   public CompletionStage<List<Row>> rows(String cql) {
     return execute(cql).thenCompose(page -> rows(new ArrayList<>(), page));
   }

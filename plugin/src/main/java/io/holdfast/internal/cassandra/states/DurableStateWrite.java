@@ -25,12 +25,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write of one revision. It is retried until its outcome is certain or its time is over.
+ * The write of one revision of a durable state. It is first logged for readers of changes, and then
+ * stored with a conditional write. Both steps are retried until the timeout.
  *
- * <p>The write has an id, which is stored with the revision. So a retry recognizes what an earlier
- * attempt has stored. Each revision is stored once. So if another write has stored this revision,
- * an attempt that got no answer cannot take effect any more. The same is true if a reader of the
- * log has refused the write.
+ * <p>Suppose that an attempt to store revision 5 gets no answer. Each revision is stored once,
+ * together with the id of its write. So the row that the retry finds tells the outcome:
+ *
+ * <ul>
+ *   <li>5 with this write's id: success.
+ *   <li>5 with another id: a conflict. The first attempt cannot take effect any more.
+ *   <li>4, and the retry is not applied: a reader has refused the write, so it is never stored.
+ *   <li>6: unknown, because nothing shows who stored 5.
+ * </ul>
  */
 public final class DurableStateWrite {
   /** The log of this node's writes. */
@@ -106,13 +112,13 @@ public final class DurableStateWrite {
   /** Nothing is stored yet. If Cassandra gave no answer to the log, it is asked again. */
   private CompletionStage<OptionalLong> logAgain(WriteLog log, Throwable failure, int attempts) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempts);
-    return isRefused(failure) || isOver(backoff)
+    return isPointlessToRetry(failure) || isOver(backoff)
         ? failedFuture(StorageException.withoutEffect(failure))
         : clocks.pause(backoff).thenCompose(passed -> logAndStore(log, attempts + 1));
   }
 
-  /** Whether the first one of the failures that led to this one says that nothing was written. */
-  private static boolean isRefused(Throwable failure) {
+  /** Only a first cause with an unknown effect, such as a timeout, is worth a retry. */
+  private static boolean isPointlessToRetry(Throwable failure) {
     Throwable first = failure;
     while (first.getCause() instanceof StorageException earlier) {
       first = earlier;

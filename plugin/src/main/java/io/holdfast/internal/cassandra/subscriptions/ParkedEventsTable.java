@@ -73,11 +73,7 @@ public final class ParkedEventsTable {
     this.statements = statements;
   }
 
-  /**
-   * Stores a row.
-   *
-   * @param commonOffset the event's offset in a form that all nodes can parse
-   */
+  /** {@code commonOffset} is the event's offset in a form that all nodes can parse */
   public CompletionStage<Void> insert(String name, ParkedRow event, String commonOffset) {
     return send(
             "park an event of",
@@ -191,7 +187,6 @@ public final class ParkedEventsTable {
    * @param generation distinguishes the rows of an event that was parked several times
    * @param offset the offset after the event, as a string
    * @param attempts how often the event was passed to the handler
-   * @param error the last failure
    */
   public record ParkedRow(
       int instance,

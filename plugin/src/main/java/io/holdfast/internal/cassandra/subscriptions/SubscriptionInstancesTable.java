@@ -27,7 +27,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code subscription_instances}: the owner and the progress of each instance.
+ * The table {@code subscription_instances}: the owner and the progress of each instance, which
+ * handles a share of a subscription's streams. Each start of an instance stores a new owner id.
+ * Progress is stored only under that id, so a former node cannot overwrite it.
  *
  * <p>The idle instances of a node do not each report that they are alive. They name one
  * <em>pulse</em>, a row in which the node regularly writes the time: a <em>beat</em>. Beats are the

@@ -137,7 +137,6 @@ public final class SubscriptionsTable {
             result -> Optional.ofNullable(result.one()).map(SubscriptionsTable::subscription));
   }
 
-  /** Some subscriptions, by name. */
   public CompletionStage<SortedMap<String, SubscriptionRow>> read(List<String> names) {
     return requests
         .inLimits()
@@ -154,7 +153,6 @@ public final class SubscriptionsTable {
             });
   }
 
-  /** All subscriptions, by name. */
   public CompletionStage<SortedMap<String, SubscriptionRow>> readAll() {
     return byName(statements.get(SELECT_ALL).bind());
   }

@@ -15,11 +15,7 @@ import java.util.List;
 public final class Columns {
   private Columns() {}
 
-  /**
-   * The index of a column. For constants, because it reads the list.
-   *
-   * @param columns the columns that a statement names, separated by commas
-   */
+  /** The index of a column in a comma-separated list. It parses the list, so keep the result. */
   public static int indexOf(String column, String columns) {
     int index = List.of(columns.split(", ", -1)).indexOf(column);
     if (index < 0) {
@@ -29,7 +25,6 @@ public final class Columns {
     return index;
   }
 
-  /** The number of columns in such a list. */
   public static int count(String columns) {
     return columns.split(", ", -1).length;
   }
@@ -45,12 +40,10 @@ public final class Columns {
     return value == null || !value.hasRemaining() ? 0 : value.getLong(value.position());
   }
 
-  /** An {@code int}. */
   public static ByteBuffer of(int value) {
     return ByteBuffer.allocate(Integer.BYTES).putInt(0, value);
   }
 
-  /** A {@code text}. */
   public static ByteBuffer of(String value) {
     return ByteBuffer.wrap(value.getBytes(UTF_8));
   }

@@ -7,6 +7,9 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
  * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their
  * sizes in advance, so they are estimated from earlier rows.
  *
+ * <p><em>Room</em> is memory in the {@code ReadBudget}. If recent rows had 1 KiB, but a row may
+ * have 1 MiB, each requested row needs 512 KiB. After its arrival, a row of 1 KiB holds only 3 KiB.
+ *
  * @param rows how many to request if there is room; at least 1
  * @param rowBytes the room that each of them needs in flight
  * @param largestBytes the room that the largest possible row needs after its arrival

@@ -96,7 +96,6 @@ public final class TableDefinition {
     return List.copyOf(scans);
   }
 
-  /** The statement that empties the table. */
   public SimpleStatement truncation(CassandraSettings settings) {
     return new TableStatement("TRUNCATE %s." + name())
         .with(settings)

@@ -84,9 +84,6 @@ public final class DurableStates
   private final Clocks clocks = Clocks.system();
   private final OrderedOperations operations = new OrderedOperations();
 
-  /**
-   * @param path the path of the store's section
-   */
   public DurableStates(ActorSystem system, String path, DurableStateStoreSettings settings) {
     String store = Section.storeAround(system.settings().config(), path);
     this.system = system;
@@ -190,9 +187,7 @@ public final class DurableStates
         state);
   }
 
-  /**
-   * @param conflict the failure if another revision is the latest one, which it is given
-   */
+  /** If another revision is the latest one, {@code conflict} makes the failure from it. */
   private CompletionStage<Done> write(
       CompletionStage<DurableStateRow> row, LongFunction<DurableStateException> conflict) {
     return Stopwatch.start(measurements, TimedOperation.STATE_WRITE)

@@ -31,10 +31,7 @@ final class StateChanges {
   private final String store;
   private final Function<DurableStateRow, CompletionStage<Optional<Object>>> reader;
 
-  /**
-   * @param store the path of the store's sections
-   * @param reader deserializes a state; empty if it is deleted
-   */
+  /** The reader deserializes a state; its result is empty if it is deleted */
   StateChanges(
       ActorSystem system,
       String store,
