@@ -115,7 +115,7 @@ public record StreamOwnership(
   }
 
   /** The sequence number up to which this row alone shows the stream to be settled. */
-  long settledTo() {
+  public long settledTo() {
     return Math.max(head, deletedTo);
   }
 

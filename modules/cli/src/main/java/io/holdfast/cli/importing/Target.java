@@ -206,7 +206,7 @@ final class Target implements AutoCloseable {
     // A shortcut: the events that a finished import has written are settled and logged.
     if (imported && hasFinishedOwner(row)) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
-      long highest = Math.max(tail.sequenceNr(), Math.max(row.head(), row.deletedTo()));
+      long highest = Math.max(tail.sequenceNr(), row.settledTo());
       boolean ownerWroteLastBatch = highest > row.head();
       boolean hasNoEvents = highest == row.deletedTo();
       if (ownerWroteLastBatch || hasNoEvents) {

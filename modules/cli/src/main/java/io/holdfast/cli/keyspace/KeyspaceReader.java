@@ -267,7 +267,7 @@ public final class KeyspaceReader implements AutoCloseable {
    * belongs to a transaction counts only if the transaction is committed.
    */
   public CompletionStage<Long> readHighestSequenceNr(String persistenceId, StreamOwnership owner) {
-    long settledTo = Math.max(owner.head(), owner.deletedTo());
+    long settledTo = owner.settledTo();
     return tables
         .events()
         .batches()

@@ -450,7 +450,7 @@ final class Planner {
     long first = finding.first();
     List<StoredEvent> rows = readFirstOfBatch(finding.subject(), first);
     return owner.owners().size() <= 1
-        && first > Math.max(owner.head(), owner.deletedTo())
+        && first > owner.settledTo()
         && rows.size() == 1
         && rows.get(0).epoch() < owner.epoch();
   }

@@ -70,7 +70,7 @@ final class SnapshotPass {
     // snapshot needs a read of the stream's end, which a changed event may hide.
     if (owner.isPresent()
         && !findings.hasChangedEvents(snapshot.persistenceId())
-        && snapshot.sequenceNr() > Math.max(owner.get().head(), owner.get().deletedTo())) {
+        && snapshot.sequenceNr() > owner.get().settledTo()) {
       String id = snapshot.persistenceId();
       long stored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner.get()));
       long highest = KeptDeletions.usedTo(stored, owner.get().properties());

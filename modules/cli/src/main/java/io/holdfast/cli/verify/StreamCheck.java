@@ -237,8 +237,7 @@ final class StreamCheck {
     long epoch = rows.lastEpoch();
     long last = rows.last().sequenceNr();
     long epochBegins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
-    long afterHead =
-        Math.max(rows.first().sequenceNr(), Math.max(owner.head(), owner.deletedTo()) + 1);
+    long afterHead = Math.max(rows.first().sequenceNr(), owner.settledTo() + 1);
     if (epoch == 0) {
       return Optional.empty(); // No row has a header.
     } else if (owner.hasEpoch(epoch)) {

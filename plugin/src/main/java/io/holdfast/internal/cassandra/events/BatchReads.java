@@ -138,7 +138,7 @@ public final class BatchReads {
     Map<Long, Map<String, StreamOwnership>> partitions = new HashMap<>();
     streams.forEach(
         (id, row) -> {
-          long partitionNr = table.partitions().after(Math.max(row.head(), row.deletedTo()));
+          long partitionNr = table.partitions().after(row.settledTo());
           partitions.computeIfAbsent(partitionNr, nr -> new HashMap<>()).put(id, row);
         });
     List<StoredBatch> found = new ArrayList<>();
