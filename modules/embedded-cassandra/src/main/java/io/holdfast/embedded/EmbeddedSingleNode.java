@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.SingleNode;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -52,11 +53,17 @@ public final class EmbeddedSingleNode {
     try {
       InetSocketAddress address = cassandra.contactPoint();
       SingleNode started = node.apply(address.getHostString() + ":" + address.getPort());
+      CompletableFuture<Void> ended = new CompletableFuture<>();
+      Runnable end =
+          () -> {
+            ended.complete(null);
+            cassandra.close();
+          };
+      started.system().classicSystem().registerOnTermination(end);
       // At the JVM's end, all shutdown hooks run at once, and the node's orderly stop still writes.
       if (started.system().settings().config().getBoolean(STOPS_WITH_JVM)) {
-        EmbeddedCassandra.keepAllUntil(started.system().getWhenTerminated());
+        EmbeddedCassandra.keepAllUntil(ended);
       }
-      started.system().classicSystem().registerOnTermination((Runnable) cassandra::close);
       return started;
     } catch (Throwable e) { // Kotlin and Scala throw undeclared exceptions.
       cassandra.close();

@@ -32,7 +32,7 @@ final class ActorSystemConfig {
     Config application = chosen.withFallback(defaults.getConfig("always"));
     Config resolved = application.withFallback(reference).resolve();
     return switch (store) {
-      case CASSANDRA, EMBEDDED_CASSANDRA ->
+      case CASSANDRA ->
           isAlone(resolved)
               ? chosen
                   .withFallback(defaults.getConfig("alone"))

@@ -1,88 +1,119 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import static java.util.Objects.requireNonNullElse;
+
+import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.embedded.EmbeddedCassandra;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
 
-/** The Cassandra of {@link StoreType#EMBEDDED_CASSANDRA}. No other class needs its artifact. */
-final class DevelopmentCassandra implements AutoCloseable {
-  private static final String SPRING_CONTACT_POINTS = "spring.cassandra.contact-points";
+/**
+ * Starts the Cassandra of {@code holdfast.spring.embedded-cassandra-folder}, and adds its address
+ * to the environment. Sessions then open as they do in production. So if the application connects
+ * elsewhere by its own code, its events go there, too.
+ *
+ * <p>As a post-processor, this is created before the application's beans, and destroyed after them.
+ * Without the property, it loads no class of the optional artifact.
+ */
+final class DevelopmentCassandra implements BeanFactoryPostProcessor, DisposableBean {
+  private static final String FOLDER = "holdfast.spring.embedded-cassandra-folder";
+  private static final String SPRING = "spring.cassandra.";
   private static final String DRIVER = "datastax-java-driver.basic.";
 
-  private final EmbeddedCassandra cassandra;
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
 
-  /**
-   * Blocks until Cassandra answers.
-   *
-   * @param config the settings of the actor system
-   */
-  DevelopmentCassandra(String folder, Config config, Environment environment) {
-    refuseDeployment(config, environment);
-    if (!ClassUtils.isPresent(
-        "io.holdfast.embedded.EmbeddedCassandra", getClass().getClassLoader())) {
-      throw refusal("needs io.holdfast:holdfast-embedded-cassandra on the class path");
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    ConfigurableEnvironment environment =
+        beans.getBean(
+            ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, ConfigurableEnvironment.class);
+    Binder properties = Binder.get(environment);
+    String folder = properties.bind(FOLDER, String.class).orElse("");
+    if (folder.isBlank()
+        || properties.bind("holdfast.spring.store", StoreType.class).orElse(StoreType.CASSANDRA)
+            != StoreType.CASSANDRA) {
+      return;
     }
-    cassandra = EmbeddedCassandra.startForDevelopment(folder);
+    ClassLoader loader =
+        requireNonNullElse(beans.getBeanClassLoader(), getClass().getClassLoader());
+    refuseDeployment(environment, loader);
+    if (!ClassUtils.isPresent("io.holdfast.embedded.EmbeddedCassandra", loader)) {
+      throw new IllegalStateException(
+          FOLDER + " needs io.holdfast:holdfast-embedded-cassandra on the class path");
+    }
+
+    EmbeddedCassandra cassandra = EmbeddedCassandra.startForDevelopment(folder);
+    var unused = destroyed.thenRun(cassandra::close);
     // At the JVM's end, all shutdown hooks run at once, and the application's stop still writes.
-    if (environment.getProperty("spring.main.register-shutdown-hook", Boolean.class, true)) {
-      EmbeddedCassandra.keepAllUntil(closed);
+    if (properties.bind("spring.main.register-shutdown-hook", Boolean.class).orElse(true)) {
+      EmbeddedCassandra.keepAllUntil(destroyed);
     }
+    InetSocketAddress address = cassandra.contactPoint();
+    String datacenter = cassandra.datacenter();
+    properties
+        .bind(SPRING + "keyspace-name", String.class)
+        .ifBound(name -> createKeyspace(name, address, datacenter));
+
+    String point = address.getHostString() + ":" + address.getPort();
+    boolean hasSession = beans.getBeanNamesForType(CqlSession.class, true, false).length > 0;
+    Map<String, Object> settings =
+        hasSession
+            ? Map.of(SPRING + "contact-points", point, SPRING + "local-datacenter", datacenter)
+            : Map.of(
+                DRIVER + "contact-points",
+                point,
+                DRIVER + "load-balancing-policy.local-datacenter",
+                datacenter);
+    environment.getPropertySources().addFirst(new MapPropertySource("embeddedCassandra", settings));
   }
 
   /** With a forgotten property, a deployed application would store its events in a local folder. */
-  private static void refuseDeployment(Config config, Environment environment) {
-    refuseIf(
-        Binder.get(environment).bind(SPRING_CONTACT_POINTS, String[].class).isBound(),
-        SPRING_CONTACT_POINTS);
-    refuseIf(environment.containsProperty("spring.cassandra.config"), "spring.cassandra.config");
+  private static void refuseDeployment(ConfigurableEnvironment environment, ClassLoader loader) {
+    for (String name : List.of(SPRING + "contact-points", SPRING + "config")) {
+      refuseIf(Binder.get(environment).bind(name, String[].class).isBound(), name);
+    }
+    Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
+    Config config = ActorSystemConfig.create(StoreType.CASSANDRA, given, loader);
     refuseIf(ActorSystemConfig.hasContactPoints(config), DRIVER + "contact-points");
     refuseIf(!ActorSystemConfig.isAlone(config), "pekko.cluster.seed-nodes or Cluster Bootstrap");
   }
 
   private static void refuseIf(boolean isSet, String setting) {
     if (isSet) {
-      throw refusal(
-          "is for one node without another Cassandra, but %s is set. In production, remove holdfast.spring.store; for development, move the other setting into a profile"
-              .formatted(setting));
+      throw new IllegalStateException(
+          "%s is for one node without another Cassandra, but %s is set. In production, remove the folder's property; for development, move the other setting into a profile"
+              .formatted(FOLDER, setting));
     }
   }
 
-  private static IllegalStateException refusal(String reason) {
-    return new IllegalStateException("holdfast.spring.store = embedded-cassandra: " + reason);
-  }
-
-  /** The settings with which the event store opens its session. */
-  Config settings() {
-    InetSocketAddress address = cassandra.contactPoint();
-    return ConfigFactory.parseMap(
-        Map.of(
-            DRIVER + "contact-points", List.of(address.getHostString() + ":" + address.getPort()),
-            DRIVER + "load-balancing-policy.local-datacenter", cassandra.datacenter()),
-        "the embedded Cassandra");
-  }
-
-  /** For the application's own tables. */
-  CqlSession openSession() {
-    return SessionSetup.sessionBuilder()
-        .addContactPoint(cassandra.contactPoint())
-        .withLocalDatacenter(cassandra.datacenter())
-        .build();
+  /** Boot's session cannot open without its keyspace, and nobody else could create it first. */
+  private static void createKeyspace(String name, InetSocketAddress address, String datacenter) {
+    String cql =
+        "CREATE KEYSPACE IF NOT EXISTS %s WITH replication = {'class': 'NetworkTopologyStrategy', '%s': 1}"
+            .formatted(CqlIdentifier.fromCql(name).asCql(true), datacenter);
+    try (CqlSession session =
+        CqlSession.builder().addContactPoint(address).withLocalDatacenter(datacenter).build()) {
+      session.execute(SimpleStatement.newInstance(cql).setTimeout(Duration.ofMinutes(1)));
+    }
   }
 
   @Override
-  public void close() {
-    closed.complete(null);
-    cassandra.close();
+  public void destroy() {
+    destroyed.complete(null);
   }
 }

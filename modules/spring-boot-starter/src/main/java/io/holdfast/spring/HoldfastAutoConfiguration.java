@@ -12,7 +12,6 @@ import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.MasterKey;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -57,25 +56,15 @@ public final class HoldfastAutoConfiguration {
   private static final String SERVICE = "holdfast.subscription.service";
   private static final String DRIVER = "datastax-java-driver";
 
+  /** Accepts each spelling of the value, like the binder of properties. */
   static final class OnTestCassandra implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return store(context) == StoreType.TEST_CASSANDRA;
+      return Binder.get(context.getEnvironment())
+              .bind("holdfast.spring.store", StoreType.class)
+              .orElse(StoreType.CASSANDRA)
+          == StoreType.TEST_CASSANDRA;
     }
-  }
-
-  static final class OnEmbeddedCassandra implements Condition {
-    @Override
-    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return store(context) == StoreType.EMBEDDED_CASSANDRA;
-    }
-  }
-
-  /** Accepts each spelling of the value, like the binder of properties. */
-  private static StoreType store(ConditionContext context) {
-    return Binder.get(context.getEnvironment())
-        .bind("holdfast.spring.store", StoreType.class)
-        .orElse(StoreType.CASSANDRA);
   }
 
   /** A name that is taken, and no health indicator. */
@@ -99,6 +88,11 @@ public final class HoldfastAutoConfiguration {
     return new SessionBuilders();
   }
 
+  @Bean
+  static DevelopmentCassandra holdfastDevelopmentCassandra() {
+    return new DevelopmentCassandra();
+  }
+
   /** Gives the tables of the application the Cassandra that has its events. */
   @Bean(destroyMethod = "") // all tests of the JVM share it
   @Lazy
@@ -106,26 +100,6 @@ public final class HoldfastAutoConfiguration {
   @Conditional(OnTestCassandra.class)
   CqlSession testSession() {
     return TestStores.session();
-  }
-
-  @Bean
-  @Conditional(OnEmbeddedCassandra.class)
-  DevelopmentCassandra holdfastDevelopmentCassandra(
-      ApplicationContext context,
-      ConfigurableEnvironment environment,
-      HoldfastProperties properties) {
-    ClassLoader loader = loader(context);
-    Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
-    Config config = ActorSystemConfig.create(properties.store(), given, loader);
-    return new DevelopmentCassandra(properties.dataFolder(), config, environment);
-  }
-
-  @Bean
-  @Lazy
-  @ConditionalOnMissingBean
-  @Conditional(OnEmbeddedCassandra.class)
-  CqlSession developmentSession(DevelopmentCassandra cassandra) {
-    return cassandra.openSession();
   }
 
   /** The settings and the session for an actor system. */
@@ -136,15 +110,11 @@ public final class HoldfastAutoConfiguration {
       ApplicationContext context,
       ConfigurableEnvironment environment,
       HoldfastProperties properties,
-      Optional<DevelopmentCassandra> embedded,
       ObjectProvider<CqlSession> sessions) {
     ClassLoader loader = loader(context);
     TestStores.check(properties.store(), loader);
     Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
     Config config = ActorSystemConfig.create(properties.store(), given, loader);
-    if (embedded.isPresent()) {
-      config = embedded.get().settings().withFallback(config);
-    }
     if (config.getString(SERVICE).isEmpty()) {
       // The actor systems of all applications have the same name by default.
       config =

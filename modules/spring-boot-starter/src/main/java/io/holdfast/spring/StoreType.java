@@ -8,12 +8,5 @@ public enum StoreType {
   /** The memory of this process, without a cluster and without Cassandra. Needs the test kit. */
   MEMORY,
   /** A new keyspace in the Cassandra that the tests of this JVM share. Needs the test kit. */
-  TEST_CASSANDRA,
-
-  /**
-   * For development: a Cassandra that starts and ends with the application, and keeps its data in
-   * {@code holdfast.spring.data-folder}. Needs {@code holdfast-embedded-cassandra}. The start fails
-   * if the settings name another Cassandra, or other nodes of the application.
-   */
-  EMBEDDED_CASSANDRA
+  TEST_CASSANDRA
 }

@@ -20,7 +20,7 @@ final class TestStores {
    * @throws IllegalStateException if a store of tests is chosen, and the test kit is missing
    */
   static void check(StoreType store, ClassLoader loader) {
-    if ((store == StoreType.MEMORY || store == StoreType.TEST_CASSANDRA)
+    if (store != StoreType.CASSANDRA
         && !ClassUtils.isPresent("io.holdfast.testkit.InMemoryEventStore", loader)) {
       throw new IllegalStateException(
           "holdfast.spring.store = %s: is for tests, and needs io.holdfast:holdfast-testkit on the class path"

@@ -16,9 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.cassandra.CassandraAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** {@code holdfast.spring.store = embedded-cassandra}. */
+/** {@code holdfast.spring.embedded-cassandra-folder}. */
 class DevelopmentCassandraTest {
   @TempDir private Path folder;
 
@@ -28,8 +29,8 @@ class DevelopmentCassandraTest {
             AutoConfigurations.of(
                 HoldfastAutoConfiguration.class, CassandraAutoConfiguration.class))
         .withPropertyValues(
-            "holdfast.spring.store=embedded-cassandra",
-            "holdfast.spring.data-folder=" + folder,
+            "spring.cassandra.keyspace-name=orders",
+            "holdfast.spring.embedded-cassandra-folder=" + folder,
             "holdfast.cassandra.keyspace=orders");
   }
 
@@ -45,11 +46,7 @@ class DevelopmentCassandraTest {
               EventStore store = context.getBean(EventStore.class);
               Patience.get(store.append(AppendEventInput.of("Order|17", "Noted", "text")));
 
-              assertThat(
-                      context
-                          .getBean(CqlSession.class)
-                          .execute("SELECT * FROM orders.events")
-                          .all())
+              assertThat(context.getBean(CqlSession.class).execute("SELECT * FROM events").all())
                   .hasSize(1);
               application()
                   .run(second -> assertThat(second).getFailure().hasMessageContaining("is in use"));
@@ -74,8 +71,27 @@ class DevelopmentCassandraTest {
             context ->
                 assertThat(context)
                     .getFailure()
-                    .rootCause()
-                    .hasMessageContainingAll(named, "remove holdfast.spring.store"));
+                    .hasMessageContainingAll(named, "In production, remove"));
+
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void namesTheMissingArtifact() {
+    application()
+        .withClassLoader(new FilteredClassLoader("io.holdfast.embedded"))
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("holdfast-embedded-cassandra"));
+  }
+
+  @Test
+  void leavesTheStoresOfTestsAlone() {
+    application()
+        .withPropertyValues("holdfast.spring.store=memory")
+        .run(context -> assertThat(context).hasNotFailed());
 
     assertThat(folder).isEmptyDirectory();
   }

@@ -41,7 +41,6 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,9 +75,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CassandraConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CassandraConnection.class);
-
-  /** A failure that lasts is logged again after this many attempts: by default, once a minute. */
-  private static final int ATTEMPTS_PER_WARNING = 60;
 
   private final ActorSystem system;
   private final CassandraSettings settings;
@@ -115,8 +111,8 @@ final class CassandraConnection {
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
 
-  /** The advice for that failure. A change of it shows a new problem, which is logged at once. */
-  private volatile String lastAdvice = "";
+  /** Identifies the last warning, so that a lasting problem is logged only once a minute. */
+  private volatile List<?> warnedOf = List.of();
 
   private volatile long beganNanos;
 
@@ -305,9 +301,14 @@ final class CassandraConnection {
                 LOG.info("Connected to Cassandra, keyspace {}", settings.keyspace());
                 publish(CompletableFuture.completedFuture(opened), /* willRetry= */ false);
               } else {
-                blocking.execute(() -> failed(attempt, Stages.unwrap(failure)));
+                blocking.execute(() -> failed(attempt, plainCause(Stages.unwrap(failure))));
               }
             });
+  }
+
+  private Throwable plainCause(Throwable failure) {
+    boolean hasNoSession = failure instanceof AllNodesFailedException && runningSetup == null;
+    return hasNoSession ? contactPoints.refusal().orElse(failure) : failure;
   }
 
   private void failed(int attempt, Throwable failure) {
@@ -347,8 +348,9 @@ final class CassandraConnection {
     if (passed.plus(pause).compareTo(settings.connectTimeout()) > 0) {
       publish(CompletableFuture.failedFuture(notReady), /* willRetry= */ true);
     }
-    if (attempt % ATTEMPTS_PER_WARNING == 1 || !advice.equals(lastAdvice)) {
-      lastAdvice = advice;
+    List<?> warning = List.of(failure.getClass(), advice, passed.toMinutes());
+    if (attempt == 1 || !warning.equals(warnedOf)) {
+      warnedOf = warning;
       LOG.warn(
           "Cassandra at {} is not ready (attempt {}; others follow): {}",
           contactPoints,
@@ -436,14 +438,16 @@ final class CassandraConnection {
         return prepare(shared);
       }
       contactPoints.check();
-      if (lastFailure != null) {
-        contactPoints.checkListening();
+      Optional<Throwable> refusal =
+          lastFailure == null ? Optional.empty() : contactPoints.refusal();
+      if (refusal.isPresent()) {
+        return CompletableFuture.failedFuture(refusal.get());
       }
       return new DriverSessions(/* isOwn= */ true)
           .withConfigLoader(new DefaultDriverConfigLoader(() -> driver))
           .buildAsync()
           .thenCompose(this::prepare);
-    } catch (ConnectException | RuntimeException e) {
+    } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }

@@ -101,7 +101,8 @@ class FirstEventTest {
         .filteredOn(FirstEventTest::isProblem)
         .singleElement()
         .asString()
-        .endsWith(address + ": Connection refused]");
+        .contains(address)
+        .endsWith("Connection refused");
     assertThat(lines)
         .hasSizeLessThan(20)
         .anyMatch(line -> line.contains("there is no Cassandra at " + address))

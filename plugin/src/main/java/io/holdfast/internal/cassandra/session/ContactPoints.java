@@ -99,26 +99,26 @@ public final class ContactPoints {
   }
 
   /**
-   * Throws if every address refuses connections. This is cheaper than a session that fails, and the
-   * driver logs nothing. Blocks.
+   * A failure if every address refuses connections. This is cheaper than a session that fails, and
+   * the driver logs nothing. Blocks.
    */
-  public void checkListening() throws ConnectException {
+  public Optional<Throwable> refusal() {
     try {
       for (String point : points) {
         InetSocketAddress name = parse(point).orElseThrow();
         for (InetAddress host : InetAddress.getAllByName(name.getHostString())) {
           try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(host, name.getPort()), CONNECT_MILLIS);
-            return;
+            return Optional.empty();
           } catch (ConnectException refused) {
             // Another address may accept.
           }
         }
       }
     } catch (IOException unclear) {
-      return; // The driver waits longer, so it may succeed.
+      return Optional.empty(); // The driver waits longer, so it may succeed.
     }
-    throw new ConnectException("Connection refused");
+    return Optional.of(new ConnectException("Connection refused"));
   }
 
   /**
@@ -129,9 +129,6 @@ public final class ContactPoints {
     List<String> unreachable = new ArrayList<>();
     if (failure instanceof AllNodesFailedException) {
       points.stream().limit(MAX_PROBED_POINTS).forEach(point -> connect(point, unreachable));
-    }
-    if (!points.isEmpty() && unreachable.size() == points.size()) {
-      return unreachable.toString();
     }
     return unreachable.isEmpty() ? failure.toString() : unreachable + ", " + failure;
   }
