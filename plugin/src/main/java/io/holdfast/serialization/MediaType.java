@@ -49,7 +49,8 @@ record MediaType(String name, Map<String, String> parameters) {
   private static boolean isToken(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if ((c > 'z' || !Character.isLetterOrDigit(c)) && TOKEN_SYMBOLS.indexOf(c) < 0) {
+      boolean isAsciiLetterOrDigit = c <= 'z' && Character.isLetterOrDigit(c);
+      if (!isAsciiLetterOrDigit && TOKEN_SYMBOLS.indexOf(c) < 0) {
         return false;
       }
     }
@@ -82,7 +83,7 @@ record MediaType(String name, Map<String, String> parameters) {
 
     MediaType parse() {
       String name = nameOf(text);
-      position = Math.max(text.indexOf(';'), 0);
+      position = text.contains(";") ? text.indexOf(';') : text.length();
       while (at(';')) {
         position++;
         skipBlanks();
@@ -91,7 +92,7 @@ record MediaType(String name, Map<String, String> parameters) {
           skipBlanks();
         }
       }
-      if (!parameters.isEmpty() && position < text.length()) {
+      if (position < text.length()) {
         throw malformed("';' was expected");
       }
       return new MediaType(name, parameters);

@@ -24,8 +24,9 @@ import javax.sql.DataSource;
  *   <li>When the server has waited 30 s for A, that call ends A's session, which frees the lock.
  * </ol>
  *
- * <p>The stamp, by which the {@link RestoreRule} notices that a restore has created the tables
- * anew, is the OID of {@code holdfast_offsets}, which is the same on a standby.
+ * <p>The {@link RestoreRule} notices by a <em>stamp</em> that a restore has created the tables
+ * anew. Here it is the OID of {@code holdfast_offsets}, which is the same on a standby. The
+ * <em>token</em> changes whenever the tables must be checked again, also after a restart.
  *
  * <p>At the level "serializable", each read locks a page or a table, and conflicts with the writes
  * of other read models there. The check of {@code ON CONFLICT} takes no such lock. So at that level
@@ -60,6 +61,7 @@ final class PostgresDialect extends Dialect {
   private static final String RESTORE_SESSIONS =
       "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'pg_restore'";
 
+  /** Selects the token, which differs while keys are missing, and the stamp. */
   private static final String TABLES =
       "SELECT %s || CASE WHEN EXISTS (%s) THEN ' without keys' ELSE '' END, to_regclass('holdfast_offsets')::oid"
           .formatted(TOKEN, MISSING_KEYS);
@@ -86,6 +88,7 @@ final class PostgresDialect extends Dialect {
         RETURNING feed_offset)
       SELECT COUNT(*) FROM changed WHERE feed_offset <> ''""";
 
+  /** Selects a statement that widens the column, for each column of strings that is too short. */
   private static final String SHORT_TEXTS =
       """
       SELECT 'ALTER TABLE ' || name || ' ALTER ' || attname || ' TYPE TEXT' FROM (%s) tables
@@ -93,7 +96,14 @@ final class PostgresDialect extends Dialect {
       WHERE atttypmod BETWEEN 0 AND %s"""
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
-  /** Describes the sessions that have long held offsets, and ends this read model's silent ones. */
+  /**
+   * Describes the sessions that have long held offsets, and ends this read model's silent ones. A
+   * holder has the advisory lock of {@link #BEGIN} ({@code marked}), or has locked an offset's row
+   * ({@code xmax}). It is ended only if it is marked, has the same user, and waits for its client.
+   *
+   * <p>The parameters are the hash of the read model's name, the longest silence, the name, and the
+   * age from which a transaction is listed.
+   */
   private static final String HOLDERS =
       """
       WITH marked AS (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2
@@ -113,14 +123,20 @@ final class PostgresDialect extends Dialect {
   /** This transaction's {@link #PID_AND_START}, by which {@link #abort} finds it. */
   private volatile String identity = "";
 
-  /** Whether this transaction probably runs at the level "serializable". */
+  /**
+   * Whether this transaction probably runs at the level "serializable". The answer to {@link
+   * #BEGIN} comes too late, so the previous session's level counts. This affects only speed.
+   */
   private boolean avoidsReads;
 
   PostgresDialect(Connection connection, DatabaseFacts facts) {
     super(connection, facts, /* joinsStatements= */ true);
   }
 
-  /** The driver would change the session, which PgBouncer gives to others. */
+  /**
+   * JDBC must not set the isolation level: the driver would change the session, which PgBouncer
+   * gives to others. {@link #begin} sets it for one transaction instead.
+   */
   @Override
   Optional<Integer> levelToReplace(WaitLimits limits) {
     return Optional.empty();
@@ -132,7 +148,7 @@ final class PostgresDialect extends Dialect {
     if (limits.readsCommitted()) {
       pipeline.updateLater("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", List.of(), rows -> {});
     }
-    findSchema(SCHEMA, "\"");
+    findSchema(SCHEMA, /* quote= */ "\"");
     pipeline.queryLater(
         BEGIN,
         List.of(WaitLimits.millis(limits.lock()) + "ms", name.hashCode()),

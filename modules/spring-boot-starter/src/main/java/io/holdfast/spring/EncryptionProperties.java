@@ -17,17 +17,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  */
 @ConfigurationProperties("holdfast.spring.encryption")
 record EncryptionProperties(@Nullable String masterKeyFile, @Nullable String masterKeyVariable) {
-  /** A master key without subjects only decrypts, as in the first of two rollouts. */
+  /**
+   * Turns encryption on. With subjects, the key comes from these properties, or else from the bean.
+   * Without subjects, only the properties count, and their key only decrypts. That serves the first
+   * of two rollouts: all nodes can decrypt before any node encrypts.
+   */
   void configure(
       EventStoreBuilder store, ObjectProvider<MasterKey> bean, @Nullable DataSubjects subjects) {
-    if (masterKeyFile != null && masterKeyVariable != null) {
-      throw new IllegalStateException(
-          "holdfast.spring.encryption has both master-key-file and master-key-variable: remove one");
-    }
-    MasterKey key =
-        masterKeyFile != null
-            ? MasterKey.ofFile(Path.of(masterKeyFile))
-            : masterKeyVariable != null ? MasterKey.ofEnvironment(masterKeyVariable) : null;
+    MasterKey key = keyFromProperties();
     if (subjects != null) {
       store
           .encryption(key != null ? key : required(bean), subjects::subjectOf)
@@ -35,6 +32,17 @@ record EncryptionProperties(@Nullable String masterKeyFile, @Nullable String mas
     } else if (key != null) {
       store.encryption(key, (type, payload) -> Optional.empty());
     }
+  }
+
+  private @Nullable MasterKey keyFromProperties() {
+    if (masterKeyFile != null && masterKeyVariable != null) {
+      throw new IllegalStateException(
+          "holdfast.spring.encryption has both master-key-file and master-key-variable: remove one");
+    }
+    if (masterKeyFile != null) {
+      return MasterKey.ofFile(Path.of(masterKeyFile));
+    }
+    return masterKeyVariable != null ? MasterKey.ofEnvironment(masterKeyVariable) : null;
   }
 
   private static MasterKey required(ObjectProvider<MasterKey> bean) {

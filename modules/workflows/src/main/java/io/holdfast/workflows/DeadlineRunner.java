@@ -36,7 +36,9 @@ import org.slf4j.LoggerFactory;
  * blocks; the other methods are thread-safe.
  *
  * <p>That thread is the {@link DeadlineThread}. A <em>slot</em> is a stream whose events
- * (<em>entries</em>) are waiting deadlines. An entry goes through these steps:
+ * (<em>entries</em>) are waiting deadlines. A <em>ring</em> is a set of slots of one width.
+ * Deadlines fire only from the <em>near</em> ring, which has the next minutes; the <em>far</em>
+ * rings have the later ones. An entry goes through these steps:
  *
  * <ol>
  *   <li>{@link #readGrownSlots} notes its time.
@@ -111,9 +113,10 @@ final class DeadlineRunner {
     boolean worked = readGrownSlots();
     worked |= handleOutcomes();
     worked |= fireDue();
-    worked |= far.values().stream().anyMatch(FarSlot::move);
+    worked |= far.values().stream().anyMatch(FarSlot::move); // At most one slot moves a page.
     worked |= loadNextRing();
     for (NearSlot slot : near.values()) {
+      // The slot forgets its first entries if they are done, and tells the version after them.
       slot.trim().ifPresent(before -> await(wheel.store().truncateStream(slot.streamId, before)));
     }
     return worked;
@@ -142,7 +145,10 @@ final class DeadlineRunner {
     return true;
   }
 
-  /** Reads a page of each slot that has grown. A slot that is not known yet is looked at later. */
+  /**
+   * Reads a page of each slot that has grown. It drops a slot whose ring is not loaded yet, because
+   * {@link #loadNextRing} marks that slot as grown again.
+   */
   private boolean readGrownSlots() {
     List<String> slots = grown.stream().sorted().toList();
     for (String id : slots) {
@@ -157,6 +163,7 @@ final class DeadlineRunner {
     return !slots.isEmpty();
   }
 
+  /** Notes the times of the slot's next page of entries. Returns whether more follow. */
   private boolean catchUp(NearSlot slot) {
     Page page = await(wheel.read(slot.streamId, slot.nextVersion(), Long.MAX_VALUE));
     slot.add(page);
@@ -207,13 +214,15 @@ final class DeadlineRunner {
     record Range(long to, CompletionStage<Page> firstPage) {}
     List<Range> ranges = new ArrayList<>();
     long from = versions.get(0);
-    for (int i = 1; i <= versions.size(); i++) {
-      long to = versions.get(i - 1);
-      if (i == versions.size() || versions.get(i) - to > MAX_GAP) {
+    long to = from;
+    for (long version : versions) {
+      if (version - to > MAX_GAP) {
         ranges.add(new Range(to, wheel.read(slot.streamId, from, to)));
-        from = i == versions.size() ? to : versions.get(i);
+        from = version;
       }
+      to = version;
     }
+    ranges.add(new Range(to, wheel.read(slot.streamId, from, to)));
     Map<Long, Entry> entries = new HashMap<>();
     for (Range range : ranges) {
       Page page = await(range.firstPage());

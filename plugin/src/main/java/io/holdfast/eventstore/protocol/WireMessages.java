@@ -55,12 +55,16 @@ final class WireMessages {
     this.refs = refs;
   }
 
-  /** For each class, the first entry that writes a message counts. */
+  /**
+   * Each entry has a manifest, the classes of its message and body, the conversions in both
+   * directions, and perhaps a test for the messages that it writes. Order matters: the first entry
+   * that accepts a message writes it, and the last entry with a manifest reads it.
+   */
   List<WireMessage<?, ?>> all() {
-    return Stream.concat(writes(), others().stream()).toList();
+    return Stream.concat(appendsAndChanges(), others().stream()).toList();
   }
 
-  private Stream<WireMessage<?, ?>> writes() {
+  private Stream<WireMessage<?, ?>> appendsAndChanges() {
     WireMessage<Append, WireFormat.Append> append =
         new WireMessage<>(
             "A1",
@@ -72,7 +76,7 @@ final class WireMessages {
                     sent.expectedVersion(),
                     sent.idsDrawnAt(),
                     sent.replyTo(),
-                    null),
+                    /* transaction= */ null),
             body ->
                 new Append(
                     body.events().get(0).data(),
@@ -123,18 +127,16 @@ final class WireMessages {
                     ref(body.replyTo())));
     return Stream.of(
             withAttempt(
-                append.since("A2", sent -> isNewer(List.of(sent.event()), sent.expectedVersion()))),
+                append.since("A2", sent -> needsV2(List.of(sent.event()), sent.expectedVersion()))),
             withAttempt(append),
-            withAttempt(batch.since("B2", sent -> isNewer(sent.events(), sent.expectedVersion()))),
+            withAttempt(batch.since("B2", sent -> needsV2(sent.events(), sent.expectedVersion()))),
             withAttempt(batch),
             withAttempt(prepare),
             withAttempt(change))
         .flatMap(List::stream);
   }
 
-  /**
-   * An attempt has the manifest of its command, and one more field. The second entry reads both.
-   */
+  /** Adds the entry for the command's attempts: the same manifest, with a stamp. It reads both. */
   private static <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
       WireMessage<M, B> plain) {
     Class<M> type = plain.message();
@@ -237,10 +239,10 @@ final class WireMessages {
                 new WireFormat.Ask(
                     path(query.command().replyTo()),
                     WireFormat.nullable(query.command().consistency()),
-                    true,
-                    null),
+                    /* sized= */ true,
+                    /* lock= */ null),
             this::infoQuery,
-            query -> true),
+            /* writes= */ query -> true),
         new WireMessage<>(
             "I1",
             AdvisoryLock.Request.class,
@@ -249,10 +251,10 @@ final class WireMessages {
                 new WireFormat.Ask(
                     path(request.query().replyTo()),
                     WireFormat.nullable(request.query().consistency()),
-                    null,
+                    /* sized= */ null,
                     new WireFormat.Lock(request.owner(), request.wanted())),
             this::infoQuery,
-            request -> true),
+            /* writes= */ request -> true),
         new WireMessage<>(
             "a1",
             Appended.class,
@@ -328,7 +330,7 @@ final class WireMessages {
   }
 
   /** Whether a node that knows neither tags nor conditions must not execute the append. */
-  private static boolean isNewer(List<EventData> events, ExpectedVersion expectedVersion) {
+  private static boolean needsV2(List<EventData> events, ExpectedVersion expectedVersion) {
     return expectedVersion instanceof ExpectedVersion.NoneMatching
         || events.stream().anyMatch(event -> !event.tags().isEmpty());
   }
@@ -357,7 +359,7 @@ final class WireMessages {
         WireFormat.Condition.of(expectedVersion),
         WireFormat.firstVersion(expectedVersion),
         transaction,
-        null);
+        /* stamp= */ null);
   }
 
   private WireFormat.Ask body(ReadConsistency consistency, ActorRef<?> replyTo) {

@@ -121,6 +121,7 @@ public final class TracingEventStore implements EventStore {
     return new TracingEventStore(store.withTimeout(timeout), tracer, metadata, parent);
   }
 
+  /** Lets a command service merge the appends of several callers, while each keeps its span. */
   private StoreView view() {
     StoreView inner = StoreView.of(store);
     Context caller = parent.get();
@@ -128,7 +129,7 @@ public final class TracingEventStore implements EventStore {
     return new StoreView(
         bound,
         inner.sender(),
-        send -> input -> bound.appendBatch(input, inner.tracing().apply(send)),
+        /* tracing= */ send -> input -> bound.appendBatch(input, inner.tracing().apply(send)),
         inner.timeout(),
         inner.streams());
   }
@@ -184,8 +185,8 @@ public final class TracingEventStore implements EventStore {
         input.streamId(),
         1,
         input.expectedVersion(),
-        entries -> store.append(with(input, entries)),
-        (result, span) -> stored(span, SpanOutcome.APPENDED, result.currentVersion()));
+        entries -> store.append(withTrace(input, entries)),
+        (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 
   @Override
@@ -199,8 +200,8 @@ public final class TracingEventStore implements EventStore {
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        entries -> send.apply(with(input, entries)),
-        (result, span) -> stored(span, SpanOutcome.APPENDED, result.currentVersion()));
+        entries -> send.apply(withTrace(input, entries)),
+        (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 
   @Override
@@ -210,8 +211,8 @@ public final class TracingEventStore implements EventStore {
         input.streamId(),
         1,
         input.expectedVersion(),
-        entries -> store.tryAppend(with(input, entries)),
-        TracingEventStore::ended);
+        entries -> store.tryAppend(withTrace(input, entries)),
+        TracingEventStore::describeOutcome);
   }
 
   @Override
@@ -221,8 +222,8 @@ public final class TracingEventStore implements EventStore {
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        entries -> store.tryAppend(with(input, entries)),
-        TracingEventStore::ended);
+        entries -> store.tryAppend(withTrace(input, entries)),
+        TracingEventStore::describeOutcome);
   }
 
   @Override
@@ -242,10 +243,10 @@ public final class TracingEventStore implements EventStore {
           if (outcome instanceof AppendAllOutcome.Refused refused) {
             SpanOutcome.describeFailure(span, refused.exception());
           } else {
-            boolean before =
+            boolean isRepeat =
                 outcome.orThrow().streams().values().stream()
                     .anyMatch(AppendOutcome.AlreadyAppended.class::isInstance);
-            (before ? SpanOutcome.ALREADY_APPENDED : SpanOutcome.APPENDED).describe(span);
+            (isRepeat ? SpanOutcome.ALREADY_APPENDED : SpanOutcome.APPENDED).describe(span);
           }
         });
   }
@@ -266,7 +267,7 @@ public final class TracingEventStore implements EventStore {
         context -> {
           Map<String, String> entries = metadata.entries(context);
           List<AppendBatchInput> batches =
-              input.batches().stream().map(batch -> with(batch, entries)).toList();
+              input.batches().stream().map(batch -> withTrace(batch, entries)).toList();
           return append.apply(new AppendToStreams(batches, input.checks()));
         },
         describe);
@@ -287,13 +288,13 @@ public final class TracingEventStore implements EventStore {
         span, parent.get(), context -> append.apply(metadata.entries(context)), describe);
   }
 
-  private static <T> AppendEventInput<T> with(
+  private static <T> AppendEventInput<T> withTrace(
       AppendEventInput<T> input, Map<String, String> entries) {
     return new AppendEventInput<>(
         input.streamId(), TraceMetadata.with(input.event(), entries), input.expectedVersion());
   }
 
-  private static AppendBatchInput with(AppendBatchInput input, Map<String, String> entries) {
+  private static AppendBatchInput withTrace(AppendBatchInput input, Map<String, String> entries) {
     List<NewEvent<?>> events =
         input.events().stream()
             .<NewEvent<?>>map(event -> TraceMetadata.with(event, entries))
@@ -301,15 +302,15 @@ public final class TracingEventStore implements EventStore {
     return new AppendBatchInput(input.streamId(), events, input.expectedVersion());
   }
 
-  private static void ended(AppendOutcome outcome, Span span) {
+  private static void describeOutcome(AppendOutcome outcome, Span span) {
     if (outcome instanceof AppendOutcome.Stored stored) {
-      stored(span, SpanOutcome.of(outcome), stored.currentVersion());
+      describeStored(span, SpanOutcome.of(outcome), stored.currentVersion());
     } else if (outcome instanceof AppendOutcome.Refused refused) {
       SpanOutcome.describeFailure(span, refused.exception());
     }
   }
 
-  private static void stored(Span span, SpanOutcome outcome, long version) {
+  private static void describeStored(Span span, SpanOutcome outcome, long version) {
     outcome.describe(span);
     span.setAttribute(SpanAttributes.STREAM_VERSION, version);
   }

@@ -72,7 +72,7 @@ public record EventStoreSettings(
     return of(root, store, /* ofActors= */ false);
   }
 
-  /** For reads of persistent actors: ids may have 32 KiB, and no append must fit the journal. */
+  /** For reads of persistent actors. Allows ids of 32 KiB, and ignores the journal's byte limit. */
   public static EventStoreSettings ofActors(Config root, String store) {
     return of(root, store, /* ofActors= */ true);
   }
@@ -92,6 +92,7 @@ public record EventStoreSettings(
               .formatted(store));
     }
     Section journal = Section.of(root, journalPath);
+    int minIdLimit = ofActors ? 32 << 10 : 0;
     int journalBytes = ofActors ? Integer.MAX_VALUE : BatchSettings.maxBatchBytes(journal);
     return new EventStoreSettings(
         store,
@@ -104,7 +105,7 @@ public record EventStoreSettings(
         NodeLimits.of(section, store + ".event-store"),
         section.integer("max-pending-appends", 1, 1_000_000),
         section.bytes("max-pending-bytes", 1 << 10, 1 << 30),
-        limits(root, store, section, journal, ofActors ? 32 << 10 : 0, journalBytes),
+        limits(root, store, section, journal, minIdLimit, journalBytes),
         section.bytes("max-batch-bytes", 1 << 10, journalBytes),
         section.integer("max-read-events", 1, 1_000_000),
         ReadBytes.of(section, Section.of(root, store + ".cassandra")),
@@ -127,9 +128,8 @@ public record EventStoreSettings(
   }
 
   /**
-   * Explains why an append may end with an unknown outcome while Cassandra cannot be reached at the
-   * start: one try of the append ends before the wait for Cassandra does. Empty if this cannot
-   * happen.
+   * A warning if one try of an append ends before the wait for Cassandra does. An append's outcome
+   * is then unknown while Cassandra cannot be reached at the start.
    */
   Optional<String> contradiction(Config root) {
     Section cassandra = Section.of(root, store + ".cassandra");
@@ -152,7 +152,7 @@ public record EventStoreSettings(
     return appendTimeout.dividedBy(3);
   }
 
-  /** The timeout from which a stream's wait for its turn at the journal follows. */
+  /** A stream waits two thirds of this in the {@link CallQueue} for its turn at the journal. */
   Duration turnTimeout() {
     return appendTimeout.compareTo(journalTimeout) < 0 ? appendTimeout : journalTimeout;
   }
@@ -194,7 +194,7 @@ public record EventStoreSettings(
       String store,
       Section section,
       Section journal,
-      int allowedIdLength,
+      int minIdLimit,
       int journalBytes) {
     BatchBound batch =
         Stream.of(
@@ -204,7 +204,7 @@ public record EventStoreSettings(
                 BatchBound.of(Section.of(root, store + ".cassandra"), "partition-size"))
             .min(Comparator.comparingInt(BatchBound::events))
             .orElseThrow();
-    int maxIdLength = Math.max(allowedIdLength, section.integer("max-id-length", 1, 10_000));
+    int maxIdLength = Math.max(minIdLimit, section.integer("max-id-length", 1, 10_000));
     int maxEventBytes = section.bytes("max-event-bytes", 1 << 10, journalBytes);
     int maxBatchBytes = section.bytes("max-batch-bytes", 1 << 10, journalBytes);
     String remedy = section.pathOf("max-event-bytes") + " and max-batch-bytes";
@@ -240,7 +240,7 @@ public record EventStoreSettings(
         int bytes = eventStore.bytes("max-read-bytes", 1 << 10, 1 << 30);
         return new ReadBytes(bytes, bytes, false);
       }
-      // Events count twice, so the largest result takes half of the node's budget.
+      // Events count twice, as bytes and as objects. So a result takes up to half of the budget.
       return new ReadBytes(
           AUTO_PAGE, Math.max(AUTO_PAGE, ReadSettings.maxReadBytes(cassandra) / 4), true);
     }

@@ -42,10 +42,11 @@ import org.slf4j.LoggerFactory;
  * <p>Cluster Sharding allows one region for each entity type, but an application may build several
  * event stores. So an actor system has one instance for each entity type, which these stores share.
  *
- * <p>A call waits in the {@link CallQueue}. Then {@link StreamRequests} sends it to the shard
- * region, which delivers it to the stream's {@link StreamEntity}. {@link Handoffs} notices if a
- * moving shard drops it, and {@link Failover} routes it to a stand-in while the stream's node is
- * unreachable. A node without the configured role hosts no streams, but reaches all.
+ * <p>A call waits in the {@link CallQueue}, and in {@link StreamAccess} until the node has joined
+ * its cluster. Then {@link StreamRequests} sends it to the shard region, which delivers it to the
+ * stream's {@link StreamEntity}. {@link Handoffs} notices if a moving shard drops it, and {@link
+ * Failover} routes it to a stand-in while the stream's node is unreachable. A node without the
+ * configured role hosts no streams, but reaches all.
  */
 public final class StreamHost {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHost.class);
@@ -55,7 +56,7 @@ public final class StreamHost {
       DispatcherSelector.fromConfig(DISPATCHER_PATH);
 
   /** The most streams with unanswered attempts that a node remembers, at some 200 bytes each. */
-  private static final int MAX_STREAMS_IN_DOUBT = 50_000;
+  private static final int MAX_UNANSWERED_STREAMS = 50_000;
 
   /** The hosted streams of an actor system, by entity type. */
   private static final class All implements Extension {
@@ -125,7 +126,7 @@ public final class StreamHost {
             access,
             failover,
             new ReplyDelivery(system.dispatchers().lookup(DISPATCHER), system.executionContext()),
-            new Doubts(MAX_STREAMS_IN_DOUBT),
+            new Doubts(MAX_UNANSWERED_STREAMS),
             settings.appendTimeout(),
             system.scheduler(),
             Clocks.of(InstantSource.system(), system.executionContext()));
@@ -208,7 +209,7 @@ public final class StreamHost {
             clock,
             failover.local(),
             new OpenTerms(settings.appendTimeout(), System::nanoTime),
-            queue(system, settings));
+            queue(system, settings)); // A queue of its own limits the requests to the journal.
     EntityTypeKey<StreamCommand> typeKey =
         EntityTypeKey.create(StreamCommand.class, settings.entityType());
     ClusterSharding sharding = ClusterSharding.get(system);
@@ -222,16 +223,15 @@ public final class StreamHost {
             .withStopMessage(StreamCommand.Stop.INSTANCE)
             .withSettings(ShardingTuning.of(system, settings))
             .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
-    var region =
-        sharding.init(settings.role().isEmpty() ? entity : entity.withRole(settings.role()));
-    Handoffs handoffs = new Handoffs(failover, Adapter.toClassic(region));
+    var placed = settings.role().isEmpty() ? entity : entity.withRole(settings.role());
+    ActorRef region = Adapter.toClassic(sharding.init(placed));
+    Handoffs handoffs = new Handoffs(failover, region);
     CallQueue calls = queue(system, settings);
-    StreamAccess access =
-        StreamAccess.to(Adapter.toClassic(region), handoffs, calls, system, settings);
-    access.onSystemEnd(failover.requests()::end);
+    StreamAccess access = StreamAccess.to(region, handoffs, calls, system, settings);
+    access.onSystemEnd(failover.requests()::end); // Fails the requests in flight.
     failover.start(
-        Adapter.toClassic(region),
-        streamId -> StreamEntity.create(streamId, environment, null),
+        region,
+        streamId -> StreamEntity.create(streamId, environment, /* shard= */ null),
         DISPATCHER_PATH,
         () -> ShardedStreams.connect(system, settings));
     return new StreamHost(

@@ -58,6 +58,8 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
+   * Waits for a turn in the node's queue of calls, and then makes the attempts.
+   *
    * @param bytes the size of the request's events
    * @param unknown converts an unknown outcome to an answer
    * @param unsent converts a refusal to an answer, for a request that was never sent
@@ -84,7 +86,7 @@ final class RetryUntilCertain<R extends StreamReply> {
 
   private CompletionStage<Answer<R>> begin(Function<StreamReply.ToAny, R> unsent) {
     if (window.limit() == null) {
-      send(1);
+      send(1); // The caller waits for the last attempt, even beyond the timeout.
     } else {
       sendInTime(unsent, window.limit().toMillis());
     }
@@ -102,7 +104,7 @@ final class RetryUntilCertain<R extends StreamReply> {
         window.timeout(),
         () -> {
           String within = String.format(Locale.ROOT, "within %,d ms", limitMillis);
-          boolean isUnsent = sending.cancel(false);
+          boolean isUnsent = sending.cancel(false); // False if the request was sent.
           R late =
               isUnsent
                   ? unsent.apply(new StreamReply.Unavailable(NOT_REACHED + within))
@@ -127,35 +129,38 @@ final class RetryUntilCertain<R extends StreamReply> {
     if (call.hasEnded()) {
       return;
     }
-    boolean repeated = attempt > 1;
+    // Such a refusal of a retry says nothing about the earlier attempts, so the retries go on.
+    boolean isRefusedRetry =
+        attempt > 1
+            && (reply instanceof StreamReply.Unavailable
+                || reply instanceof StreamReply.Overloaded);
     if (reply instanceof StreamReply.Rejected rejected && call.mayHaveActed()) {
       // The node of the earlier attempt may have had other limits.
       String reason = "an answer is missing, and now the request is rejected: " + rejected.reason();
-      result.complete(new Answer<>(unknown.apply(new StreamReply.Unknown(reason)), call));
-      return;
+      giveUp(new StreamReply.Unknown(reason));
+    } else if (reply != null && !(reply instanceof StreamReply.Unknown) && !isRefusedRetry) {
+      result.complete(new Answer<>(reply, call));
+    } else if (reply instanceof StreamReply.Unavailable refused && refused.isDamage()) {
+      // No retry can find out what the earlier attempt did.
+      giveUp(new StreamReply.Unknown(refused.reason()));
+    } else {
+      retryIfUseful(attempt, reply, failure);
     }
-    if (reply != null && !(reply instanceof StreamReply.Unknown)) {
-      // Such a refusal of a retry says nothing about the earlier attempts, so the retries go on.
-      boolean transientRefusal =
-          reply instanceof StreamReply.Unavailable || reply instanceof StreamReply.Overloaded;
-      if (!repeated || !transientRefusal) {
-        result.complete(new Answer<>(reply, call));
-        return;
-      }
-      if (reply instanceof StreamReply.Unavailable refused && refused.isDamage()) {
-        // No retry can find out what the earlier attempt did.
-        result.complete(
-            new Answer<>(unknown.apply(new StreamReply.Unknown(refused.reason())), call));
-        return;
-      }
-    }
+  }
+
+  /** A call is <em>untraceable</em> if no further attempt can make its outcome certain. */
+  private void retryIfUseful(int attempt, @Nullable R reply, @Nullable Throwable failure) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempt);
     boolean isTimeOver = clocks.remaining(window.timeout(), began).compareTo(backoff) <= 0;
     if (isTimeOver || call.isUntraceable() || window.streams().hasEnded()) {
-      result.complete(new Answer<>(unknown.apply(reason(reply, failure)), call));
+      giveUp(reason(reply, failure));
       return;
     }
     clocks.pause(backoff).thenRun(() -> send(attempt + 1));
+  }
+
+  private void giveUp(StreamReply.Unknown reason) {
+    result.complete(new Answer<>(unknown.apply(reason), call));
   }
 
   private StreamReply.Unknown reason(@Nullable R reply, @Nullable Throwable failure) {

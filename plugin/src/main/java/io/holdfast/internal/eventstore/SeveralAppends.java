@@ -36,32 +36,33 @@ import java.util.concurrent.atomic.AtomicReference;
  * the outcome is unknown, or no try was answered, the one reply counts for the first stream.
  */
 record SeveralAppends(StreamAppends appends) {
+  /** First loads the keys that encrypt the payloads. If that is refused, nothing is sent. */
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     long began = System.nanoTime();
     return appends.withKeys(
         ALL_STREAMS,
         input.batches().stream().<NewEvent<?>>flatMap(batch -> batch.events().stream()).toList(),
         appendsWithKeys -> new SeveralAppends(appendsWithKeys).append(input, began),
-        refused -> unsent(withStreamId(input, refused), began));
+        reason -> unsent(withStreamId(input, reason), began));
   }
 
   private AppendAllOutcome unsent(EventStoreException reason, long began) {
-    return ended(refused(List.of((AppendOutcome.Refused) AppendOutcome.of(reason))), began);
+    return measured(refused(List.of((AppendOutcome.Refused) AppendOutcome.of(reason))), began);
   }
 
   /**
    * The payloads of all streams are serialized together, so a rejection does not name a stream.
    * Encoding them stream by stream finds it. The result is never sent, because it is not encrypted.
    */
-  private EventStoreException withStreamId(AppendToStreams input, EventStoreException refused) {
-    if (refused instanceof RejectedException) {
+  private EventStoreException withStreamId(AppendToStreams input, EventStoreException reason) {
+    if (reason instanceof RejectedException) {
       try {
         var unused = parts(input);
       } catch (EventStoreException known) {
         return known;
       }
     }
-    return refused;
+    return reason;
   }
 
   private CompletionStage<AppendAllOutcome> append(AppendToStreams input, long began) {
@@ -75,24 +76,23 @@ record SeveralAppends(StreamAppends appends) {
         input.batches().stream()
             .flatMap(batch -> batch.events().stream())
             .allMatch(event -> event.id() == null);
+    long bytes =
+        parts.stream().flatMap(p -> p.events().stream()).mapToLong(EventData::sizeInBytes).sum();
     Try notTried = new Try(UUID.randomUUID(), Map.of());
     AtomicReference<Try> lastTry = new AtomicReference<>(notTried);
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             parts.get(0).streamId(),
-            parts.stream()
-                .flatMap(part -> part.events().stream())
-                .mapToLong(EventData::sizeInBytes)
-                .sum(),
+            bytes,
             (call, repeated) ->
                 new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
-                    .appendAll(parts, generatedIds && !repeated)
+                    .appendAll(parts, /* freshIds= */ generatedIds && !repeated)
                     .thenApply(
                         tried -> {
                           lastTry.set(tried);
                           return summary(tried.replies());
                         }),
-            unknown -> unknown,
-            unsent -> unsent,
+            /* unknown= */ reply -> reply,
+            /* unsent= */ reply -> reply,
             appends.attempts())
         .thenApply(
             answer -> {
@@ -101,16 +101,14 @@ record SeveralAppends(StreamAppends appends) {
                   answer.reply() instanceof StreamReply.Unknown || last.equals(notTried);
               Map<String, StreamReply.ToAppend> replies =
                   hasOnlySummary ? Map.of(parts.get(0).streamId(), answer.reply()) : last.replies();
-              return ended(outcome(input, parts, last.transaction(), generatedIds, replies), began);
+              return measured(
+                  outcome(input, parts, last.transaction(), generatedIds, replies), began);
             });
   }
 
   private List<Part> parts(AppendToStreams input) {
     List<AppendBatchInput> all = new ArrayList<>(input.batches());
-    input
-        .checks()
-        .forEach(
-            (streamId, expected) -> all.add(new AppendBatchInput(streamId, List.of(), expected)));
+    input.checks().forEach((id, check) -> all.add(new AppendBatchInput(id, List.of(), check)));
     Optional<String> problem =
         StreamLimits.checkStreams(all.stream().map(AppendBatchInput::streamId).toList());
     if (problem.isPresent()) {
@@ -118,11 +116,8 @@ record SeveralAppends(StreamAppends appends) {
     }
     List<Part> parts = new ArrayList<>();
     for (AppendBatchInput batch : all) {
-      parts.add(
-          new Part(
-              batch.streamId(),
-              appends.encode(batch.streamId(), batch.events(), batch.expectedVersion()),
-              batch.expectedVersion()));
+      var events = appends.encode(batch.streamId(), batch.events(), batch.expectedVersion());
+      parts.add(new Part(batch.streamId(), events, batch.expectedVersion()));
     }
     return parts;
   }
@@ -195,7 +190,7 @@ record SeveralAppends(StreamAppends appends) {
   }
 
   /** Measures the append as one, whatever the number of its streams. */
-  private AppendAllOutcome ended(AppendAllOutcome outcome, long began) {
+  private AppendAllOutcome measured(AppendAllOutcome outcome, long began) {
     appends.ended(
         outcome instanceof AppendAllOutcome.Refused refused
             ? refused.streams().get(0)

@@ -52,16 +52,15 @@ public final class EntryResolver {
     this.reads = new SettledReads(storage);
   }
 
-  /** The entry of a durable state is valid whether or not its write was made. */
+  /** A durable state's entry is always valid: its reader checks whether the write was made. */
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
-    return entry.isState()
-        ? completedFuture(Verdict.VALID)
-        : readVerdict(entry)
-            .thenCompose(
-                first ->
-                    first == Verdict.MISSING
-                        ? decideMissing(writer, entry)
-                        : completedFuture(first));
+    if (entry.isState()) {
+      return completedFuture(Verdict.VALID);
+    }
+    return readVerdict(entry)
+        .thenCompose(
+            first ->
+                first == Verdict.MISSING ? decideMissing(writer, entry) : completedFuture(first));
   }
 
   private CompletionStage<Verdict> readVerdict(LogEntry entry) {
@@ -73,6 +72,7 @@ public final class EntryResolver {
                 return isInHistory(entry)
                     .thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
+              // The read is complete unless a claim keeps the last batch in doubt.
               StoredBatch last = settled.inDoubt();
               boolean endsBefore =
                   settled.complete()
@@ -84,19 +84,19 @@ public final class EntryResolver {
   /** Ends the epoch if it may, and then reads again: a batch that is still missing is void. */
   private CompletionStage<Verdict> decideMissing(UUID writer, LogEntry entry) {
     return hasEnded(writer, entry.persistenceId(), entry.epoch())
+        .thenCompose(ended -> ended || !revokes ? completedFuture(ended) : tryRevoke(writer, entry))
         .thenCompose(
-            ended ->
-                ended || !revokes
-                    ? completedFuture(ended)
-                    : storage
-                        .revoke(writer, Map.of(entry.persistenceId(), entry.epoch()))
-                        .handle((revoked, failure) -> failure == null))
-        .thenCompose(
-            ended ->
-                ended
+            hasEndedNow ->
+                hasEndedNow
                     ? readVerdict(entry)
                         .thenApply(again -> again == Verdict.MISSING ? Verdict.VOID : again)
                     : completedFuture(revokes ? Verdict.UNREVOKED : Verdict.MISSING));
+  }
+
+  private CompletionStage<Boolean> tryRevoke(UUID writer, LogEntry entry) {
+    return storage
+        .revoke(writer, Map.of(entry.persistenceId(), entry.epoch()))
+        .handle((revoked, failure) -> failure == null);
   }
 
   /** Whether a claim, a revocation or a {@link LogClosing} has ended the epoch. */
@@ -111,7 +111,7 @@ public final class EntryResolver {
                         .thenCombine(
                             storage.readLogLimit(writer),
                             (revocations, limit) ->
-                                limit < Long.MAX_VALUE
+                                limit < Long.MAX_VALUE // Only a closing limits a log.
                                     || revocations.stream().anyMatch(one -> one.covers(id, epoch)))
                     : completedFuture(true));
   }

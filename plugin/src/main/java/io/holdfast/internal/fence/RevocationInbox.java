@@ -49,8 +49,8 @@ final class RevocationInbox {
   }
 
   /**
-   * Looks only for the notice of a {@link LogClosing}. A claim that has just succeeded does this,
-   * and its actor's replay would fail if the stream were marked as lost.
+   * Looks only for the notice of a {@link LogClosing}, after a claim has succeeded. A full {@link
+   * #read} could mark the claimed stream as lost, and so fail its actor's replay.
    */
   CompletionStage<Void> readNotice() {
     return storage
@@ -71,7 +71,7 @@ final class RevocationInbox {
         .streams()
         .forEach(
             (persistenceId, epoch) -> {
-              CachedStream stream = cache.acquire(persistenceId);
+              CachedStream stream = cache.acquire(persistenceId); // Stays cached until release.
               stream.lose(epoch);
               streams.put(stream, epoch);
             });
@@ -118,7 +118,7 @@ final class RevocationInbox {
 
   private CompletionStage<Void> releaseIfClaimed(UUID revocation, CachedStream stream, long epoch) {
     if (stream.hasBatchUpTo(epoch)) {
-      // The batch may still be acknowledged, and a LogClosing finds it through the revocation.
+      // A batch in flight may still be acknowledged. A LogClosing finds it through the revocation.
       return completedFuture(null);
     }
     return storage

@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
  * a writer dies between storing and logging it. If the feed has that batch, it has all earlier
  * ones. Changes nothing. Thread-safe.
  *
- * <p>Each batch names the position that its writer's log had when it was sent. Suppose the log's
- * last row has {@link LogRow#deletableTo} 90. A batch with position 40 then has a <em>certain</em>
- * outcome: it is logged unless it is recorded as unlogged, which one small read tells. Only for a
- * batch with position 90 or more must a {@link LogProof} search the log.
+ * <p>Each batch names the position that its writer's log had when it was sent. If that is below the
+ * last row's {@link LogRow#deletableTo}, the writer is done with the batch. Its outcome is then
+ * <em>certain</em>: it is logged unless it is recorded as unlogged, which one small read tells.
+ * Only for a later batch must a {@link LogProof} search the log.
  */
 final class UnloggedTails {
   private final FenceStorage<?> storage;
@@ -58,15 +58,14 @@ final class UnloggedTails {
   }
 
   private CompletionStage<Set<String>> withoutRecordedUnlogged(Set<String> certain) {
-    return certain.isEmpty()
-        ? completedFuture(certain)
-        : storage
-            .withUnloggedBatches(certain)
-            .thenApply(
-                unlogged ->
-                    certain.stream()
-                        .filter(id -> !unlogged.contains(id))
-                        .collect(Collectors.toSet()));
+    if (certain.isEmpty()) {
+      return completedFuture(certain);
+    }
+    return storage
+        .withUnloggedBatches(certain)
+        .thenApply(
+            unlogged ->
+                certain.stream().filter(id -> !unlogged.contains(id)).collect(Collectors.toSet()));
   }
 
   private CompletionStage<Set<String>> idsWithCertainOutcome(List<StoredBatch> batches) {
@@ -75,10 +74,12 @@ final class UnloggedTails {
             batches,
             batch ->
                 certainTo(batch.writer())
-                    .thenApply(
-                        position ->
-                            batch.logPosition() < position
-                                && certain.add(batch.entry().persistenceId())))
+                    .thenAccept(
+                        position -> {
+                          if (batch.logPosition() < position) {
+                            certain.add(batch.entry().persistenceId());
+                          }
+                        }))
         .thenApply(done -> certain);
   }
 
@@ -91,7 +92,7 @@ final class UnloggedTails {
     return readBatch(persistenceId, row.head(), row)
         .thenApply(head -> head.filter(batch -> batch.writer().equals(writer)))
         .thenCompose(
-            head -> head.isEmpty() ? completedFuture(head) : unlessFollowed(head.get(), row))
+            head -> head.isEmpty() ? completedFuture(head) : unlessOwnerWrote(head.get(), row))
         .thenCompose(
             head ->
                 head.isEmpty()
@@ -100,7 +101,7 @@ final class UnloggedTails {
                         .search(new PreviousOwner(writer, row.deletedTo()), head));
   }
 
-  private CompletionStage<Optional<StoredBatch>> unlessFollowed(
+  private CompletionStage<Optional<StoredBatch>> unlessOwnerWrote(
       StoredBatch head, StreamOwnership row) {
     return storage
         .epochAfter(head.entry().persistenceId(), row.head())
@@ -145,7 +146,7 @@ final class UnloggedTails {
 
   private CompletionStage<Boolean> isUnlogged(StoredBatch batch, StreamOwnership row) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
-      return completedFuture(false); // written without the feed
+      return completedFuture(false); // Written with the feed off, so it belongs in no log.
     }
     return certainTo(batch.writer())
         .thenCompose(

@@ -51,6 +51,7 @@ public final class WritePlan {
   private long openLoggedBytes;
 
   /**
+   * @param writes each returns the rows of a write, or throws the reason for its rejection
    * @param request the same writes as a persistent actor has sent them; empty for an append of the
    *     event store, whose versions have no gaps
    */
@@ -110,10 +111,7 @@ public final class WritePlan {
     return batches;
   }
 
-  /**
-   * For each write, in order, the reason for its rejection, if it is rejected; empty if no write
-   * is.
-   */
+  /** For each write, in order, the reason if it is rejected. An empty list if none is rejected. */
   public List<Optional<Exception>> rejections() {
     return anyRejected ? rejections : List.of();
   }
@@ -164,6 +162,7 @@ public final class WritePlan {
         : new SerializationException("an event could not be serialized: " + cause, cause);
   }
 
+  /** Rejects a write that exceeds a limit alone. Otherwise it joins the open or a new batch. */
   private void add(List<EventRow> rows) {
     EventRow first = rows.get(0);
     EventRow last = rows.get(rows.size() - 1);
@@ -210,6 +209,7 @@ public final class WritePlan {
                   settings.maxBatchBytes(),
                   settings.maxBatchBytesPath()));
     }
+    // Counts sequence numbers, not rows: fillers will replace rejected events in between.
     if (!openBatch.isEmpty()
         && (last.sequenceNr() - openBatch.get(0).sequenceNr() >= settings.maxBatchSize()
             || openBytes + bytes > settings.maxBatchBytes()

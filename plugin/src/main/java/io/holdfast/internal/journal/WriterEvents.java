@@ -12,19 +12,19 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Measures and logs the events of a writer, and tells other nodes of the rows of its log. */
+/** Turns a writer's activity into metrics, lines for operators, and notifications of readers. */
 public final class WriterEvents implements WriterListener {
   private final UUID writer;
   private final Measurements measurements;
-  private final WriterLog log;
-  private final BiConsumer<UUID, LogRow> hints;
+  private final WriterLog lines;
+  private final BiConsumer<UUID, LogRow> notifier;
 
   public WriterEvents(
-      UUID writer, Measurements measurements, WriterLog log, BiConsumer<UUID, LogRow> hints) {
+      UUID writer, Measurements measurements, WriterLog lines, BiConsumer<UUID, LogRow> notifier) {
     this.writer = writer;
     this.measurements = measurements;
-    this.log = log;
-    this.hints = hints;
+    this.lines = lines;
+    this.notifier = notifier;
   }
 
   @Override
@@ -44,31 +44,31 @@ public final class WriterEvents implements WriterListener {
       previous.owners().stream()
           .filter(owner -> !owner.writer().equals(writer))
           .findFirst()
-          .ifPresent(owner -> log.takenOver(writer, persistenceId, owner));
+          .ifPresent(owner -> lines.takenOver(writer, persistenceId, owner));
     }
   }
 
   @Override
   public void claimRepeated(String persistenceId, int attempt) {
     measurements.add(Quantity.CLAIMS_REPEATED, 1);
-    log.claimRepeated(writer, persistenceId, attempt);
+    lines.claimRepeated(writer, persistenceId, attempt);
   }
 
   @Override
   public void lost(String persistenceId) {
     measurements.add(Quantity.STREAMS_LOST, 1);
-    log.lost(writer, persistenceId);
+    lines.lost(writer, persistenceId);
   }
 
   @Override
   public void logged(LogRow row) {
     measurements.add(Quantity.LOG_ENTRIES, row.entries().size());
-    hints.accept(writer, row);
+    notifier.accept(writer, row);
   }
 
   @Override
   public void logStuck(String problem) {
     measurements.report(Problem.LOG_STUCK, problem);
-    log.stuck(writer, problem);
+    lines.stuck(writer, problem);
   }
 }

@@ -31,7 +31,7 @@ final class BlindSpots {
   private final Feed feed;
   private final RowEvents events;
 
-  /** For the names in a filter that has matched rows: whether one of these rows was taken. */
+  /** By a filter's entity types and categories. Absent until the filter has matched a row. */
   private final Map<Set<String>, Boolean> wasAnyTaken = new ConcurrentHashMap<>();
 
   BlindSpots(ActorSystem system, Feed feed, RowEvents events) {
@@ -46,7 +46,7 @@ final class BlindSpots {
     return names;
   }
 
-  /** Tells whether a row of a filter is taken, and remembers that. */
+  /** Tests whether this reader takes a filter's row, and notes that in {@link #wasAnyTaken}. */
   Predicate<FeedRow> taking(FeedFilter filter) {
     Set<String> names = namesIn(filter);
     if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
@@ -61,13 +61,13 @@ final class BlindSpots {
     };
   }
 
-  /** See {@link StoredStreams#blindSpot}. */
+  /** The warning for a filter's blind spot, if it has one. The read only feeds {@link #taking}. */
   CompletionStage<Optional<String>> find(FeedFilter filter) {
     Set<String> names = namesIn(filter);
     if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    FeedFilter ofAnyType = filter.anyEventType();
+    FeedFilter ofAnyType = filter.anyEventType(); // Each row shows who writes these streams.
     return feed.findLatest(ofAnyType, Instant.MAX, LATEST_EVENTS)
         .thenApply(time -> time.map(FeedOffset::since).orElse(FeedOffset.beginning()))
         .thenCompose(

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stored events of one stream that a call of {@code awaitHandled} waits for. Each reset begins a
- * new <em>generation</em> of the subscription. The call names it, or an instance that has not
- * noticed the reset yet would answer "handled" for events that it must handle again.
+ * new <em>generation</em>, which the call carries. Without it, an instance that has not noticed the
+ * reset yet would answer "handled" for events that it must handle again.
  *
  * @param fromVersion the first of them
  * @param toVersion the last of them
@@ -39,14 +39,10 @@ public record AwaitedEvents(
     return generation == null || generation.equals(current);
   }
 
-  /** The events from the first of these to the last of others, which come later. */
+  /** Extends this range of versions to the end of a later one. */
   AwaitedEvents to(AwaitedEvents later) {
-    return new AwaitedEvents(
-        streamId,
-        fromVersion,
-        Math.max(toVersion, later.toVersion),
-        later.recordedAtMillis,
-        generation);
+    long last = Math.max(toVersion, later.toVersion);
+    return new AwaitedEvents(streamId, fromVersion, last, later.recordedAtMillis, generation);
   }
 
   /** The events of an append that match a filter; empty if none does. */

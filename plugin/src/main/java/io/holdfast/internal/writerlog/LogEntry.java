@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * select events. An entry can also stand for a {@linkplain #ofState write of a durable state}. It
  * has no events then.
  *
- * @param copy where the batch's {@linkplain BatchCopy copy} is, unless it is not stored yet, lost
- *     or removed; {@code null} if it has none
+ * @param copy the place for the batch's {@linkplain BatchCopy copy}; {@code null} if it has none.
+ *     The copy may not be there yet, or may be lost or removed
  */
 public record LogEntry(
     String persistenceId,
@@ -20,7 +20,7 @@ public record LogEntry(
     Set<String> eventTypes,
     Set<String> tags,
     @Nullable CopyPlace copy) {
-  /** Three numbers, and the lengths of all parts. */
+  /** Two sequence numbers, the epoch, and the length prefixes of the stored fields. */
   private static final int FIXED_BYTES = 3 * Long.BYTES + 9 * Integer.BYTES;
 
   public LogEntry {
@@ -46,13 +46,14 @@ public record LogEntry(
   /**
    * The entry for a write of a durable state. It is logged before the write is made.
    *
-   * @param revision the revision that the write would store
-   * @param writeNumber distinguishes the write from others; negative, as no epoch is
+   * @param revision the revision that the write would store; kept as {@code firstSequenceNr}
+   * @param writeNumber identifies the write; kept as {@code epoch}, but negative, unlike an epoch
    * @param tags the state's tag; empty for a deletion, which does not change the tag
    */
   public static LogEntry ofState(
       String persistenceId, long revision, long writeNumber, Set<String> tags) {
-    return new LogEntry(persistenceId, revision, 0, writeNumber, Set.of(), tags);
+    return new LogEntry(
+        persistenceId, revision, /* lastSequenceNr= */ 0, writeNumber, Set.of(), tags);
   }
 
   /** Whether the entry may have been logged before its batch was stored: it has a single event. */

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * application after its move. If the source has nothing new, the sides are only compared. If only
  * the source has something new, that is imported. If both have, it is a <em>clash</em>, and nothing
  * is written.
+ *
+ * <p>The target has removed the rows up to {@link Copy#deletedTo}. Its actor has deleted the events
+ * up to {@link Copy#hiddenTo}, which is higher while the feed keeps deleted events.
  */
 final class IdImport {
   private final SourceTables tables;
@@ -52,7 +55,7 @@ final class IdImport {
   private final String id;
 
   /** The first sequence number to compare. */
-  private final long from;
+  private final long compareFrom;
 
   private final ImportFindings findings;
   private final SourceEvents events;
@@ -81,7 +84,8 @@ final class IdImport {
     this.copy = copy;
     this.id = original.listed().id();
     // The moved application may have deleted events that the source still has.
-    this.from = copy.holder() == Holder.OTHER ? Math.max(readFrom, copy.deletedTo() + 1) : readFrom;
+    this.compareFrom =
+        copy.holder() == Holder.OTHER ? Math.max(readFrom, copy.deletedTo() + 1) : readFrom;
     this.findings = new ImportFindings(id);
     this.events =
         new SourceEvents(tables, original, readFrom, compared, copy.highest(), choices, findings);
@@ -121,12 +125,16 @@ final class IdImport {
         : whole.reportDifference();
   }
 
-  /** Whether the listed rows are those of the fingerprint, and perhaps later ones. */
+  /**
+   * Whether the listed rows are those of the fingerprint, and perhaps later ones. Checksums of rows
+   * can be added: the fingerprint's sum plus that of the later rows must be the listed sum.
+   */
   private static boolean hasOnlyGrown(SourceTables tables, Original original, Copy copy) {
     ListedId listed = original.listed();
     RowSum compared = listed.comparedRows();
+    boolean hasEventsToSkip = compared.highest() > original.deletedTo() + 1;
     return copy.holder() == Holder.IMPORT
-        && compared.highest() > original.deletedTo() + 1
+        && hasEventsToSkip
         && compared.highest() <= copy.highest()
         && compared
             .plus(tables.keys().sum(listed, compared.highest(), Long.MAX_VALUE))
@@ -162,7 +170,7 @@ final class IdImport {
     for (EventRow event = events.nextUpTo(copy.highest());
         event != null;
         event = events.nextUpTo(copy.highest())) {
-      if (event.sequenceNr() >= from) {
+      if (event.sequenceNr() >= compareFrom) {
         sourceDigest.add(event);
       }
     }
@@ -173,7 +181,7 @@ final class IdImport {
       targetHasLaterEvents = to < copy.highest();
     }
     if (target != null) {
-      target.digest(id, Math.max(from, copy.deletedTo() + 1), to, targetDigest);
+      target.digest(id, Math.max(compareFrom, copy.deletedTo() + 1), to, targetDigest);
     }
     return sourceDigest.value().equals(targetDigest.value());
   }
@@ -191,7 +199,7 @@ final class IdImport {
         String.format(
             Locale.ROOT,
             "the events from %d on differ (%,d in the old tables, %,d in Holdfast)",
-            from,
+            compareFrom,
             sourceDigest.value().events(),
             targetDigest.value().events());
     if (copy.holder() == Holder.OTHER) {
@@ -224,20 +232,12 @@ final class IdImport {
       }
       write(StreamWrites::own);
     } else if (!copy.isLogged()) {
+      // A killed run has only stored its last batch. Taking the stream over logs it.
       change("the feed lacks the last imported events", StreamWrites::own);
     }
     long highest = importEvents();
     NavigableMap<Long, Long> snapshots = importSnapshots(highest);
-    if (original.deletedTo() > copy.deletedTo()) {
-      change("events up to %s are deleted".formatted(original.deletedTo()), StreamWrites::delete);
-    }
-    for (long sequenceNr : copy.snapshots().keySet()) {
-      if (!snapshots.containsKey(sequenceNr)) {
-        change(
-            "snapshot %s is deleted".formatted(sequenceNr),
-            stream -> stream.deleteSnapshot(sequenceNr));
-      }
-    }
+    importDeletions(snapshots);
     if (writes != null
         && !findings.hasProblem()
         && !snapshots.equals(copy.snapshots())
@@ -248,6 +248,20 @@ final class IdImport {
       findings.problem(Kind.BEHIND, "the application has gone on during the run: run again");
     }
     return choices.mode() == Mode.DRY_RUN ? result() : compareDigests();
+  }
+
+  /** Deletes the events that the source has deleted, and all snapshots but the given ones. */
+  private void importDeletions(NavigableMap<Long, Long> snapshots) {
+    if (original.deletedTo() > copy.deletedTo()) {
+      change("events up to %s are deleted".formatted(original.deletedTo()), StreamWrites::delete);
+    }
+    for (long sequenceNr : copy.snapshots().keySet()) {
+      if (!snapshots.containsKey(sequenceNr)) {
+        change(
+            "snapshot %s is deleted".formatted(sequenceNr),
+            stream -> stream.deleteSnapshot(sequenceNr));
+      }
+    }
   }
 
   /** Whether the source has later events, deletions or snapshots than the target. */
@@ -284,8 +298,8 @@ final class IdImport {
         .forEach(
             (sequenceNr, time) -> {
               if (time.equals(copy.snapshots().get(sequenceNr))
-                  && readSnapshot(sequenceNr) != null) {
-                readBack(sequenceNr);
+                  && digestSourceSnapshot(sequenceNr) != null) {
+                digestTargetSnapshot(sequenceNr);
               }
             });
     return compareDigests();
@@ -304,7 +318,7 @@ final class IdImport {
     long known = Math.max(copy.highest(), Math.max(events.lastRow(), original.deletedTo()));
     // A snapshot may be beyond the last event. The actor goes on after it, so the stream must too.
     long highest = Math.max(known, original.coveredTo());
-    events.checkGap(known + 1, highest);
+    events.checkGap(known + 1, highest); // Reports these numbers as missing, if there are any.
     if (highest > copy.highest()) {
       change(
           "%s new, and the highest sequence number is %s instead of %s"
@@ -332,14 +346,14 @@ final class IdImport {
       if (!isNew && writes != null) {
         continue;
       }
-      SnapshotRow snapshot = readSnapshot(sequenceNr);
+      SnapshotRow snapshot = digestSourceSnapshot(sequenceNr);
       if (snapshot == null) {
         times.remove(sequenceNr);
       } else if (isNew) {
         times.put(sequenceNr, snapshot.timestampMillis());
         save(snapshot);
       } else {
-        readBack(sequenceNr);
+        digestTargetSnapshot(sequenceNr);
       }
     }
     return times;
@@ -357,12 +371,12 @@ final class IdImport {
         stream -> {
           stream.save(snapshot, choices.limits().chunkBytes());
           snapshotsWritten++;
-          readBack(snapshot.sequenceNr());
+          digestTargetSnapshot(snapshot.sequenceNr());
         });
   }
 
-  /** Returns null if the snapshot is unreadable, or was deleted meanwhile. */
-  private @Nullable SnapshotRow readSnapshot(long sequenceNr) {
+  /** Returns the snapshot that it has added; null if that is unreadable, or deleted meanwhile. */
+  private @Nullable SnapshotRow digestSourceSnapshot(long sequenceNr) {
     try {
       SnapshotRow snapshot = tables.snapshot(id, sequenceNr);
       if (snapshot != null) {
@@ -376,7 +390,7 @@ final class IdImport {
     }
   }
 
-  private void readBack(long sequenceNr) {
+  private void digestTargetSnapshot(long sequenceNr) {
     requireNonNull(target).snapshot(id, sequenceNr).ifPresent(targetDigest::add);
   }
 
@@ -408,7 +422,7 @@ final class IdImport {
         id,
         !findings.hasProblem() && sourceDigest.value().equals(targetDigest.value()),
         targetHasLaterEvents && !findings.hasProblem(),
-        from,
+        compareFrom,
         Side.of(sourceDigest),
         Side.of(targetDigest),
         writes == null ? 0 : writes.written(),

@@ -62,6 +62,8 @@ final class SourceTables {
     this.probe =
         session.prepare(
             "SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1", consistency);
+    // The columns depend on the old plugin's version, and CQL cannot combine * with those of
+    // RowSum. So SELECT * is prepared only to learn their names.
     StringJoiner columns = new StringJoiner(", ").add(RowSum.COLUMNS);
     session
         .prepare("SELECT * FROM " + messages + PARTITION, consistency)
@@ -69,7 +71,8 @@ final class SourceTables {
         .forEach(column -> columns.add(column.getName().asCql(false)));
     this.events =
         session.prepare("SELECT " + columns + " FROM " + messages + PARTITION, consistency);
-    this.eventRows = new SourceRows(messages, events, "event", "message");
+    this.eventRows =
+        new SourceRows(messages, events, /* payload= */ "event", /* formerPayload= */ "message");
     this.keys = new SourceKeys(session, messages, consistency);
     this.metadata = metadata == null ? null : prepareMetadata(session, metadata, consistency);
     this.snapshots = snapshots;
@@ -97,8 +100,11 @@ final class SourceTables {
       session
           .readKeys(metadata.scan(), range.after(), range.upTo())
           .forEach(
-              row ->
-                  listing.add(requireNonNull(row.getString(0)), Fact.DELETION, row.getLong(1), 0));
+              row -> {
+                String id = requireNonNull(row.getString(0));
+                long deletedTo = row.getLong(1);
+                listing.add(id, Fact.DELETION, deletedTo, 0); // This fact has no second number.
+              });
     }
     if (snapshots != null) {
       snapshots.list(range, listing);
@@ -136,7 +142,8 @@ final class SourceTables {
    * writes there, and later find partition 4. This method goes back from the highest listed
    * partition, and probes such holes.
    *
-   * @param onlyTheEnd whether the search, which goes backwards, ends at one without such events
+   * @param onlyTheEnd whether the caller skips events that an earlier run has compared. The search
+   *     then stops at the first earlier partition that has no events from {@code from} on
    */
   Deque<Long> partitions(ListedId listed, long from, boolean onlyTheEnd) {
     Deque<Long> found = new ArrayDeque<>();

@@ -73,12 +73,14 @@ import org.jspecify.annotations.Nullable;
  * Reads the tables of a store for the command-line tool. It needs no actor system, and changes
  * neither data nor schema. All reads have the consistency that the keyspace is used with. Stages
  * fail with a {@link StorageException}. Thread-safe.
+ *
+ * <p>It also tells the keyspace's settings, and remembers whether the command holds the store lock.
  */
 public final class KeyspaceReader implements AutoCloseable {
   /** The number of positions of a log in one partition of {@code commit_log}. */
   public static final long LOG_PARTITION_SIZE = CommitLogTable.BUCKET_SIZE;
 
-  private final KeyspaceSession keyspace;
+  private final KeyspaceSession connection;
   private final Requests requests;
   private final ReadBudget reads;
   private final Tables tables;
@@ -86,23 +88,24 @@ public final class KeyspaceReader implements AutoCloseable {
   private final LargestLately eventPages = new LargestLately();
   private volatile @Nullable UUID heldLock;
 
-  private KeyspaceReader(KeyspaceSession keyspace) {
-    CassandraSettings settings = keyspace.settings();
-    Statements statements = keyspace.statements();
-    this.keyspace = keyspace;
-    // The requests have a timeout.
+  private KeyspaceReader(KeyspaceSession connection) {
+    CassandraSettings settings = connection.settings();
+    Statements statements = connection.statements();
+    this.connection = connection;
+    // This join cannot hang, because the requests have a timeout.
     List<ServerSettings> servers =
-        ServerSettings.readAll(keyspace.session(), settings).toCompletableFuture().join();
+        ServerSettings.readAll(connection.session(), settings).toCompletableFuture().join();
     this.requests =
         new Requests(
-            keyspace.session(),
+            connection.session(),
             settings,
             InLimits.of(servers),
             new ReplicationWatch(settings)::check,
             /* isShared= */ false,
             (problem, text) -> {});
     this.reads = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
-    this.tables = Tables.of(requests, statements, settings, reads, keyspace.stored(), "");
+    this.tables =
+        Tables.of(requests, statements, settings, reads, connection.stored(), /* address= */ "");
     this.snapshots = new SnapshotsTable(requests, statements);
   }
 
@@ -121,7 +124,7 @@ public final class KeyspaceReader implements AutoCloseable {
   }
 
   KeyspaceSession session() {
-    return keyspace;
+    return connection;
   }
 
   Requests requests() {
@@ -139,12 +142,12 @@ public final class KeyspaceReader implements AutoCloseable {
   }
 
   public String keyspace() {
-    return keyspace.settings().keyspace();
+    return connection.settings().keyspace();
   }
 
   /** The path of the store's sections in {@link #config}. */
   public String store() {
-    return keyspace.settings().store();
+    return connection.settings().store();
   }
 
   /**
@@ -152,27 +155,27 @@ public final class KeyspaceReader implements AutoCloseable {
    * nodes must have them.
    */
   public Config config() {
-    return keyspace.config();
+    return connection.config();
   }
 
   /** The rows of the table {@code settings}, by name. */
   public Map<String, String> settings() {
-    return keyspace.stored();
+    return connection.stored();
   }
 
   /**
-   * Whether a node has stored all the settings that only nodes can know. The first node that
-   * connects would store them. The store's id is not one of them: it is random, and operators
-   * delete it to get a new one.
+   * Whether the keyspace has all settings that the first node to connect would store. Only {@code
+   * local-quorum} has such a setting: the nodes' data centre. The store's id does not count: it is
+   * random, and operators delete it to get a new one.
    */
   public boolean isInUse() {
-    return keyspace.settings().consistency() == Consistency.QUORUM
+    return connection.settings().consistency() == Consistency.QUORUM
         || settings().containsKey(Schema.LOCAL_DATACENTER);
   }
 
   /** Whether nodes log their writes, so that there is a feed. */
   public boolean hasFeed() {
-    return keyspace.settings().feed();
+    return connection.settings().feed();
   }
 
   /** The name of the keyspace in offsets of the feed; empty if no node was ever started on it. */
@@ -182,16 +185,16 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** Asks each Cassandra node that takes part in requests. Never fails. */
   public CompletionStage<CommitLogSyncModes> readCommitLogSync() {
-    return CommitLogSyncModes.read(keyspace.session(), keyspace.settings());
+    return CommitLogSyncModes.read(connection.session(), connection.settings());
   }
 
   /** Whether nodes with this configuration refuse to start on {@code commitlog_sync: periodic}. */
   public boolean requiresCommitLogSync() {
-    return keyspace.settings().requireCommitLogSync();
+    return connection.settings().requireCommitLogSync();
   }
 
   public Partitions partitions() {
-    return new Partitions(keyspace.settings().partitionSize());
+    return new Partitions(connection.settings().partitionSize());
   }
 
   private <T> TableScan<T> scan(
@@ -201,7 +204,7 @@ public final class KeyspaceReader implements AutoCloseable {
       Function<Row, T> reader,
       Object... values) {
     return new TableScan<>(
-        requests, pages, keyspace.statements().get(select).bind(values), operation, reader);
+        requests, pages, connection.statements().get(select).bind(values), operation, reader);
   }
 
   private <T> TableScan<T> scanRange(
@@ -228,7 +231,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return new TableScan<>(
         requests,
         new LargestLately(),
-        keyspace
+        connection
             .statements()
             .get(EventsTable.SCAN_ENDS)
             .bind(range.after(), range.upTo())
@@ -256,7 +259,7 @@ public final class KeyspaceReader implements AutoCloseable {
       String persistenceId, long partitionNr) {
     return requests
         .send(
-            keyspace.statements().get(EventsTable.SCAN_LAST).bind(persistenceId, partitionNr),
+            connection.statements().get(EventsTable.SCAN_LAST).bind(persistenceId, partitionNr),
             "read the last event of '%s'",
             persistenceId)
         .thenApply(page -> Optional.ofNullable(page.one()).map(StoredEvent::of));
@@ -313,7 +316,7 @@ public final class KeyspaceReader implements AutoCloseable {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** See {@code CassandraStorage.readOwnership}. */
+  /** The stream's row in {@code streams}; empty if it has none. */
   public CompletionStage<Optional<StreamOwnership>> readOwnership(String persistenceId) {
     return tables.streams().read(persistenceId);
   }
@@ -323,7 +326,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return scanRange(StreamsTable.SCAN, range, "scan streams", StoredStream::of);
   }
 
-  /** For each row of {@code event_copies} in a range, see {@code StoredCopies.batches}. */
+  /** For each row of {@code event_copies} in a range, the batches of which it has copies. */
   public TableScan<List<LogEntry>> scanCopies(TokenRange range) {
     return scanRange(
         EventCopiesTable.SCAN,
@@ -397,7 +400,10 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables.snapshotLoads().isChanged(snapshot);
   }
 
-  /** For each row of {@code stream_snapshots} in a range, the snapshot whose checksum it has. */
+  /**
+   * Finds the snapshots in a range of {@code stream_snapshots} that can be checked. A checksum has
+   * a row of its own, which gives its snapshot's key. All other rows give an empty result.
+   */
   public TableScan<Optional<SerializedSnapshot.Key>> scanStreamSnapshots(TokenRange range) {
     return scanRange(
         StreamSnapshotsTable.SCAN,
@@ -444,7 +450,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables.subjectKeys().read(subject);
   }
 
-  /** The list of writers, in the order of their numbers, with the entries after a gap. */
+  /** All listed writers, by number. Unlike a node, it reads on after a missing number. */
   public CompletionStage<List<RegisteredWriter>> readWriters() {
     return readWriterRows().thenApply(rows -> rows.stream().map(WriterRow::entry).toList());
   }
@@ -465,7 +471,7 @@ public final class KeyspaceReader implements AutoCloseable {
                     .toList());
   }
 
-  /** See {@code CassandraStorage.readLog}. */
+  /** One page of the rows of a writer's log, from a position on. */
   public CompletionStage<List<LogRow>> readLog(UUID writer, long from) {
     return tables.commitLog().read(writer, from).thenApply(LogPage::rows);
   }
@@ -478,12 +484,12 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables.commitLog().find(writer, from);
   }
 
-  /** See {@code CassandraStorage.readLogBegin}. */
+  /** Where a writer's log begins, since old rows may be deleted. */
   public CompletionStage<LogBegin> readLogBegin(UUID writer) {
     return tables.commitLog().readBegin(writer);
   }
 
-  /** See {@code CassandraStorage.readLogEnd}. */
+  /** The position after the last row of a writer's log. */
   public CompletionStage<Long> readLogEnd(UUID writer) {
     return tables.commitLog().readEnd(writer);
   }
@@ -502,7 +508,7 @@ public final class KeyspaceReader implements AutoCloseable {
   @Override
   public void close() {
     reads.close();
-    keyspace.session().closeAsync();
+    connection.session().closeAsync();
   }
 
   /**

@@ -133,6 +133,7 @@ final class Planner {
       return new Plan(mends, left);
     }
     if (restored) {
+      // Empties the caches of events, which the backup may have from a later moment.
       mends.addAll(EmptyTable.plan(reads));
     }
     Map<String, List<Finding>> leftovers = new LinkedHashMap<>();
@@ -239,7 +240,11 @@ final class Planner {
         && WriterState.of(row.entry(), Instant.now()) == WriterState.WRITING;
   }
 
-  /** Plans a {@link FitStream}, unless it is enough to void the lost batches in the logs. */
+  /**
+   * Plans a {@link FitStream}, unless it is enough to void the lost batches in the logs, which
+   * {@link #voidLostBatches} does. The report lists a limited number of those. If it is full and
+   * lacks this stream, only the next repair can tell whether voiding is enough.
+   */
   private void fitStream(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     long deletedTo = found.map(StreamOwnership::deletedTo).orElse(0L);
@@ -249,13 +254,14 @@ final class Planner {
       return;
     }
     // The row fits if it knows nothing of the missing events. Then only the logs have to change.
-    long known = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
-    boolean fits =
+    // It knows the events up to its head, and which event must be the first one.
+    long rowKnowsTo = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
+    boolean rowFits =
         findings.stream()
-            .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > known);
+            .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > rowKnowsTo);
     boolean isInLogs = lostStreams.contains(persistenceId);
     boolean isSurelyInNoLog = !isInLogs && !hasMoreLost;
-    if (!fits || (found.isPresent() && isSurelyInNoLog)) {
+    if (!rowFits || (found.isPresent() && isSurelyInNoLog)) {
       mends.add(new FitStream(findings, found));
     } else if (!isInLogs) {
       leave(findings, "left for the next repair, since so many events are missing");
@@ -337,16 +343,18 @@ final class Planner {
   }
 
   private void deleteSnapshots(String persistenceId, List<Finding> findings) {
-    Optional<StreamOwnership> owner = reads.owner(persistenceId);
+    Optional<StreamOwnership> row = reads.owner(persistenceId);
     if (!stopped) {
       left.addAll(findings);
-    } else if (owner.isEmpty() || hasDamageBesides(persistenceId, UNUSABLE_SNAPSHOTS)) {
+    } else if (row.isEmpty() || hasDamageBesides(persistenceId, UNUSABLE_SNAPSHOTS)) {
       leave(findings, "not mended, since the actor's events are damaged or in another journal");
     } else {
+      // The row's properties record deletions whose events the feed still keeps. For the actor,
+      // these events are deleted and their numbers are used, even if their rows are lost.
       long highest =
           KeptDeletions.usedTo(
-              reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, owner.get())),
-              owner.get().properties());
+              reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, row.get())),
+              row.get().properties());
       List<StoredSnapshot> snapshots = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
       Optional<StoredSnapshot> kept = latestUsable(snapshots, highest);
       Optional<String> loss =
@@ -355,7 +363,7 @@ final class Planner {
               : lossOfState(
                   snapshots,
                   kept,
-                  KeptDeletions.deletedTo(owner.get().deletedTo(), owner.get().properties()),
+                  KeptDeletions.deletedTo(row.get().deletedTo(), row.get().properties()),
                   highest);
       if (loss.isPresent()) {
         leave(
@@ -433,25 +441,26 @@ final class Planner {
 
   /** Clears an earlier owner's event after the head, where only the present owner may write. */
   private void clearEvents(Finding finding) {
-    Optional<StreamOwnership> owner = reads.owner(finding.subject());
+    Optional<StreamOwnership> row = reads.owner(finding.subject());
     if (!stopped) {
       left.add(finding);
-    } else if (owner.isEmpty()
+    } else if (row.isEmpty()
         || hasDamageBesides(finding.subject(), EnumSet.of(FindingKind.EPOCHS_OUT_OF_ORDER))) {
       leave(finding, "not mended, since the stream is damaged");
-    } else if (isAfterHead(finding, owner.get())) {
-      mends.add(new ClearEvents(List.of(finding), owner.get()));
+    } else if (isStaleAfterHead(finding, row.get())) {
+      mends.add(new ClearEvents(List.of(finding), row.get()));
     } else {
       leave(finding, "not mended, since a later owner has gone on after the event");
     }
   }
 
-  private boolean isAfterHead(Finding finding, StreamOwnership owner) {
+  private boolean isStaleAfterHead(Finding finding, StreamOwnership row) {
     long first = finding.first();
     List<StoredEvent> rows = readFirstOfBatch(finding.subject(), first);
-    return owner.owners().size() <= 1
-        && first > owner.settledTo()
+    boolean isOwnerCertain = row.owners().size() <= 1; // Of several bids, any may have won.
+    return isOwnerCertain
+        && first > row.settledTo()
         && rows.size() == 1
-        && rows.get(0).epoch() < owner.epoch();
+        && rows.get(0).epoch() < row.epoch();
   }
 }

@@ -11,7 +11,11 @@ import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Checks a keyspace. */
+/**
+ * Checks a keyspace, and warns if Cassandra's {@code commitlog_sync} lets it acknowledge writes
+ * before they are on disk. The exit code is negative after damage, or if nodes would refuse to
+ * start with that setting.
+ */
 @Command(
     name = "verify",
     description =
@@ -35,7 +39,7 @@ public final class VerifyCommand extends KeyspaceCommand {
               sync.problem().map("Warning: %s."::formatted).orElse("commitlog_sync: " + sync));
           report.print(out);
         });
-    boolean isRefused = keyspace.requiresCommitLogSync() && sync.problem().isPresent();
-    return report.hasDamage() || isRefused ? ExitCode.NEGATIVE : ExitCode.FINE;
+    boolean nodesRefuseToStart = keyspace.requiresCommitLogSync() && sync.problem().isPresent();
+    return report.hasDamage() || nodesRefuseToStart ? ExitCode.NEGATIVE : ExitCode.FINE;
   }
 }

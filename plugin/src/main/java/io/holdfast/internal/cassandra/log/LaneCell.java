@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import static io.holdfast.internal.cassandra.log.Varints.number;
-import static io.holdfast.internal.cassandra.log.Varints.put;
-
 import io.holdfast.internal.cassandra.events.EventHeader;
 import io.holdfast.internal.writerlog.CopyPlace;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -26,17 +23,17 @@ final class LaneCell {
   private LaneCell() {}
 
   static ByteBuffer encode(List<LogEntry> entries, long position) {
-    ByteBuffer bytes =
-        ByteBuffer.allocate(3 * entries.stream().mapToInt(LogEntry::sizeInBytes).sum());
+    int asciiBytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
+    ByteBuffer bytes = ByteBuffer.allocate(3 * asciiBytes); // UTF-8 has up to 3 bytes for a char.
     for (LogEntry entry : entries) {
       putText(bytes, entry.persistenceId());
-      put(bytes, entry.firstSequenceNr(), entry.lastSequenceNr());
+      Varints.put(bytes, entry.firstSequenceNr(), entry.lastSequenceNr());
       bytes.putLong(entry.epoch());
       putTexts(bytes, entry.eventTypes());
       putTexts(bytes, entry.tags());
       CopyPlace copy = entry.copy();
       // 0 for no copy; otherwise 1 + the distance back to the copy's position.
-      put(bytes, copy == null ? 0 : 1 + position - copy.position());
+      Varints.put(bytes, copy == null ? 0 : 1 + position - copy.position());
     }
     return bytes.flip();
   }
@@ -51,36 +48,36 @@ final class LaneCell {
       LogEntry entry =
           new LogEntry(
               text(bytes),
-              number(bytes),
-              number(bytes),
+              Varints.number(bytes),
+              Varints.number(bytes),
               bytes.getLong(),
               texts(bytes),
               texts(bytes));
-      long distance = number(bytes);
+      long copyCode = Varints.number(bytes);
       entries.add(
-          distance == 0 ? entry : entry.copiedAt(new CopyPlace(writer, 1 + position - distance)));
+          copyCode == 0 ? entry : entry.copiedAt(new CopyPlace(writer, 1 + position - copyCode)));
     } while (bytes.hasRemaining());
     return entries;
   }
 
   private static void putText(ByteBuffer bytes, String text) {
     byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-    put(bytes, encoded.length);
+    Varints.put(bytes, encoded.length);
     bytes.put(encoded);
   }
 
   private static void putTexts(ByteBuffer bytes, Set<String> texts) {
-    put(bytes, texts.size());
+    Varints.put(bytes, texts.size());
     texts.forEach(text -> putText(bytes, text));
   }
 
   private static String text(ByteBuffer bytes) {
-    return EventHeader.text(bytes, (int) number(bytes));
+    return EventHeader.text(bytes, (int) Varints.number(bytes));
   }
 
   private static Set<String> texts(ByteBuffer bytes) {
     Set<String> texts = new HashSet<>();
-    for (long left = number(bytes); left > 0; left--) {
+    for (long left = Varints.number(bytes); left > 0; left--) {
       texts.add(text(bytes));
     }
     return texts;

@@ -31,8 +31,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Translates a driver's error, and decides whether the request may have taken effect. An error that
- * is not known to be harmless is uncertain.
+ * Translates a driver's error, and tells which problem or limit of Cassandra it shows. An error is
+ * <em>clean</em> if it proves that no attempt is ever applied. All others leave the effect unknown.
  */
 public final class Failures {
   /** The remedy for a full disk. Cassandra's guardrail refuses deletions like other writes. */
@@ -70,16 +70,16 @@ public final class Failures {
     if (cause instanceof StorageException translated) {
       return translated;
     }
-    boolean harmless = isClean(cause, sent);
+    boolean isClean = isClean(cause, sent);
     String message =
-        harmless
+        isClean
             ? "Cassandra refused or never saw the request to %s: %s"
             : "Cassandra gave no clean answer to the request to %s: %s";
     String remedy =
         problem(cause).equals(Optional.of(Problem.DISK_FULL)) ? ". " + FULL_DISK_REMEDY : "";
     return new StorageException(
         String.format(Locale.ROOT, message, operation, cause) + remedy,
-        harmless ? Effect.NONE : Effect.UNKNOWN,
+        isClean ? Effect.NONE : Effect.UNKNOWN,
         cause);
   }
 
@@ -170,7 +170,7 @@ public final class Failures {
   /** The problem of Cassandra that a driver's error shows; empty if it may concern one request. */
   public static Optional<Problem> problem(Throwable failure) {
     if (failure instanceof AllNodesFailedException all && !all.getAllErrors().isEmpty()) {
-      // The answer of one node says more than the silence of another.
+      // The answer of one node says more than the silence of another, which Problem lists first.
       return all.getAllErrors().values().stream()
           .flatMap(List::stream)
           .flatMap(error -> problem(error).stream())

@@ -26,13 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads the snapshots of persistent actors, within memory (<em>room</em>) of the {@link
- * ReadBudget}. Of rows with one sequence number, the highest id counts. A row that lacks columns
- * does not count.
+ * Loads, lists and checks the snapshots of persistent actors, within memory (<em>room</em>) of the
+ * {@link ReadBudget}. A small snapshot is in its row, and a large one in <em>chunks</em>. Of rows
+ * with one sequence number, the highest id counts. A row that lacks columns is skipped.
  *
- * <p>A load may race with a deletion, which removes the row and then its chunks. The load finds the
- * row at 20, but misses a chunk. So it begins again, and finds the snapshot that now is the latest.
- * If it finds the same row again, the chunk is lost.
+ * <p>A load may race with a deletion, which removes the row and then its chunks. So a load that
+ * misses a chunk begins again. If it finds the same row again, the chunk is lost.
  */
 public final class SnapshotLoads {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoads.class);
@@ -44,10 +43,7 @@ public final class SnapshotLoads {
   private final SnapshotChunksTable chunks;
   private final ReadBudget budget;
 
-  /**
-   * The largest row that was read recently. Chunks may be larger than usual, or may have been
-   * larger earlier.
-   */
+  /** The largest row that was read recently: chunks may be, or have been, larger than usual. */
   private final LargestLately largestRow = new LargestLately();
 
   public SnapshotLoads(SnapshotsTable rows, SnapshotChunksTable chunks, ReadBudget budget) {
@@ -66,18 +62,19 @@ public final class SnapshotLoads {
         Use.byNode(roomTimeout),
         "load a snapshot of '%s'".formatted(persistenceId),
         oneRow(),
-        room -> load(persistenceId, criteria, /* incomplete= */ null, room).thenCompose(use));
+        room -> load(persistenceId, criteria, /* lacksChunk= */ null, room).thenCompose(use));
   }
 
+  /** The room to begin with. Bytes count twice, because they are copied for the serializer. */
   private Need oneRow() {
     return Need.of(Math.max(USUAL_ROW_BYTES, SnapshotChunksTable.COPIES * largestRow.bytes()));
   }
 
-  /** {@code incomplete} is the snapshot of which the previous attempt has missed a chunk. */
+  /** {@code lacksChunk} is the snapshot of which the previous attempt has missed a chunk. */
   private CompletionStage<Optional<SnapshotRow>> load(
       String persistenceId,
       SnapshotCriteria criteria,
-      @Nullable UUID incomplete,
+      @Nullable UUID lacksChunk,
       Reservation room) {
     return latest(persistenceId, criteria, Set.of())
         .thenCompose(
@@ -87,7 +84,7 @@ public final class SnapshotLoads {
               }
               Row row = latest.get();
               SnapshotKey key = SnapshotKey.of(row);
-              if (key.id().equals(incomplete)) {
+              if (key.id().equals(lacksChunk)) {
                 throw new DamageException(
                     persistenceId,
                     ("the snapshot of '%s' at %s is there, but some of its %s chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
@@ -98,7 +95,7 @@ public final class SnapshotLoads {
               if (key.chunks() <= 0 && !room.resize(heldBytes)) {
                 // The row is larger than its room. Drop it, wait for more room, and read it again.
                 return room.reserve(Need.of(heldBytes))
-                    .thenCompose(admitted -> load(persistenceId, criteria, incomplete, room));
+                    .thenCompose(admitted -> load(persistenceId, criteria, lacksChunk, room));
               }
               return snapshot(persistenceId, row, room)
                   .thenCompose(
@@ -116,7 +113,6 @@ public final class SnapshotLoads {
     if (key.chunks() <= 0) {
       ByteString bytes = SnapshotsTable.bytes(row);
       largestRow.saw(bytes.size());
-
       return completedFuture(Optional.of(SnapshotsTable.snapshot(persistenceId, row, bytes)));
     }
     return chunks
@@ -176,33 +172,34 @@ public final class SnapshotLoads {
                     && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
   }
 
+  /** The latest whole row. Timestamps and skipped ids need a search through the keys first. */
   private CompletionStage<Optional<Row>> latest(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds) {
-    if (!criteria.hasTimeBounds() && incompleteIds.isEmpty()) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds) {
+    if (!criteria.hasTimeBounds() && skippedIds.isEmpty()) {
       return rows.readLatest(persistenceId, criteria)
           .thenCompose(
               found ->
                   found.isEmpty()
                       ? completedFuture(Optional.empty())
-                      : wholeOrNext(persistenceId, criteria, incompleteIds, found.get(0)));
+                      : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
     }
-    return rows.find(persistenceId, criteria, 1, incompleteIds)
+    return rows.find(persistenceId, criteria, 1, skippedIds)
         .thenCompose(
             keys ->
                 keys.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : read(persistenceId, criteria, incompleteIds, keys.get(0).key()));
+                    : read(persistenceId, criteria, skippedIds, keys.get(0).key()));
   }
 
   private CompletionStage<Optional<Row>> read(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds, SnapshotKey key) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds, SnapshotKey key) {
     return rows.read(persistenceId, key)
         .thenCompose(
             found ->
                 // If there is none, the snapshot was deleted or replaced meanwhile.
                 found.isEmpty()
-                    ? latest(persistenceId, criteria, incompleteIds)
-                    : wholeOrNext(persistenceId, criteria, incompleteIds, found.get(0)));
+                    ? latest(persistenceId, criteria, skippedIds)
+                    : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
   }
 
   /**
@@ -211,7 +208,7 @@ public final class SnapshotLoads {
    * copied a part of it to another replica.
    */
   private CompletionStage<Optional<Row>> wholeOrNext(
-      String persistenceId, SnapshotCriteria criteria, Set<UUID> incompleteIds, Row row) {
+      String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds, Row row) {
     if (SnapshotsTable.isWhole(row)) {
       return completedFuture(Optional.of(row));
     }
@@ -220,7 +217,7 @@ public final class SnapshotLoads {
         "The snapshot of '{}' at {} lacks columns, since its save was never acknowledged; an earlier one is loaded, if there is one",
         persistenceId,
         key.sequenceNr());
-    Set<UUID> more = new HashSet<>(incompleteIds);
+    Set<UUID> more = new HashSet<>(skippedIds);
     more.add(key.id());
     return latest(persistenceId, criteria, more);
   }

@@ -26,9 +26,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code subscriptions}, which only conditional statements write. If a change gets no
- * certain answer, its result is read. If the change is not visible then, the operation fails, and
- * the change may still take effect. A <em>generation</em> lasts until the next reset or rescaling.
+ * The table {@code subscriptions}; {@link SubscriptionRow} explains its columns. Only conditional
+ * statements write it. If registering, resetting or pausing gets no certain answer, its result is
+ * read. An operation that fails may still take effect.
  */
 public final class SubscriptionsTable {
   public static final TableDefinition DEFINITION =
@@ -166,7 +166,7 @@ public final class SubscriptionsTable {
             "read the subscriptions",
             row -> subscriptions.put(String.valueOf(row.getString("name")), subscription(row)))
         .all()
-        .thenApply(all -> subscriptions);
+        .thenApply(ignored -> subscriptions); // The scan has filled the map.
   }
 
   private static SubscriptionRow subscription(Row row) {
@@ -226,16 +226,9 @@ public final class SubscriptionsTable {
   /** Begins a generation with another number of instances, unless the generation has ended. */
   public CompletionStage<Void> rescale(
       String name, UUID generation, int firstInstances, int instances, String beginsAt) {
+    UUID next = Uuids.timeBased();
     return send(
-            "rescale",
-            name,
-            RESCALE,
-            instances,
-            firstInstances,
-            Uuids.timeBased(),
-            beginsAt,
-            name,
-            generation)
+            "rescale", name, RESCALE, instances, firstInstances, next, beginsAt, name, generation)
         .thenApply(done -> null);
   }
 
@@ -246,7 +239,7 @@ public final class SubscriptionsTable {
         () -> read(name).thenApply(now -> now.filter(row -> row.paused() == paused).isPresent()));
   }
 
-  /** Stores a new interruption. Returns false if there is no such subscription. */
+  /** Asks the instances to give up their calls of the handler. False if there is no such row. */
   public CompletionStage<Boolean> interrupt(String name) {
     return applied(send("interrupt", name, INTERRUPT, Uuids.timeBased(), name));
   }

@@ -7,8 +7,8 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
  * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their
  * sizes in advance, so they are estimated from earlier rows.
  *
- * <p><em>Room</em> is memory in the {@code ReadBudget}. If recent rows had 1 KiB, but a row may
- * have 1 MiB, each requested row needs 512 KiB. After its arrival, a row of 1 KiB holds only 3 KiB.
+ * <p><em>Room</em> is memory in the {@code ReadBudget}. A requested row needs at least half of the
+ * largest possible size: 512 KiB of 1 MiB. After its arrival, a row of 1 KiB holds only 3 KiB.
  *
  * @param rows how many to request if there is room; at least 1
  * @param rowBytes the room that each of them needs in flight
@@ -38,20 +38,20 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
    * have as many of its rows as fit into {@link #BYTES}.
    *
    * @param largest the largest possible row, unless larger ones were read
-   * @param lately the largest row that any reader has met recently; 0 for none
-   * @param seen the same for this reader
+   * @param metByAny the largest row that any reader has met recently; 0 for none
+   * @param metByThis the same for this reader
    * @param maxRows the most rows that are of use
    */
-  public static PageSize of(long largest, long lately, long seen, long maxRows) {
-    long recent = Math.max(lately, seen);
-    long fitting = seen == 0 ? firstRows(lately) : BYTES / seen;
+  public static PageSize of(long largest, long metByAny, long metByThis, long maxRows) {
+    long recent = Math.max(metByAny, metByThis);
+    long fitting = metByThis == 0 ? firstRows(metByAny) : BYTES / metByThis;
     return new PageSize(
         Math.max(1, Math.min(fitting, maxRows)),
         Math.max(inFlight(largest, recent), held(1, recent)),
         held(1, largest));
   }
 
-  /** This page, if no row can be larger than {@code largest}. */
+  /** This page if no row can exceed {@code largest}: it may have more rows, each with less room. */
   public PageSize limitedTo(long largest, long maxRows) {
     long room = held(1, largest);
     return new PageSize(
@@ -60,12 +60,12 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
         Math.min(largestBytes, room));
   }
 
-  static int firstRows(long lately) {
-    if (lately == 0) {
+  static int firstRows(long metByAny) {
+    if (metByAny == 0) {
       return USUAL_FIRST_ROWS;
     }
-    long few = Math.max(1, Math.min(FEW_ROWS, 2L * BYTES / lately));
-    return (int) Math.max(few, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / lately));
+    long few = Math.max(1, Math.min(FEW_ROWS, 2L * BYTES / metByAny));
+    return (int) Math.max(few, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / metByAny));
   }
 
   /** The room for a requested row: the recent size with growth, within 50–100% of the largest. */

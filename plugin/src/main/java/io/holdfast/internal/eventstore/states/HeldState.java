@@ -44,7 +44,7 @@ public interface HeldState<S> {
   /** The state after stored events. This one is used up, unless it is shareable. */
   <E> HeldState<S> after(List<E> events, BiFunction<S, E, S> evolve);
 
-  /** The same for events that are not stored yet. They stay as they are. */
+  /** Like {@link #after}, for events that are not stored yet. The events are never changed. */
   <E> HeldState<S> afterNew(List<E> events, BiFunction<S, E, S> evolve);
 
   /** Makes this state usable again after {@link #afterNew}. Returns whether that was possible. */
@@ -57,12 +57,12 @@ public interface HeldState<S> {
     return true;
   }
 
-  /** Whether {@link #export} shares nothing that further events could change. */
+  /** Whether the result of {@link #export} stays unchanged when further events are applied. */
   default boolean isCopyable() {
     return true;
   }
 
-  /** This state as one that is never used up. */
+  /** This state for repeated use: like the initial state, it is never changed in place. */
   default HeldState<S> asConstant() {
     return this;
   }

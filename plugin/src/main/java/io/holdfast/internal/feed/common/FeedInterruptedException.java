@@ -5,8 +5,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.StorageException;
 
 /**
- * The logs could not be read on, and all events that were read before have been emitted. So the
- * reader can continue at the {@link #offset()}, which may be far behind its last event.
+ * A read of the logs has failed, and all events that were read before have been emitted. So the
+ * reader can continue at the {@link #offset()}, which may be much later than its last event.
  */
 public final class FeedInterruptedException extends StorageException {
   private static final long serialVersionUID = 1L;
@@ -26,7 +26,7 @@ public final class FeedInterruptedException extends StorageException {
     return offset;
   }
 
-  /** The same failure, for a reader that has not emitted all events before the offset. */
+  /** The failure without the offset. A stage that still buffers events must fail with this. */
   public StorageException reason() {
     return reason;
   }

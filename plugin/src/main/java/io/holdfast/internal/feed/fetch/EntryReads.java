@@ -27,7 +27,7 @@ public final class EntryReads {
     this.storage = storage;
     this.parallelism = parallelism;
     // Nothing is kept after its arrival, because these events may be large.
-    this.inFlight = new SharedPages<>(clocks, 0, found -> 1);
+    this.inFlight = new SharedPages<>(clocks, /* maxWeight= */ 0, /* weigher= */ found -> 1);
   }
 
   /** The memory that a read needs, judging by the largest row of the reader's previous read. */
@@ -38,7 +38,7 @@ public final class EntryReads {
             .need(storage.maxReadBytes());
   }
 
-  /** Reads as much as fits into {@code room} bytes, or joins a read that may have more room. */
+  /** Reads up to {@code room} bytes, or joins a read since {@code readerBegan}, of any size. */
   public CompletionStage<Found> read(List<StreamRange> ranges, long room, Moment readerBegan) {
     return ranges.isEmpty()
         ? completedFuture(Found.NOTHING)

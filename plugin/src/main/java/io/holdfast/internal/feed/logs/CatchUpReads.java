@@ -32,12 +32,14 @@ final class CatchUpReads {
 
   CatchUpReads(Clocks clocks, long maxBytes) {
     this.clocks = clocks;
-    this.pages =
-        new SharedPages<>(
-            clocks, maxBytes, rows -> rows.isEmpty() ? OBJECT_BYTES : bytes(rows.get(0)));
+    this.pages = new SharedPages<>(clocks, maxBytes, CatchUpReads::bytesOfFirstRow);
   }
 
-  private static long bytes(LogRow row) {
+  private static long bytesOfFirstRow(List<LogRow> rows) {
+    if (rows.isEmpty()) {
+      return OBJECT_BYTES;
+    }
+    LogRow row = rows.get(0);
     return Stream.concat(row.entries().stream(), row.adopted().stream())
             .mapToLong(entry -> OBJECT_BYTES + entry.sizeInBytes())
             .sum()
@@ -45,8 +47,8 @@ final class CatchUpReads {
   }
 
   /**
-   * The rows of a log from a position on. Only rows are shared: each reader finds the end of a log,
-   * and failures, by its own read.
+   * The rows of a log from a position on. Joins only reads that began after {@code readerBegan}. If
+   * another reader's read fails or finds the log's end, this reader makes its own.
    */
   CompletionStage<List<LogRow>> read(
       UUID writer, long from, Moment readerBegan, Supplier<CompletionStage<List<LogRow>>> ownRead) {

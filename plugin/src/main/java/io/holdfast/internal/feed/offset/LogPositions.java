@@ -83,11 +83,12 @@ public record LogPositions(
         .sorted();
   }
 
+  /** The same positions, just after an event within a row. */
   public LogPositions at(UsedPart event) {
     return new LogPositions(nextWriter, unread, positions, event, null, awaited);
   }
 
-  /** Whether these positions say which event was used last. */
+  /** Whether these positions <em>name</em> the last used event: in a row, or in a stream. */
   boolean namesEvent() {
     return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
@@ -125,7 +126,7 @@ public record LogPositions(
   public LogPositions beforeAwaited() {
     LogPositions before = new LogPositions(nextWriter, unread, positions, null, streams, List.of());
     for (EntryPlace entry : awaited) {
-      before = before.withLogFrom(entry.writer(), entry.position(), Long.MAX_VALUE);
+      before = before.withLogFrom(entry.writer(), entry.position(), /* end= */ Long.MAX_VALUE);
     }
     return before;
   }
@@ -141,18 +142,13 @@ public record LogPositions(
         || position >= positions.getOrDefault(writer, end)) {
       return this;
     }
-    boolean isWhole = position == LogRow.FIRST_POSITION;
+    boolean needsWholeLog = position == LogRow.FIRST_POSITION;
     SortedMap<Long, Long> earlier = new TreeMap<>(positions);
     earlier.remove(writer);
-    if (!isWhole) {
+    if (!needsWholeLog) {
       earlier.put(writer, position);
     }
-    return new LogPositions(
-        nextWriter,
-        isWhole ? unread.with(writer, writer) : unread,
-        earlier,
-        usedPart,
-        streams,
-        awaited);
+    NumberRanges nowUnread = needsWholeLog ? unread.with(writer, writer) : unread;
+    return new LogPositions(nextWriter, nowUnread, earlier, usedPart, streams, awaited);
   }
 }

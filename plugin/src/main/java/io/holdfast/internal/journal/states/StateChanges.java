@@ -29,26 +29,26 @@ import org.apache.pekko.stream.javadsl.Source;
 final class StateChanges {
   private final ActorSystem system;
   private final String store;
-  private final Function<DurableStateRow, CompletionStage<Optional<Object>>> reader;
+  private final Function<DurableStateRow, CompletionStage<Optional<Object>>> deserializer;
 
-  /** The reader deserializes a state; its result is empty if it is deleted */
+  /** The result of {@code deserializer} is empty for the row of a deleted state. */
   StateChanges(
       ActorSystem system,
       String store,
-      Function<DurableStateRow, CompletionStage<Optional<Object>>> reader) {
+      Function<DurableStateRow, CompletionStage<Optional<Object>>> deserializer) {
     this.system = system;
     this.store = store;
-    this.reader = reader;
+    this.deserializer = deserializer;
   }
 
   /** The changes after an offset, including future ones. */
   Source<DurableStateChange<Object>, NotUsed> live(StateFilter filter, Offset offset) {
-    return changes(Feed.get(system, store).liveStates(filter, feedOffsetOf(offset)));
+    return toPekko(Feed.get(system, store).liveStates(filter, feedOffsetOf(offset)));
   }
 
   /** The changes after an offset that were made before the source was run. */
   Source<DurableStateChange<Object>, NotUsed> current(StateFilter filter, Offset offset) {
-    return changes(Feed.get(system, store).currentStates(filter, feedOffsetOf(offset)));
+    return toPekko(Feed.get(system, store).currentStates(filter, feedOffsetOf(offset)));
   }
 
   private static FeedOffset feedOffsetOf(Offset offset) {
@@ -56,6 +56,7 @@ final class StateChanges {
     if (offset instanceof NoOffset$) {
       return FeedOffset.streamsFirst();
     }
+    // A change's offset has known positions in the logs, and is not merged from ranges of slices.
     // The feed's beginning is refused: it would miss the states that are in no log.
     if (offset instanceof FeedPosition known
         && known.isKnown()
@@ -68,37 +69,34 @@ final class StateChanges {
             .formatted(offset, offset.getClass().getSimpleName()));
   }
 
-  private Source<DurableStateChange<Object>, NotUsed> changes(Source<StateChange, NotUsed> states) {
+  private Source<DurableStateChange<Object>, NotUsed> toPekko(Source<StateChange, NotUsed> states) {
     return states
-        .mapAsync(1, this::change)
+        .mapAsync(1, this::deserialize)
         .mapError(Throwable.class, failure -> ScalaFutures.translate(Stages.unwrap(failure)));
   }
 
-  private CompletionStage<DurableStateChange<Object>> change(StateChange change) {
+  private CompletionStage<DurableStateChange<Object>> deserialize(StateChange change) {
     DurableStateRow state = change.state();
+    String id = state.persistenceId();
+    long revision = state.revision();
     long timestamp = state.storedAt().toEpochMilli();
-    return reader
+    return deserializer
         .apply(state)
-        .exceptionally(
-            failure -> {
-              throw Stages.unwrap(failure) instanceof SerializationException unreadable
-                  ? new SerializationException(
-                      "%s. To skip it, continue from offset %s"
-                          .formatted(unreadable.getMessage(), change.offset()),
-                      unreadable.getCause(),
-                      change.offset())
-                  : new CompletionException(Stages.unwrap(failure));
-            })
+        .exceptionally(failure -> throwWithOffset(Stages.unwrap(failure), change))
         .thenApply(
             value ->
                 value.isPresent()
                     ? new UpdatedDurableState<>(
-                        state.persistenceId(),
-                        state.revision(),
-                        value.get(),
-                        change.offset(),
-                        timestamp)
-                    : new DeletedDurableState<>(
-                        state.persistenceId(), state.revision(), change.offset(), timestamp));
+                        id, revision, value.get(), change.offset(), timestamp)
+                    : new DeletedDurableState<>(id, revision, change.offset(), timestamp));
+  }
+
+  private static Optional<Object> throwWithOffset(Throwable cause, StateChange change) {
+    if (cause instanceof SerializationException) {
+      String message =
+          "%s. To skip it, continue from offset %s".formatted(cause.getMessage(), change.offset());
+      throw new SerializationException(message, cause.getCause(), change.offset());
+    }
+    throw new CompletionException(cause);
   }
 }

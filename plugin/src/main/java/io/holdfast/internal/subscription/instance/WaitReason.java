@@ -51,7 +51,7 @@ public sealed interface WaitReason {
     }
   }
 
-  /** Only a newer build selects or knows it. */
+  /** Only a newer build selects or knows it. That build is <em>awaited</em> after a rollback. */
   record NewerBuild(String text) implements WaitReason {}
 
   /**
@@ -67,28 +67,29 @@ public sealed interface WaitReason {
         : selection
             .hasDeferred(row)
             .thenApply(
-                defers ->
-                    defers ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
+                isNewer ->
+                    isNewer ? Optional.of(new NewerBuild(selection.reason())) : Optional.empty());
   }
 
-  /**
-   * The queues among some rows whose first event is due or retried. Without order, each row is a
-   * queue.
-   */
+  /** The queues that {@linkplain #endsByItself move on}. Without order, each row is a queue. */
   static CompletionStage<List<List<ParkedEvent>>> dueQueues(
       List<ParkedEvent> rows, boolean keepsOrder, Selection selection) {
     Map<Object, List<ParkedEvent>> queues = new LinkedHashMap<>();
     for (ParkedEvent row : rows) {
-      queues
-          .computeIfAbsent(keepsOrder ? row.streamId() : row, first -> new ArrayList<>())
-          .add(row);
+      Object queueId = keepsOrder ? row.streamId() : row;
+      queues.computeIfAbsent(queueId, id -> new ArrayList<>()).add(row);
     }
     List<List<ParkedEvent>> due = new ArrayList<>();
     return Stages.oneByOne(
             queues.values(),
             queue ->
                 ofFirst(queue.get(0), selection)
-                    .thenApply(why -> endsByItself(why) && due.add(queue)))
+                    .thenAccept(
+                        reason -> {
+                          if (endsByItself(reason)) {
+                            due.add(queue);
+                          }
+                        }))
         .thenApply(done -> due);
   }
 }

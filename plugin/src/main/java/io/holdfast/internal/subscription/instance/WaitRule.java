@@ -63,7 +63,8 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
 
   /** An event that waits for a newer build has not failed, so it is parked under every policy. */
   private Decision defer(WaitReason reason, String cause) {
-    return hasRoomUnder(policy.maxParked() == 0 ? FailurePolicy.parkStream() : policy)
+    boolean retriesForever = policy.maxParked() == 0;
+    return hasRoomUnder(retriesForever ? FailurePolicy.parkStream() : policy)
         ? new Park(reason)
         : new Hold("the parked events leave no room, and its stream " + cause);
   }
@@ -75,7 +76,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
    */
   Decision afterFailure(Blame blame, int attempts, String error) {
     if (blame == Blame.OUTAGE || !hasRoomUnder(policy)) {
-      return new Hold(error);
+      return new Hold(error); // An outage is not the fault of this event.
     } else if (blame == Blame.HOPELESS || attempts >= settings.maxAttempts()) {
       return new Park(new WaitReason.Failed(attempts, error));
     }
@@ -89,6 +90,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
   }
 
   private boolean hasRoomUnder(FailurePolicy bound) {
-    return !bound.keepsOrder() || parked.orElse(Integer.MAX_VALUE) < bound.maxParked();
+    boolean isUnbounded = !bound.keepsOrder(); // parkEvent
+    return isUnbounded || parked.orElse(Integer.MAX_VALUE) < bound.maxParked();
   }
 }

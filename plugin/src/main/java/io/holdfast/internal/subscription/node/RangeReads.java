@@ -16,11 +16,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * Reads the feed for a range of slices, usually the streams of one instance. It reads with the
- * widest filter of the {@link Selection}, which then sorts out the events for this node's build.
+ * Reads the feed for a range of slices, usually the streams of one instance. After a rollback, the
+ * <em>widest</em> filter also matches the events of newer builds. The {@link Selection} then
+ * <em>sorts</em> each event, a list of its parts: this build handles, skips or defers it.
  */
 public record RangeReads(LocalSubscription local, Selection selection, SliceRange slices) {
-  /** Reads until the returned action is run, or {@link LocalSubscription#confirm} says no. */
+  /** Reads until the returned action is run, or this node's build or selection is replaced. */
   public Runnable follow(FeedOffset from, FeedReader.Follower follower) {
     Optional<FeedFilter> filter = narrowed();
     if (filter.isEmpty()) {
@@ -29,18 +30,17 @@ public record RangeReads(LocalSubscription local, Selection selection, SliceRang
     FeedOffset start = InstanceSlices.within(from, slices);
     return local
         .feed()
-        .follow(filter.get(), start, local.handling().maxEvents(), this::sift, follower);
+        .follow(filter.get(), start, local.handling().maxEvents(), this::usable, follower);
   }
 
-  private CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events) {
+  private CompletionStage<Optional<List<List<Delivery>>>> usable(List<List<Delivery>> events) {
     return selection
         .sortAll(events)
         .thenCompose(
             sorted ->
                 local
                     .confirm(selection)
-                    .thenApply(
-                        isConfirmed -> isConfirmed ? Optional.of(sorted) : Optional.empty()));
+                    .thenApply(mayRun -> mayRun ? Optional.of(sorted) : Optional.empty()));
   }
 
   /** Reads the events after an offset that are stored now, for as long as the reader says true. */
