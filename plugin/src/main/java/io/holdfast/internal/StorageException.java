@@ -37,17 +37,17 @@ public class StorageException extends RuntimeException {
     return Stages.unwrap(failure) instanceof StorageException known && known.effect == Effect.NONE;
   }
 
-  /** The failure of a step that came before any write that matters. */
+  /** Gives a failure the effect NONE: its step came before the operation's own data was sent. */
   public static StorageException withoutEffect(Throwable failure) {
     return of(failure, Effect.NONE);
   }
 
-  /** The failure of a step that is harmless in itself, but leaves open whether the rest holds. */
+  /** Gives a failure the effect UNKNOWN: its step, even a read, followed the operation's write. */
   public static StorageException ofUnknownEffect(Throwable failure) {
     return of(failure, Effect.UNKNOWN);
   }
 
-  /** A step that came before any write that matters, with {@link #withoutEffect} failures. */
+  /** The same step, but any failure of it has the effect NONE. */
   public static <T> CompletionStage<T> withoutEffect(CompletionStage<T> step) {
     return step.exceptionally(
         failure -> {
@@ -55,7 +55,7 @@ public class StorageException extends RuntimeException {
         });
   }
 
-  /** A step that comes after something has taken effect, with {@link #ofUnknownEffect} failures. */
+  /** The same step, but any failure of it has the effect UNKNOWN. */
   public static <T> CompletionStage<T> ofUnknownEffect(CompletionStage<T> step) {
     return step.exceptionally(
         failure -> {
@@ -66,7 +66,7 @@ public class StorageException extends RuntimeException {
   private static StorageException of(Throwable failure, Effect effect) {
     Throwable cause = Stages.unwrap(failure);
     String message = String.valueOf(cause.getMessage());
-    return cause instanceof StreamTakenException
+    return cause instanceof StreamTakenException // Callers recognize it by its class.
         ? new StreamTakenException(message, effect)
         : new StorageException(message, effect, cause);
   }

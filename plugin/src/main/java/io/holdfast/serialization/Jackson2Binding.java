@@ -16,7 +16,7 @@ import java.io.IOException;
 
 /** Converts payloads to JSON and back with Jackson 2, for {@link JsonEventSerializer}. */
 final class Jackson2Binding implements JsonBinding {
-  private static final int MIN_BINARY_LENGTH = 4;
+  private static final int ENCODING_CHECK_BYTES = 4;
 
   private final ObjectMapper mapper;
   private final ObjectWriter treeWriter;
@@ -24,7 +24,7 @@ final class Jackson2Binding implements JsonBinding {
 
   Jackson2Binding(ObjectMapper mapper) {
     this.mapper = mapper;
-    // For payloads that are not bound to a class: a tree would read "NaN" as a string.
+    // For payloads that will be read as a tree, not bound to a class: "NaN" would stay a string.
     this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
     this.knowsScala = Language.SCALA.isAmong(mapper.getRegisteredModuleIds().stream());
   }
@@ -32,7 +32,7 @@ final class Jackson2Binding implements JsonBinding {
   @Override
   public byte[] write(Object payload, boolean isBound) throws IOException {
     if (!knowsScala && payload instanceof scala.Product product) {
-      LanguageModules.requireProperties(mapper, product);
+      LanguageModules.requireProperties(mapper, product); // Fails if it would be written as {}.
     }
     return (isBound ? mapper.writer() : treeWriter).writeValueAsBytes(payload);
   }
@@ -44,6 +44,7 @@ final class Jackson2Binding implements JsonBinding {
 
   @Override
   public Object convert(JsonNode tree, Class<?> target) throws IOException {
+    // A Java object in a POJO node, or a tree that stays one, is not parsed, and keeps its -0.0.
     Object read =
         JsonNode.class.isAssignableFrom(target) || tree.isPojo()
             ? mapper.treeToValue(tree, target)
@@ -57,9 +58,9 @@ final class Jackson2Binding implements JsonBinding {
   }
 
   /**
-   * Parses JSON. Payloads of fewer than four bytes are parsed as text: compiled by JDK 17,
-   * Jackson's check of the first four bytes may fail for them with an {@code
-   * ArrayIndexOutOfBoundsException} (seen on 17.0.15).
+   * Parses payloads of fewer than four bytes as text: compiled by JDK 17, Jackson's check of the
+   * first four bytes may fail for them with an {@code ArrayIndexOutOfBoundsException} (seen on
+   * 17.0.15).
    */
   private <T> T parse(byte[] bytes, Class<T> target) throws IOException {
     // -0.0 needs a slower parser to keep its sign.
@@ -68,14 +69,14 @@ final class Jackson2Binding implements JsonBinding {
         return mapper.readValue(parser, target);
       }
     }
-    return bytes.length < MIN_BINARY_LENGTH
+    return bytes.length < ENCODING_CHECK_BYTES
         ? mapper.readValue(new String(bytes, UTF_8), target)
         : mapper.readValue(bytes, target);
   }
 
   /** Handles short payloads like {@link #parse}. */
   JsonParser parser(byte[] bytes) throws IOException {
-    return bytes.length < MIN_BINARY_LENGTH
+    return bytes.length < ENCODING_CHECK_BYTES
         ? mapper.createParser(new String(bytes, UTF_8))
         : mapper.createParser(bytes);
   }

@@ -30,10 +30,16 @@ import org.springframework.util.ClassUtils;
  * Runs a read model's transactions with the application's transaction manager for its data source.
  * Without such a bean, it uses Spring's manager for JDBC.
  *
+ * <p>{@link #run} begins and ends a transaction. Its <em>participant</em> is the read model, which
+ * does its work and then stores its offset, just before the commit. During that work, the read
+ * model passes each piece of the application's code to {@link #call}.
+ *
  * @param managers in the order of preference
  */
 record SpringTransactions(List<PlatformTransactionManager> managers) implements TransactionRunner {
+  /** Tells the read model that optimistic locking has failed, so that it tries again at once. */
   private static final String STALE_ROW_SQL_STATE = "40V01";
+
   private static final boolean HAS_JPA =
       Stream.of("org.springframework.orm.jpa.JpaDialect", "jakarta.persistence.EntityManager")
           .allMatch(name -> ClassUtils.isPresent(name, SpringTransactions.class.getClassLoader()));
@@ -55,18 +61,16 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
   static TransactionRunner of(ApplicationContext context) {
     ObjectProvider<PlatformTransactionManager> beans =
         context.getBeanProvider(PlatformTransactionManager.class);
+    Comparator<PlatformTransactionManager> plainJdbcLast =
+        Comparator.comparing(DataSourceTransactionManager.class::isInstance);
+    Stream<PlatformTransactionManager> primary = Stream.ofNullable(beans.getIfUnique());
     return new SpringTransactions(
-        Stream.concat(
-                Stream.ofNullable(beans.getIfUnique()),
-                beans
-                    .orderedStream()
-                    .sorted(Comparator.comparing(DataSourceTransactionManager.class::isInstance)))
-            .toList());
+        Stream.concat(primary, beans.orderedStream().sorted(plainJdbcLast)).toList());
   }
 
   @Override
   public void run(DataSource given, Participant participant) throws SQLException {
-    DataSource dataSource = targetOf(given);
+    DataSource dataSource = withoutProxy(given);
     PlatformTransactionManager manager =
         managers.stream()
             .filter(candidate -> dataSource.equals(dataSourceOf(candidate)))
@@ -88,10 +92,10 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
    */
   @Override
   public void call(DataSource given, Connection connection, JdbcWork code) throws Exception {
-    DataSource dataSource = targetOf(given);
+    DataSource dataSource = withoutProxy(given);
     ConnectionHolder holder = new ConnectionHolder(connection, /* transactionActive= */ true);
     holder.requested(); // Otherwise it lets go of the connection after each statement.
-    Object ofManager = TransactionSynchronizationManager.unbindResource(dataSource);
+    Object managersHolder = TransactionSynchronizationManager.unbindResource(dataSource);
     TransactionSynchronizationManager.bindResource(dataSource, holder);
     try {
       code.run(connection);
@@ -99,7 +103,7 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
       throw asConflict(lostRace);
     } finally {
       TransactionSynchronizationManager.unbindResourceIfPossible(dataSource);
-      TransactionSynchronizationManager.bindResource(dataSource, ofManager);
+      TransactionSynchronizationManager.bindResource(dataSource, managersHolder);
     }
     if (holder.isRollbackOnly()) {
       throw new IllegalStateException(
@@ -113,8 +117,8 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
         lostRace.getMessage(), STALE_ROW_SQL_STATE, lostRace);
   }
 
-  /** Spring's manager knows the data source behind a {@code TransactionAwareDataSourceProxy}. */
-  private static DataSource targetOf(DataSource given) {
+  /** Unwraps a {@code TransactionAwareDataSourceProxy}. A manager does that in its constructor. */
+  private static DataSource withoutProxy(DataSource given) {
     return requireNonNull(new DataSourceTransactionManager(given).getDataSource());
   }
 
@@ -143,7 +147,7 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
           }
         });
     unchecked(() -> participant.work(connection));
-    // It follows the callbacks of the handler, because it is registered after them.
+    // Registered after the work, so that the offset is stored after the handler's own callbacks.
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {
           @Override

@@ -11,6 +11,10 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 /**
  * Stops all subscriptions of the actor system after the web server, whose requests may wait for
  * them, and before Spring's executors, which their handlers may use.
+ *
+ * <p>This takes two steps. When the context begins to close, this class begins Pekko's shutdown, so
+ * that no event is parked any more. That shutdown waits until Spring has stopped the web server and
+ * calls {@link #stop(Runnable)}. Only then does it stop the subscriptions.
  */
 final class SubscriptionsEnd
     implements SmartLifecycle, ApplicationListener<ContextClosedEvent>, Ordered {
@@ -30,7 +34,7 @@ final class SubscriptionsEnd
     }
   }
 
-  /** Some executors refuse tasks as soon as they get that event. */
+  /** Gets the {@link ContextClosedEvent} first: some executors refuse tasks once they get it. */
   @Override
   public int getOrder() {
     return HIGHEST_PRECEDENCE;
@@ -57,11 +61,15 @@ final class SubscriptionsEnd
     return running;
   }
 
-  /** See {@link ApplicationLifecycle#isPauseable}. */
+  /**
+   * Spring 7 asks this before it pauses the context of a test. An actor system cannot begin again.
+   * Earlier versions of Spring have no such method to override.
+   */
   public boolean isPauseable() {
     return false;
   }
 
+  /** Higher phases stop first. This one lies between the web server's and the executors'. */
   @Override
   public int getPhase() {
     return ExecutorConfigurationSupport.DEFAULT_PHASE + 1024;

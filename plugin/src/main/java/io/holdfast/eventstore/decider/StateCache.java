@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The states of the streams that were used last. They may be outdated, because other nodes write to
+ * The states of the streams that were used last. They may lack events, because other nodes write to
  * the same streams. Thread-safe.
  */
 final class StateCache<S> {
@@ -19,10 +19,10 @@ final class StateCache<S> {
     this.states = new RecentEntries<>(maxStreams);
   }
 
-  /** A state that commands cannot share leaves the cache until it is added again. */
+  /** A state that its command may change in place leaves the cache until it is added again. */
   synchronized Optional<FoldedState<S>> get(String streamId) {
     FoldedState<S> state = states.get(streamId);
-    if (state != null && state.isOutdated()) {
+    if (state != null && state.isOutdated()) { // It has held a subject's data for too long.
       states.remove(streamId);
       return Optional.empty();
     }

@@ -6,9 +6,7 @@ import java.util.List;
 
 /** Commands whose request to the journal is in flight. Its outcome answers them. */
 sealed interface InFlight permits AppendGroup, ChangeInFlight {
-  /**
-   * The answer to a command that was only to be decided at the version that the request confirms.
-   */
+  /** After a failed request, answers commands that write nothing, such as those with a conflict. */
   StreamReply.Unavailable NOT_CONFIRMED =
       new StreamReply.Unavailable(
           "the stream's version was to be confirmed, and is not known yet; try again");
@@ -27,8 +25,8 @@ sealed interface InFlight permits AppendGroup, ChangeInFlight {
   void fail(StreamReply.ToWrite reply);
 
   /**
-   * Like {@link #fail}, but returns the commands that have had no effect for certain, in their
-   * order and unanswered.
+   * Like {@link #fail}, but returns the commands that certainly had no effect, in order and
+   * unanswered. Those that the request would have carried out count only if {@code nothingStored}.
    */
   List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored);
 }

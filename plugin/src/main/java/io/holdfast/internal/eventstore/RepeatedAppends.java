@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Event e1 is stored with the set [a, b]. A retry from another process has it as [b, a].
- *   <li>The stream has neither keys nor classes, so it reports a conflict: e1 differs.
+ *   <li>The stream's actor cannot decrypt or deserialize, so it reports a conflict: e1 differs.
  *   <li>This class reads the stored e1, and finds that both {@linkplain PayloadMeaning mean the
  *       same}.
  *   <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p><em>Fresh</em> ids were generated just now, so they cannot be stored, and need no comparison.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
-  /** A larger append is compared and sent again for as long as that replaces a payload. */
+  /** The most that one comparison reads. The rest conflicts again, and is compared next. */
   private static final int PAGE_BYTES = 1 << 20;
 
   /** One try of a transaction, and the answers to it. */
@@ -69,7 +69,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             reply instanceof StreamReply.Conflict
                 ? afterComparison(
                     withStoredBytes(streamId, events, reply),
-                    again -> again.equals(events) ? sent : append(streamId, again, expected, false),
+                    next -> next.equals(events) ? sent : append(streamId, next, expected, false),
                     RepeatedAppends::notCompared)
                 : sent);
   }
@@ -89,7 +89,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             tried.replies().values().stream().anyMatch(StreamReply.Conflict.class::isInstance)
                 ? afterComparison(
                     withStoredBytes(parts, tried.replies()),
-                    again -> again.equals(parts) ? sent : appendAll(again, /* freshIds= */ false),
+                    next -> next.equals(parts) ? sent : appendAll(next, /* freshIds= */ false),
                     failure -> new Try(transaction, partsNotCompared(parts, failure)))
                 : sent);
   }
@@ -103,13 +103,13 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   /** A comparison that fails must not end in a conflict, because the events may be stored. */
   private static <T, R> CompletionStage<R> afterComparison(
       CompletionStage<T> compared,
-      Function<T, CompletionStage<R>> next,
+      Function<T, CompletionStage<R>> resendIfChanged,
       Function<Throwable, R> failed) {
     return compared
         .handle(
-            (again, failure) ->
+            (next, failure) ->
                 failure == null
-                    ? next.apply(again)
+                    ? resendIfChanged.apply(next)
                     : completedFuture(failed.apply(Stages.unwrap(failure))))
         .thenCompose(Function.identity());
   }
@@ -129,6 +129,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
                 .thenApply(events -> new Part(part.streamId(), events, part.expectedVersion())));
   }
 
+  /** The events, each with its stored payload if that means the same. Otherwise it is unchanged. */
   private CompletionStage<List<EventData>> withStoredBytes(
       String streamId, List<EventData> events, StreamReply.@Nullable ToAppend reply) {
     if (!(reply instanceof StreamReply.Conflict conflict
@@ -144,7 +145,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             page -> {
               Map<String, EventData> stored = new HashMap<>();
               page.events().forEach(one -> stored.put(one.event().data().id(), one.event().data()));
-              return toRead(Stream.concat(events.stream(), stored.values().stream()))
+              return serializerWithKeys(Stream.concat(events.stream(), stored.values().stream()))
                   .thenApply(
                       serializer ->
                           events.stream()
@@ -153,7 +154,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             });
   }
 
-  private CompletionStage<EventSerializer> toRead(Stream<EventData> events) {
+  private CompletionStage<EventSerializer> serializerWithKeys(Stream<EventData> events) {
     SubjectEncryption encryption = codec.encryption();
     List<SerializedPayload> payloads = events.map(EventData::payload).toList();
     return encryption == null ? completedFuture(codec.serializer()) : encryption.toRead(payloads);
@@ -195,8 +196,8 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
     }
 
     private static boolean mayDifferInOrderOnly(SerializedPayload one, SerializedPayload other) {
-      if (isWrapped(one) || isWrapped(other)) {
-        return true; // A serializer of the application does not pass unwrap on.
+      if (isEncryptedOrZipped(one) || isEncryptedOrZipped(other)) {
+        return true; // The application's serializer has not unwrapped it, so bytes tell nothing.
       } else if (!one.contentType().equals(other.contentType())) {
         return false;
       }
@@ -207,7 +208,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
           : Arrays.equals(sortedBytes(one), sortedBytes(other));
     }
 
-    private static boolean isWrapped(SerializedPayload payload) {
+    private static boolean isEncryptedOrZipped(SerializedPayload payload) {
       return EncryptedForms.isEncrypted(payload)
           || payload.mediaType().equals(GzipPayloads.MEDIA_TYPE);
     }

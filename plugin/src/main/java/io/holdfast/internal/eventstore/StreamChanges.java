@@ -31,16 +31,16 @@ final class StreamChanges {
       "an answer is missing, others have changed the stream, and it could not be found out whether this change was made";
 
   private final Streams streams;
-  private final RetryWindow attempts;
+  private final RetryWindow retryWindow;
 
-  StreamChanges(RetryWindow attempts) {
-    this.streams = attempts.streams();
-    this.attempts = attempts;
+  StreamChanges(RetryWindow retryWindow) {
+    this.streams = retryWindow.streams();
+    this.retryWindow = retryWindow;
   }
 
   CompletionStage<StreamReply.ToChange> change(
       String streamId, StreamChange change, ExpectedVersion expected) {
-    Moment began = attempts.clocks().now();
+    Moment began = retryWindow.clocks().now();
     if (change instanceof StreamChange.SetMetadata set) {
       return setMetadata(streamId, set.metadata(), began);
     }
@@ -50,8 +50,10 @@ final class StreamChanges {
           change,
           expected,
           began,
-          (conflict, found) -> afterClose(expected, conflict, found));
-    } else if (expected instanceof ExpectedVersion.NoStream) {
+          (conflict, found) -> judgeClose(expected, conflict, found));
+    }
+    // A deletion or truncation. If it expects no stream, no attempt can have deleted anything.
+    if (expected instanceof ExpectedVersion.NoStream) {
       return ask(streamId, change, expected, began).thenApply(RetryUntilCertain.Answer::reply);
     }
     return expected instanceof ExpectedVersion.Exactly exactly
@@ -61,7 +63,7 @@ final class StreamChanges {
             exactly,
             began,
             (conflict, found) ->
-                afterDeletion(lastDeleted(change, exactly.version()), conflict, found))
+                judgeDeletion(lastDeleted(change, exactly.version()), conflict, found))
         : deleteWhatIsThere(streamId, change, expected, began);
   }
 
@@ -91,13 +93,13 @@ final class StreamChanges {
       ExpectedVersion expected,
       Moment began,
       BiFunction<StreamReply.Conflict, StreamReply.Info, StreamReply.ToChange> outcome) {
-    long version =
+    long highestAllowed =
         expected instanceof ExpectedVersion.Exactly exactly ? exactly.version() : Long.MAX_VALUE;
     return ask(streamId, change, expected, began)
         .thenCompose(
             answer ->
                 answer.reply() instanceof StreamReply.Conflict conflict
-                        && answer.call().mayHaveActedAt(version)
+                        && answer.call().mayHaveActedAt(highestAllowed)
                     ? info(streamId, began)
                         .thenApply(
                             now ->
@@ -129,13 +131,13 @@ final class StreamChanges {
               // Others have set the metadata.
               return answer.call().mayHaveActed()
                   ? info(streamId, began)
-                      .thenCompose(now -> afterConflict(streamId, metadata, revision, now, began))
+                      .thenCompose(now -> judgeMetadata(streamId, metadata, revision, now, began))
                   : setMetadataAgain(streamId, metadata, began);
             });
   }
 
   /** An unanswered attempt can only have made revision + 1. If that is still there, compare it. */
-  private CompletionStage<StreamReply.ToChange> afterConflict(
+  private CompletionStage<StreamReply.ToChange> judgeMetadata(
       String streamId,
       StreamMetadata metadata,
       long revision,
@@ -155,14 +157,14 @@ final class StreamChanges {
 
   private CompletionStage<StreamReply.ToChange> setMetadataAgain(
       String streamId, StreamMetadata metadata, Moment began) {
-    return !attempts.since(began).timeout().isZero()
+    return !retryWindow.since(began).timeout().isZero()
         ? setMetadata(streamId, metadata, began)
         : completedFuture(
             new StreamReply.Unavailable("others set the stream's metadata all the time"));
   }
 
   /** Judges an unanswered deletion by what is gone now. If more is gone, nobody can tell. */
-  private static StreamReply.ToChange afterDeletion(
+  private static StreamReply.ToChange judgeDeletion(
       long lastDeleted, StreamReply.Conflict conflict, StreamReply.Info found) {
     if (conflict.actualVersion() < lastDeleted || found.deletedTo() < lastDeleted) {
       return conflict;
@@ -171,13 +173,13 @@ final class StreamChanges {
   }
 
   /** An unanswered attempt may have closed the stream, and a deletion then caused the conflict. */
-  private static StreamReply.ToChange afterClose(
+  private static StreamReply.ToChange judgeClose(
       ExpectedVersion expected, StreamReply.Conflict conflict, StreamReply.Info found) {
-    boolean mayHaveMet =
+    boolean mayHaveMatched =
         expected instanceof ExpectedVersion.Exactly exactly
             ? exactly.version() == conflict.actualVersion()
             : expected instanceof ExpectedVersion.StreamExists;
-    return found.closed() && mayHaveMet ? new StreamReply.Unknown(CANNOT_TELL) : conflict;
+    return found.closed() && mayHaveMatched ? new StreamReply.Unknown(CANNOT_TELL) : conflict;
   }
 
   /** The last version that a change deletes if the stream is at {@code version}. */
@@ -194,14 +196,15 @@ final class StreamChanges {
     throw new IllegalStateException("no answer to a change: " + reply);
   }
 
+  /** Reads the stream's state. A read stores nothing, so no answer means <em>unavailable</em>. */
   private CompletionStage<StreamReply.ToGetInfo> info(String streamId, Moment began) {
     return RetryUntilCertain.ask(
             streamId,
             /* bytes= */ 0,
             (call, repeated) -> streams.info(streamId, ReadConsistency.LINEARIZABLE),
             unknown -> (StreamReply.ToGetInfo) new StreamReply.Unavailable(unknown.reason()),
-            unsent -> unsent,
-            attempts.since(began))
+            /* unsent= */ refusal -> refusal,
+            retryWindow.since(began))
         .thenApply(RetryUntilCertain.Answer::reply);
   }
 
@@ -212,7 +215,7 @@ final class StreamChanges {
         /* bytes= */ 0,
         (call, repeated) -> streams.change(streamId, change, expected, call),
         unknown -> (StreamReply.ToChange) unknown,
-        unsent -> unsent,
-        attempts.since(began));
+        /* unsent= */ refusal -> refusal,
+        retryWindow.since(began));
   }
 }

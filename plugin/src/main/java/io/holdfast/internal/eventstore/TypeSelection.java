@@ -23,12 +23,11 @@ import org.jspecify.annotations.Nullable;
  * asked for all that may become a wanted one, and their events are decoded to find out. An upcaster
  * that declares nothing may produce any type. Immutable.
  *
- * <p>An upcaster may split an event into <em>parts</em>, such as Registered into Created and Named.
- * A reader of the stored type, Registered, gets both. A reader of Named gets only that part.
+ * <p>An upcaster may split an event into <em>parts</em>, such as Ordered into Created and Paid. A
+ * reader of the stored type, Ordered, gets both. A reader of Paid gets only that part.
  *
- * <p>For that reader, Named is {@code wanted}. The query {@code declared} adds Registered if its
- * upcaster says that it produces Named. The query {@code stored} also adds each type whose upcaster
- * declares nothing. A codec is <em>ready</em> if it has the keys for the event.
+ * <p>A {@link TypeChange} is one upcaster's declaration. A <em>ready</em> codec has the encryption
+ * keys for the event.
  */
 public final class TypeSelection {
   /** The advice for an event that may or may not be wanted. */
@@ -38,10 +37,10 @@ public final class TypeSelection {
   private final List<TypeChange> changes;
   private final EventQuery wanted;
 
-  /** With the stored types that are declared to become a wanted one. */
+  /** The wanted types, and those whose upcasters declare that they produce one of them. */
   private final EventQuery declared;
 
-  /** With all stored types that may become a wanted one. */
+  /** The declared types, and those that lead to an upcaster that declares nothing. */
   private final EventQuery stored;
 
   private final boolean isWider;
@@ -49,10 +48,10 @@ public final class TypeSelection {
   TypeSelection(List<TypeChange> changes, EventQuery wanted) {
     this.changes = changes;
     this.wanted = wanted;
-    boolean isSame = changes.isEmpty() || wanted.isAll();
-    this.declared = isSame ? wanted : widened(changes, wanted, /* withUndeclared= */ false);
-    this.stored = isSame ? wanted : widened(changes, wanted, /* withUndeclared= */ true);
-    this.isWider = !isSame && !stored.equals(wanted);
+    boolean mayWiden = !changes.isEmpty() && !wanted.isAll();
+    this.declared = mayWiden ? widened(changes, wanted, /* withUndeclared= */ false) : wanted;
+    this.stored = mayWiden ? widened(changes, wanted, /* withUndeclared= */ true) : wanted;
+    this.isWider = mayWiden && !stored.equals(wanted);
   }
 
   public static TypeSelection of(List<TypeChange> changes, FeedFilter filter) {
@@ -81,10 +80,8 @@ public final class TypeSelection {
     do {
       known = sources.size();
       for (TypeChange change : changes) {
-        if (change
-            .produces()
-            .map(next -> !Collections.disjoint(next, sources))
-            .orElse(withUndeclared)) {
+        var producesSource = change.produces().map(next -> !Collections.disjoint(next, sources));
+        if (producesSource.orElse(withUndeclared)) {
           sources.add(change.type());
         }
       }
@@ -103,14 +100,14 @@ public final class TypeSelection {
     return stored;
   }
 
-  /** The filter for storage, if this is the selection of that filter. */
+  /** The filter for storage. Takes the filter from which {@link #of} has made this selection. */
   public FeedFilter stored(FeedFilter filter) {
     return isWider
         ? filter.anyEventType().eventType(stored.items().get(0).types().toArray(String[]::new))
         : filter;
   }
 
-  /** Whether an event is wanted as it is stored. */
+  /** Whether the reader's own query matches the event as it is stored. All its parts are wanted. */
   boolean isNamed(EventData event) {
     return wanted.matches(event.type(), event.tags());
   }

@@ -6,15 +6,14 @@ import io.holdfast.internal.writerlog.StoredBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last batch of a stream, as one of its rows describes it. The other rows of the batch may be
- * missing.
+ * The last batch of a stream, as the header of one of its rows describes it. The batch's other rows
+ * may be missing. Incomplete rows without a header name no batch, so the search skips them.
  *
  * @param batchFirstSequenceNr the first sequence number of the batch
  * @param sequenceNr the last sequence number of the batch; 0 if no row was found
- * @param headerlessTo the highest sequence number of a row without a header that was passed over; 0
- *     for none
+ * @param headerlessTo the highest sequence number of the skipped rows; 0 for none
  * @param single the batch, if the row that was read is all of it and complete; else {@code null}
- * @param sizes the limit that was stored with the batch
+ * @param sizes an upper bound for the bytes of the stream's rows, as stored with the batch
  */
 public record Tail(
     long batchFirstSequenceNr,

@@ -40,38 +40,38 @@ public final class NodeAdmission {
   private final String keyspace;
   private final int schemaVersion;
   private final LockState atStart;
-  private final Consumer<String> shutOut;
-  private final SharedRead<LockState> reads;
-  private final Map<UUID, CompletableFuture<Void>> writers = new ConcurrentHashMap<>();
+  private final Consumer<String> onShutOut;
+  private final SharedRead<LockState> lockReads;
+  private final Map<UUID, CompletableFuture<Void>> admissions = new ConcurrentHashMap<>();
 
   /**
    * @param schemaVersion the latest that this build supports
    * @param atStart was read before the store's settings
-   * @param shutOut gets the reason when this node must not go on
+   * @param onShutOut gets the reason when this node must not go on
    */
   public NodeAdmission(
       Storage storage,
       String keyspace,
       int schemaVersion,
       LockState atStart,
-      Consumer<String> shutOut) {
+      Consumer<String> onShutOut) {
     this.storage = storage;
     this.keyspace = keyspace;
     this.schemaVersion = schemaVersion;
     this.atStart = atStart;
-    this.shutOut = shutOut;
-    this.reads = new SharedRead<>(storage::readLock);
+    this.onShutOut = onShutOut;
+    this.lockReads = new SharedRead<>(storage::readLock);
   }
 
   /** Completes if no command had shut this node out at the time of the call. */
   public CompletionStage<Void> confirm() {
-    return reads
+    return lockReads
         .get()
         .thenAccept(
             now -> {
               Optional<String> refusal = now.refusalSince(atStart, keyspace, schemaVersion);
               if (refusal.isPresent()) {
-                shutOut.accept(refusal.get());
+                onShutOut.accept(refusal.get());
                 throw new StorageException(refusal.get(), Effect.NONE);
               }
             });
@@ -82,12 +82,12 @@ public final class NodeAdmission {
    * call for a writer costs requests. Fails with effect {@code NONE}.
    */
   public CompletionStage<Void> admit(UUID writer) {
-    CompletableFuture<Void> known = writers.get(writer);
+    CompletableFuture<Void> known = admissions.get(writer);
     if (known != null) {
       return known;
     }
     CompletableFuture<Void> admitted = new CompletableFuture<>();
-    known = writers.putIfAbsent(writer, admitted);
+    known = admissions.putIfAbsent(writer, admitted);
     if (known != null) {
       return known;
     }
@@ -95,7 +95,7 @@ public final class NodeAdmission {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                writers.remove(writer);
+                admissions.remove(writer);
               }
               Stages.complete(admitted, null, failure);
             });
@@ -103,28 +103,28 @@ public final class NodeAdmission {
   }
 
   /**
-   * Makes a conditional write, which no fence read follows. It succeeds only if it was made before
-   * any lock. Another data centre would decide the same condition on its own, so there the lock is
-   * also read before the write.
+   * Makes a conditional write, and then reads the lock, because no fence read follows. So it
+   * succeeds only if it was made before any lock. If other data centres have their own quorums,
+   * they could decide the same condition again, so the lock is also read before the write.
    */
   public <T> CompletionStage<T> guard(Supplier<CompletionStage<T>> write) {
     return StorageException.withoutEffect(confirmForOtherQuorums())
-        .thenCompose(open -> write.get())
+        .thenCompose(confirmed -> write.get())
         .thenCompose(
-            result -> StorageException.ofUnknownEffect(confirm()).thenApply(open -> result));
+            result -> StorageException.ofUnknownEffect(confirm()).thenApply(confirmed -> result));
   }
 
   /**
-   * Stores a bid for a stream. Writers with the same quorum see each other's bids. A writer in
-   * another data centre sees only those from before the lock, so a later bid must not win: the
-   * events of its writer could replace acknowledged ones.
+   * Stores a bid, and then reads the lock if there are other quorums. Writers with the same quorum
+   * see each other's bids. One in another data centre sees only those from before the lock, so a
+   * later bid must not win: the events of its writer could replace acknowledged ones.
    */
   public <T> CompletionStage<T> guardBid(Supplier<CompletionStage<T>> bid) {
     return bid.get()
         .thenCompose(
             result ->
                 StorageException.ofUnknownEffect(confirmForOtherQuorums())
-                    .thenApply(open -> result));
+                    .thenApply(confirmed -> result));
   }
 
   private CompletionStage<Void> confirmForOtherQuorums() {

@@ -40,11 +40,11 @@ public final class SilentWriters {
   /** Writers that die together have sent their last heartbeats within this time. */
   private static final Duration SHARED_SWEEP_WINDOW = Duration.ofSeconds(12);
 
-  /** The number of finished entries that are worth a new summary. */
-  private static final int SUMMARY_STEP = 100;
+  /** A summary lets starting nodes skip finished entries. A new one must save this many. */
+  private static final int MIN_SUMMARY_SAVING = 100;
 
   /** The most that counts between two looks. During an outage, nobody can send a heartbeat. */
-  private static final Duration MAX_STEP = Duration.ofSeconds(10);
+  private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
   /**
    * A stage of a writer's silence. It is the same for all nodes that see it.
@@ -87,18 +87,18 @@ public final class SilentWriters {
   public synchronized CompletionStage<Set<Silence>> look() {
     return list.read()
         .thenCompose(read -> summarize())
-        .thenApply(done -> compare(list.known().unfinished()));
+        .thenApply(done -> updateSilences(list.known().unfinished()));
   }
 
   /** Another node writes the summary if this one fails. */
   private CompletionStage<Void> summarize() {
-    List<RegisteredWriter> summary = list.known().takeSummary(SUMMARY_STEP);
+    List<RegisteredWriter> summary = list.known().takeSummary(MIN_SUMMARY_SAVING);
     return summary.isEmpty()
         ? completedFuture(null)
         : storage.writeSummary(summary).exceptionally(failure -> null);
   }
 
-  /** The writer's entry at the last look; empty if it is finished. */
+  /** The writer's entry at the last look; empty if it is finished: ended, and needs no sweep. */
   public synchronized Optional<RegisteredWriter> entryOf(Silence silence) {
     return Optional.ofNullable(seen.get(silence.writer())).map(Seen::entry);
   }
@@ -119,10 +119,10 @@ public final class SilentWriters {
     return now != null && now.entry().lastHeartbeat().equals(silence.heartbeat());
   }
 
-  private synchronized Set<Silence> compare(List<RegisteredWriter> writers) {
-    Duration step = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_STEP.toNanos()));
+  private synchronized Set<Silence> updateSilences(List<RegisteredWriter> writers) {
+    Duration step = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_GAP.toNanos()));
     lastLook = clocks.now();
-    Map<UUID, Seen> now = new HashMap<>();
+    Map<UUID, Seen> updated = new HashMap<>();
     boolean stageBegins = false;
     for (RegisteredWriter writer : writers) {
       Seen before = seen.get(writer.id());
@@ -131,14 +131,14 @@ public final class SilentWriters {
         silence = before.silence().plus(step);
         stageBegins |= stage(silence) > stage(before.silence());
       }
-      now.put(writer.id(), new Seen(writer, silence));
+      updated.put(writer.id(), new Seen(writer, silence));
     }
     if (stageBegins) {
-      now.replaceAll((id, writer) -> joinStage(writer));
+      updated.replaceAll((id, writer) -> joinStage(writer));
     }
-    seen = now;
-    return now.values().stream()
-        .flatMap(writer -> silence(writer).stream())
+    seen = updated;
+    return updated.values().stream()
+        .flatMap(writer -> dueStage(writer).stream())
         .collect(Collectors.toSet());
   }
 
@@ -154,9 +154,10 @@ public final class SilentWriters {
 
   /**
    * The stage that is due, if any. A restart resets the measured silence, so the heartbeat's age
-   * counts, too. Clocks may differ, so only an age of days leads to the last stage.
+   * counts, too. Clocks may differ, so only an age of days leads to the last stage. For a log that
+   * is closed already, only the last sweep is still due.
    */
-  private Optional<Silence> silence(Seen writer) {
+  private Optional<Silence> dueStage(Seen writer) {
     RegisteredWriter entry = writer.entry();
     int stage = stage(writer.silence());
     if (stage == 0) {

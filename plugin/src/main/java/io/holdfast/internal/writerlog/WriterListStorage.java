@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 public interface WriterListStorage {
 
   /**
-   * Makes a writer a candidate for a number. The writer must have seen that others have all lower
-   * numbers.
+   * Makes a starting writer a <em>candidate</em> for the list's next number, so that one {@link
+   * #enterAll} can add all who start together. It must have seen others at all lower numbers.
    */
   CompletionStage<Void> propose(UUID writer, long number, Instant now);
 

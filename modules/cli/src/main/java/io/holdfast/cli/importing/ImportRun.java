@@ -66,9 +66,9 @@ final class ImportRun {
   /**
    * Blocks until all ids are done.
    *
-   * @param startNanos how long it took to connect
+   * @param connectNanos how long it took to connect
    */
-  void run(PassRunner runner, long startNanos) {
+  void run(PassRunner runner, long connectNanos) {
     long began = System.nanoTime();
     long listingEnded;
     Target writtenTarget = choices.mode() == Mode.IMPORT ? target : null;
@@ -86,19 +86,27 @@ final class ImportRun {
           ids -> ids.forEach(this::visit));
     } finally {
       if (writtenTarget != null) {
-        writtenTarget.end();
+        writtenTarget.end(); // Ends and seals the log of the import's writer.
       }
     }
     long visitNanos = System.nanoTime() - listingEnded;
     long listingNanos = listingEnded - began;
+    report(writtenTarget, connectNanos, listingNanos, visitNanos);
+  }
+
+  /** Records how long the application must stop for the last import, and that this run is done. */
+  private void report(
+      @Nullable Target writtenTarget, long connectNanos, long listingNanos, long visitNanos) {
     if (writtenTarget == null) {
-      results.expect(estimate.seconds(startNanos, listingNanos, /* repeatedNanos= */ 0), null);
-      results.complete(Optional.empty());
+      long stopSeconds = estimate.seconds(connectNanos, listingNanos, /* repeatedNanos= */ 0);
+      results.expect(stopSeconds, /* millisPerId= */ null);
+      results.complete(/* feedEnd= */ Optional.empty());
     } else {
+      // The next run visits those ids again that have got no fingerprint.
       long repeatedNanos =
           estimate.repeatedNanos(visitNanos, writtenTarget.fingerprints().stored());
       results.expect(
-          estimate.seconds(startNanos, listingNanos, repeatedNanos),
+          estimate.seconds(connectNanos, listingNanos, repeatedNanos),
           estimate.millisPerId(visitNanos));
       results.complete(writtenTarget.feedEnd());
     }
@@ -147,17 +155,17 @@ final class ImportRun {
   }
 
   private void runPass(PassRunner runner, Pass pass) {
-    runner.run(
-        pass,
-        new BitSet(),
-        () -> false,
-        () -> {
-          if (target != null && choices.mode() == Mode.IMPORT) {
-            target.node().maintain();
-          }
-        });
+    runner.run(pass, /* done= */ new BitSet(), /* isEnough= */ () -> false, this::keepWriterAlive);
   }
 
+  /** Runs every few seconds during a pass, so that the import's writer sends its heartbeats. */
+  private void keepWriterAlive() {
+    if (target != null && choices.mode() == Mode.IMPORT) {
+      target.node().maintain();
+    }
+  }
+
+  /** Handles an id, with retries. The first retry follows at once, later ones after a pause. */
   private void visit(ListedId listed) {
     try {
       PersistenceIds.check(listed.id());
@@ -196,15 +204,17 @@ final class ImportRun {
   private Optional<IdResult> attempt(ListedId listed, boolean isRetry) {
     Copy copy = target == null ? Copy.withoutStream(new TreeMap<>()) : target.read(listed, isRetry);
     if (choices.mode() == Mode.IMPORT && !copy.isLogged()) {
-      // Log the last batch now, even if the id has problems. Otherwise the batch would reach the
-      // feed after the offset that this run prints.
+      // A killed run may have left a batch unlogged. Claiming the stream logs it. Do that even if
+      // the id has problems, or the batch would reach the feed after the offset that is printed.
       requireNonNull(target).own(listed.id());
       copy = target.read(listed, isRetry);
     }
-    if (copy.holder() == Holder.IMPORT && Original.hasNoEvents(tables, listed)) {
+    boolean wasLastUsedByImport = copy.holder() == Holder.IMPORT;
+    if (wasLastUsedByImport && Original.hasNoEvents(tables, listed)) {
       return withoutEvents(Original.read(tables, listed, /* isRetry= */ true), copy);
     }
-    Original original = Original.read(tables, listed, isRetry || !listed.isInSource());
+    boolean readsAllTables = isRetry || !listed.isInSource();
+    Original original = Original.read(tables, listed, readsAllTables);
     return Optional.of(IdImport.run(tables, target, choices, original, copy));
   }
 
@@ -214,32 +224,34 @@ final class ImportRun {
    */
   private Optional<IdResult> withoutEvents(Original original, Copy copy) {
     String id = original.listed().id();
-    boolean isGone = original.snapshots().isEmpty();
+    boolean isAllGone = original.snapshots().isEmpty(); // The source has nothing of the id.
     // If the copy has no events either, the id has only snapshots, or was deleted on both sides.
-    if (!copy.hasEvents() && !isGone) {
+    if (!copy.hasEvents() && !isAllGone) {
       return Optional.of(IdImport.run(tables, target, choices, original, copy));
     } else if (!copy.hasEvents() && copy.snapshots().isEmpty()) {
       if (choices.mode() == Mode.IMPORT) {
-        requireNonNull(target).fingerprints().store(id, RowSum.NONE, 0, copy.owner());
+        // With this fingerprint, the next run skips the id.
+        Fingerprints fingerprints = requireNonNull(target).fingerprints();
+        fingerprints.store(id, RowSum.NONE, /* deletedTo= */ 0, copy.owner());
       }
       return Optional.empty();
     }
     String detail =
         "it was imported, and the old tables have %s any more; "
-            .formatted(isGone ? "nothing of it" : "none of its events");
+            .formatted(isAllGone ? "nothing of it" : "none of its events");
     if (choices.mode() != Mode.IMPORT || !choices.deleteRemoved()) {
       return Optional.of(
           IdResult.failed(
               id,
               Kind.REMOVED,
-              detail + "import with --delete-removed to delete " + (isGone ? "it" : "them")));
+              detail + "import with --delete-removed to delete " + (isAllGone ? "it" : "them")));
     }
     StreamWrites writes =
         new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest());
     writes.delete();
-    String deleted = detail + (isGone ? "it is" : "they are") + " deleted now";
+    String deleted = detail + (isAllGone ? "it is" : "they are") + " deleted now";
     ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);
-    if (isGone) {
+    if (isAllGone) {
       copy.snapshots().keySet().forEach(writes::deleteSnapshot);
       return Optional.of(IdResult.of(note));
     }

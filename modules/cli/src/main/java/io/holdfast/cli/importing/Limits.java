@@ -11,7 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The limits of the target's nodes. The import stores nothing that they would refuse. */
+/**
+ * The limits of the target's nodes. The import stores nothing that they would refuse.
+ *
+ * @param store the target's section of the configuration
+ * @param eventBytes the largest event: one that fills a batch alone
+ * @param snapshotBytes the largest snapshot
+ * @param chunkBytes the size of the pieces in which a large snapshot is stored
+ */
 record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) {
   /** Write times are computed from sequence numbers, and must not overflow. */
   static final long MAX_SEQUENCE_NR = 100_000_000_000_000L;
@@ -20,14 +27,18 @@ record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) 
   static final long MAX_GAP = 10_000_000;
 
   private static final int ROW_OVERHEAD = 128;
+  private static final int KIB = 1 << 10;
+  private static final int MIB = 1 << 20;
+  private static final int GIB = 1 << 30;
 
+  /** Reads the settings, each with its lowest and highest allowed value. */
   static Limits of(Section store) {
     Section snapshots = store.section("snapshot-store");
     return new Limits(
         store,
         BatchSettings.maxBatchBytes(store.section("journal")),
-        snapshots.bytes("max-bytes", 1 << 10, 1 << 30),
-        snapshots.bytes("chunk-size", 1 << 10, 8 << 20));
+        snapshots.bytes("max-bytes", KIB, GIB),
+        snapshots.bytes("chunk-size", KIB, 8 * MIB));
   }
 
   /** The approximate size of an event's row. */
@@ -39,11 +50,13 @@ record Limits(Section store, int eventBytes, int snapshotBytes, int chunkBytes) 
         + (metadata == null ? 0 : metadata.bytes().size());
   }
 
+  /** The bytes that the writer log stores a second time. They have a limit of their own. */
   private static long loggedBytes(EventRow event) {
     return Utf8Strings.sizeOf(List.of(event.persistenceId(), event.type()))
         + Utf8Strings.sizeOf(event.tags());
   }
 
+  /** Why the event cannot be imported; empty if it is within the limits. */
   Optional<String> problem(EventRow event) {
     if (sizeOf(event) > eventBytes) {
       return tooLarge("event", sizeOf(event), eventBytes, "journal.max-batch-bytes");

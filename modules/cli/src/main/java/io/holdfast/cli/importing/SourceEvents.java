@@ -47,7 +47,7 @@ final class SourceEvents {
   private final long comparedTo;
   private final long importedTo;
   private final Deque<Long> partitions;
-  private final ReplayFilter filter = new ReplayFilter(this::discarded);
+  private final ReplayFilter filter = new ReplayFilter(this::reportDuplicate);
 
   /**
    * The further rows with the latest sequence number. The old journal ends a replay at the first
@@ -59,19 +59,19 @@ final class SourceEvents {
   private @Nullable Rows rows;
 
   private @Nullable EventRow next;
-  private boolean ended;
+  private boolean allRowsRead;
   private RowSum sum;
 
   /** The highest sequence number of all rows so far. */
-  private long lastRow;
+  private long highestNr;
 
-  /** The value of {@link #lastRow} when the present partition began. */
-  private long lastOfEarlierPartitions;
+  /** The value of {@link #highestNr} when the present partition began. */
+  private long highestOfEarlierPartitions;
 
   /**
    * @param from the first sequence number to read
-   * @param compared the rows that an earlier run has found equal, which end at {@code from}; or
-   *     none
+   * @param compared the checksum of the rows that an earlier run has found equal, which end at
+   *     {@code from}; or {@link RowSum#NONE}
    * @param importedTo the target's highest sequence number. No duplicate up to there is refused
    */
   SourceEvents(
@@ -91,16 +91,17 @@ final class SourceEvents {
     this.comparedTo = compared.highest();
     this.sum = compared;
     this.importedTo = importedTo;
+    // If the read leaves out earlier events, their partitions need not be found.
     boolean onlyTheEnd = from > original.deletedTo() + 1;
     this.partitions = tables.partitions(original.listed(), from, onlyTheEnd);
   }
 
   /** The highest sequence number of the rows that were read, discarded or not; 0 for none. */
   long lastRow() {
-    return lastRow;
+    return highestNr;
   }
 
-  /** The rows that were compared earlier, and those that were read after them. */
+  /** The checksum of the rows that were compared earlier, and of those read after them. */
   RowSum sum() {
     return sum;
   }
@@ -119,10 +120,11 @@ final class SourceEvents {
     return event;
   }
 
+  /** Reads rows until the filter releases an event, which no later row can then replace. */
   private @Nullable EventRow peek() {
     while (next == null) {
-      next = filter.poll(ended);
-      if (ended) {
+      next = filter.poll(allRowsRead);
+      if (allRowsRead) {
         break;
       } else if (next == null) {
         readRow();
@@ -132,11 +134,11 @@ final class SourceEvents {
   }
 
   private void openNextPartition() {
-    lastOfEarlierPartitions = lastRow;
-    ended = partitions.isEmpty();
-    rows = ended ? null : tables.events(id, partitions.remove(), from);
-    if (ended) {
-      rivals.forEach(this::discarded);
+    highestOfEarlierPartitions = highestNr;
+    allRowsRead = partitions.isEmpty();
+    rows = allRowsRead ? null : tables.events(id, partitions.remove(), from);
+    if (allRowsRead) {
+      rivals.forEach(this::reportDuplicate);
     }
   }
 
@@ -150,23 +152,17 @@ final class SourceEvents {
     if (sequenceNr > comparedTo) {
       sum = sum.plus(RowSum.of(row));
     }
-    long previousNr = Math.max(lastRow, from - 1);
-    if (sequenceNr > previousNr) {
-      rivals.forEach(this::offer);
-      rivals.clear();
-      checkGap(Math.max(previousNr, importedTo) + 1, sequenceNr - 1);
-      if (lastRow > 0 && original.hasSnapshot(lastRow, sequenceNr - 1)) {
-        // A recovery from that snapshot begins at this row, and has seen no earlier writer.
-        filter.forgetWriters();
-      }
-      lastRow = sequenceNr;
+    long previousNr = Math.max(highestNr, from - 1);
+    boolean isNewNumber = sequenceNr > previousNr;
+    if (isNewNumber) {
+      advance(previousNr, sequenceNr);
     }
     try {
       EventRow event = tables.eventRows().event(id, row);
-      if (sequenceNr <= lastOfEarlierPartitions) {
+      if (sequenceNr <= highestOfEarlierPartitions) {
         // The old journal reads a partition only from the end of the one before.
-        discarded(event);
-      } else if (sequenceNr > previousNr) {
+        reportDuplicate(event);
+      } else if (isNewNumber) {
         offer(event);
       } else {
         rivals.add(event);
@@ -176,6 +172,19 @@ final class SourceEvents {
     }
   }
 
+  /** Moves on to a higher sequence number. The rivals for the previous one count now. */
+  private void advance(long previousNr, long sequenceNr) {
+    rivals.forEach(this::offer);
+    rivals.clear();
+    checkGap(Math.max(previousNr, importedTo) + 1, sequenceNr - 1);
+    if (highestNr > 0 && original.hasSnapshot(highestNr, sequenceNr - 1)) {
+      // A recovery from that snapshot begins at this row, and has seen no earlier writer.
+      filter.forgetWriters();
+    }
+    highestNr = sequenceNr;
+  }
+
+  /** Gives an event to the filter. Checks its size, unless it is imported already. */
   private void offer(EventRow event) {
     if (event.sequenceNr() > importedTo) {
       choices
@@ -220,7 +229,7 @@ final class SourceEvents {
     }
   }
 
-  private void discarded(EventRow event) {
+  private void reportDuplicate(EventRow event) {
     boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > importedTo;
     findings.add(
         Kind.DUPLICATE,

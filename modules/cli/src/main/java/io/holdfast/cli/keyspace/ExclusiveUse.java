@@ -33,9 +33,10 @@ import java.util.function.BiFunction;
  * block. They throw an {@link IllegalArgumentException} for a refusal, and a {@link
  * io.holdfast.internal.StorageException} if Cassandra does not answer.
  *
- * <p>A keyspace of an earlier build has no table for the lock. Nothing is locked there: each node
- * that knows the lock needs this table to start. A Cassandra node may also lack the table because
- * its schema lags, so the stored schema version decides whether the table may be missing.
+ * <p>A keyspace of an earlier build has no table for the lock, and locking it does nothing. No node
+ * that knows the lock can run there, because it needs this table to start. But the table also seems
+ * to be missing if the schema of a Cassandra node lags. The stored schema version tells these two
+ * cases apart.
  *
  * <p>Commands such as {@code prepare-restore} and {@code repair --stopped} use it through {@link
  * io.holdfast.cli.common.StoppedNodes}. A <em>node</em> is a process of the application, unless it
@@ -46,45 +47,50 @@ public final class ExclusiveUse {
   private final StoreLock lock;
 
   /** Whether the table of the lock is known to exist, whatever a Cassandra node says later. */
-  private final boolean isLockKnown;
+  private final boolean isLockTableKnown;
 
-  private ExclusiveUse(LockRequests requests, boolean isLockKnown) {
+  private ExclusiveUse(LockRequests requests, boolean isLockTableKnown) {
     this.requests = requests;
     this.lock = new StoreLock(requests, requests.settings().keyspace());
-    this.isLockKnown = isLockKnown;
+    this.isLockTableKnown = isLockTableKnown;
   }
 
   /** Reaches the nodes of all data centres. Waits until their schemas agree. */
   public static ExclusiveUse of(AllReplicas replicas) {
     replicas.awaitSchema();
     LockRequests requests = new LockRequests(replicas.settings(), replicas::execute);
-    boolean isLockKnown = requests.has(StoreLockTable.DEFINITION);
+    boolean isLockTableKnown = requests.has(StoreLockTable.DEFINITION);
     // The table should exist. Without this refusal, the command would change an unlocked store.
-    if (!isLockKnown && !mayLackLock(requests, replicas.names())) {
+    if (!isLockTableKnown && !mayLackLockTable(requests, replicas.names())) {
       throw new IllegalArgumentException(
           ("a Cassandra node does not know the table store_lock of keyspace '%s'. Run the command"
                   + " again when `nodetool describecluster` shows one schema version. If the table"
                   + " was dropped, create it as `holdfast schema print` shows")
               .formatted(replicas.keyspace()));
     }
-    return new ExclusiveUse(requests, isLockKnown);
+    return new ExclusiveUse(requests, isLockTableKnown);
   }
 
   /**
-   * Whether the schema version is from before the lock. An interrupted restore may have dropped the
-   * settings with the version, but only after it had passed this check itself.
+   * The table may be missing if the schema version has no lock. That version is in the table {@code
+   * settings}, which an interrupted {@code prepare-restore} may have dropped. That command passed
+   * this check before it dropped anything, so the answer is then yes.
    */
-  private static boolean mayLackLock(LockRequests requests, Set<String> names) {
-    return names.contains(SettingsTable.DEFINITION.name())
+  private static boolean mayLackLockTable(LockRequests requests, Set<String> tablesAndColumns) {
+    boolean isRestoreUnfinished = tablesAndColumns.contains(RestoreCheck.PLAN);
+    return tablesAndColumns.contains(SettingsTable.DEFINITION.name())
         ? !SchemaVersion.of(requests.readSettings()).hasLock()
-        : names.contains(RestoreCheck.PLAN);
+        : isRestoreUnfinished;
   }
 
-  /** Reaches the nodes that use the reader's quorum. A reader opens only with all tables. */
+  /**
+   * Reaches the nodes that use the reader's quorum. The lock's table exists, because a reader
+   * cannot be opened without it.
+   */
   public static ExclusiveUse of(KeyspaceReader keyspace) {
     return new ExclusiveUse(
         atQuorum(keyspace.session().session(), keyspace.session().settings()),
-        /* isLockKnown= */ true);
+        /* isLockTableKnown= */ true);
   }
 
   private static LockRequests atQuorum(CqlSession session, CassandraSettings settings) {
@@ -100,18 +106,18 @@ public final class ExclusiveUse {
   }
 
   /**
-   * Connects, and {@linkplain StoreLock#withdraw withdraws} an interrupted command. It needs only a
-   * quorum, and none of the other tables.
+   * Connects, and {@linkplain StoreLock#withdraw removes} the lock or the required schema version
+   * that an interrupted command has left. It needs only a quorum, and none of the other tables.
    *
    * @param store the path of the store's sections in the configuration
    * @return whether there was anything to withdraw
    */
   public static boolean withdraw(Config config, String store) {
-    return connected(config, store, ExclusiveUse::withdrawAt);
+    return connected(config, store, ExclusiveUse::withdrawCommand);
   }
 
-  private boolean withdrawAt(SchemaVersion version) {
-    if (!hasLock()) {
+  private boolean withdrawCommand(SchemaVersion version) {
+    if (!hasLockTable()) {
       throw new IllegalArgumentException(
           ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
                   + " --keyspace, and that `nodetool describecluster` shows one schema version")
@@ -136,9 +142,10 @@ public final class ExclusiveUse {
       LockRequests requests = atQuorum(session, given);
       Map<String, String> stored =
           requests.has(SettingsTable.DEFINITION) ? requests.readSettings() : Map.of();
+      // The keyspace's stored settings, such as its consistency, replace the configured ones.
       CassandraSettings agreed =
           CassandraSettings.of(KeyspaceSession.agreeing(config, store, stored), store);
-      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), /* isLockKnown= */ false);
+      ExclusiveUse use = new ExclusiveUse(atQuorum(session, agreed), /* isLockTableKnown= */ false);
       return task.apply(use, SchemaVersion.of(stored));
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
@@ -173,7 +180,7 @@ public final class ExclusiveUse {
    * @return whether an earlier run of the command held the lock; false does not mean a failure
    */
   public boolean lock(String command, UUID generation) {
-    return hasLock() && lock.lock(command, generation);
+    return hasLockTable() && lock.lock(command, generation);
   }
 
   /** Tells all registered writers again to stop; see {@link StoreLock#stopWriters}. */
@@ -181,7 +188,7 @@ public final class ExclusiveUse {
     ifLockExists(lock::stopWriters);
   }
 
-  /** See {@link StoreLock#unlock}. */
+  /** Lets nodes start again, unless another run of the command has taken the lock over. */
   public void unlock(UUID generation) {
     ifLockExists(() -> lock.unlock(generation));
   }
@@ -192,12 +199,12 @@ public final class ExclusiveUse {
   }
 
   private void ifLockExists(Runnable change) {
-    if (hasLock()) {
+    if (hasLockTable()) {
       change.run();
     }
   }
 
-  private boolean hasLock() {
-    return isLockKnown || requests.has(StoreLockTable.DEFINITION);
+  private boolean hasLockTable() {
+    return isLockTableKnown || requests.has(StoreLockTable.DEFINITION);
   }
 }

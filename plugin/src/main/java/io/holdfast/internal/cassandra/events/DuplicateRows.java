@@ -38,7 +38,8 @@ final class DuplicateRows {
    * @param to the last sequence number that was read from the partition
    */
   CompletionStage<Void> check(String persistenceId, long partitionNr, long from, long to) {
-    return partitions.highestOf(to) == partitionNr
+    boolean endsWithinPartition = partitions.highestOf(to) == partitionNr;
+    return endsWithinPartition
         ? completedFuture(null)
         : readFirstRow(persistenceId, partitionNr + 1, from, to)
             .thenCompose(
@@ -50,16 +51,14 @@ final class DuplicateRows {
 
   /** Fails with the two partitions' numbers, and the statement that deletes the older rows. */
   <T> CompletionStage<T> fail(String persistenceId, long sequenceNr) {
-    long lower = partitions.lowestOf(sequenceNr);
-    return readFirstRow(persistenceId, lower + 1, 1, sequenceNr)
+    long lower = partitions.lowestOf(sequenceNr); // A row can be only here, or in the next one.
+    return readFirstRow(persistenceId, lower + 1, /* from= */ 1, sequenceNr)
         .thenCompose(
-            newer ->
-                readFirstRow(
-                        persistenceId,
-                        lower,
-                        newer.map(EventRows::sequenceNr).orElse(1L),
-                        sequenceNr)
-                    .thenApply(older -> deletion(persistenceId, lower, older, newer)))
+            newer -> {
+              long firstDuplicate = newer.map(EventRows::sequenceNr).orElse(1L);
+              return readFirstRow(persistenceId, lower, firstDuplicate, sequenceNr)
+                  .thenApply(older -> deletion(persistenceId, lower, older, newer));
+            })
         .thenApply(
             deletion -> {
               throw Damage.twice(persistenceId, sequenceNr, lower, deletion);
@@ -80,8 +79,8 @@ final class DuplicateRows {
   }
 
   /**
-   * The statement that deletes the older rows; empty if the rows have changed meanwhile, or do not
-   * match the pattern described above.
+   * The statement that deletes the older rows. Its timestamp is their epoch, so it spares later
+   * ones. Empty if a row is gone meanwhile, or the lower partition's epoch is not the older one.
    */
   private Optional<String> deletion(
       String persistenceId, long partitionNr, Optional<Row> older, Optional<Row> newer) {

@@ -27,6 +27,7 @@ public final class EventOutlines {
     boolean visit(long sequenceNr, String id, String type, Set<String> tags);
   }
 
+  /** The last column, which marks rows of schema version 1, is only repaired, not decoded. */
   public static final String COLUMNS = "seq_nr, event_id, event_type, header, batch_first_seq_nr";
   private static final int SEQUENCE_NR = Columns.indexOf("seq_nr", COLUMNS);
   private static final int EVENT_ID = Columns.indexOf("event_id", COLUMNS);
@@ -53,7 +54,7 @@ public final class EventOutlines {
   }
 
   /**
-   * Passes the events from {@code to} down to {@code from}, both inclusive, until the visitor wants
+   * Visits the events from {@code to} down to {@code from}, both inclusive, until the visitor wants
    * no more.
    *
    * @return 0 if the search is finished. Otherwise the sequence number of a row that is missing,
@@ -84,32 +85,28 @@ public final class EventOutlines {
             Use.byNode(),
             operation,
             new Need(rowBytes, (long) rows * rowBytes),
-            room ->
-                table
-                    .requests()
-                    .readPage(
-                        select
-                            .bind(search.persistenceId(), partitionNr, search.from(), next)
-                            .setPageSize((int) (room.bytes() / rowBytes)),
-                        "%s",
-                        operation)
-                    .thenApply(page -> pass(search, next, page.currentPage())))
+            room -> {
+              var query = select.bind(search.persistenceId(), partitionNr, search.from(), next);
+              return table
+                  .requests()
+                  .readPage(query.setPageSize((int) (room.bytes() / rowBytes)), "%s", operation)
+                  .thenApply(page -> visitRows(search, next, page.currentPage()));
+            })
         .thenCompose(
-            passed ->
-                passed.isOver()
-                    ? CompletableFuture.completedFuture(passed.next())
-                    : visitPages(
-                        search,
-                        passed.next(),
-                        passed.next() == next ? partitionNr - 1 : partitionNr,
-                        PAGE_ROWS,
-                        Math.max(passed.largestRow(), ROW_BYTES)));
+            visited -> {
+              boolean wasEmpty = visited.next() == next;
+              long nextPartitionNr = wasEmpty ? partitionNr - 1 : partitionNr;
+              int nextRowBytes = Math.max(visited.largestRow(), ROW_BYTES);
+              return visited.isOver()
+                  ? CompletableFuture.completedFuture(visited.next())
+                  : visitPages(search, visited.next(), nextPartitionNr, PAGE_ROWS, nextRowBytes);
+            });
   }
 
   /** The outcome of a page. If the search is over, {@code next} is its result. */
-  private record Passed(long next, boolean isOver, int largestRow) {}
+  private record Visited(long next, boolean isOver, int largestRow) {}
 
-  private static Passed pass(Search search, long first, Iterable<Row> rows) {
+  private static Visited visitRows(Search search, long first, Iterable<Row> rows) {
     long next = first;
     int largestBytes = 0;
     for (Row row : rows) {
@@ -117,19 +114,19 @@ public final class EventOutlines {
       String id = row.getString(EVENT_ID);
       String type = row.getString(EVENT_TYPE);
       if (row.getLong(SEQUENCE_NR) != next || encoded == null || id == null || type == null) {
-        return new Passed(next, /* isOver= */ true, largestBytes);
+        return new Visited(next, /* isOver= */ true, largestBytes);
       }
       largestBytes = Math.max(largestBytes, encoded.remaining());
       EventHeader header = intactHeader(search.persistenceId(), row, encoded);
       if (header == null) {
-        return new Passed(next, /* isOver= */ true, largestBytes);
+        return new Visited(next, /* isOver= */ true, largestBytes);
       }
       if (!search.visitor().visit(next, id, type, header.tags())) {
-        return new Passed(FINISHED, /* isOver= */ true, largestBytes);
+        return new Visited(FINISHED, /* isOver= */ true, largestBytes);
       }
       next--;
     }
-    return new Passed(next, /* isOver= */ false, largestBytes);
+    return new Visited(next, /* isOver= */ false, largestBytes);
   }
 
   /** The header; null if the row was changed. The reader of whole rows reports that. */
@@ -142,12 +139,12 @@ public final class EventOutlines {
       return null;
     }
     EventChecksums written = header.checksums();
-    int names =
+    int ofIdsAndType =
         EventChecksums.ofNames(
             Columns.of(persistenceId),
             row.getLong(SEQUENCE_NR),
             row.getBytesUnsafe(EVENT_ID),
             row.getBytesUnsafe(EVENT_TYPE));
-    return written == null || written.names() == names ? header : null;
+    return written == null || written.names() == ofIdsAndType ? header : null;
   }
 }

@@ -48,7 +48,7 @@ public final class EventPages implements PageCursor<EventRow> {
    * @param maxPageRows the most rows in a page, from 1
    * @param filter selects the rows that will be used. The others are read, but not held
    * @param query each row that the filter selects matches one of its items; {@code null} for none
-   * @param sizes what is known of the stream's rows
+   * @param sizes an upper bound for the bytes of a row, with which a page reserves less memory
    */
   public record Range(
       long from,
@@ -63,7 +63,6 @@ public final class EventPages implements PageCursor<EventRow> {
       this(from, to, limit, maxPageRows, reverse, row -> true, null, SizeBound.NONE);
     }
 
-    /** This range, with a limit for its rows. */
     public Range with(SizeBound known) {
       return new Range(from, to, limit, maxPageRows, reverse, filter, query, known);
     }
@@ -77,10 +76,10 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /** Shorter ranges are read whole, and take no room in the index. */
-  private static final int MIN_INDEXED = 100;
+  private static final int MIN_INDEXED_ROWS = 100;
 
-  private static final int MAX_LISTED = 200;
-  private static final int MAX_RUN = 5_000;
+  private static final int MAX_LISTED_ROWS = 200;
+  private static final int MAX_RUN_ROWS = 5_000;
 
   private final EventsTable.Reading table;
   private final PreparedStatement select;
@@ -88,7 +87,7 @@ public final class EventPages implements PageCursor<EventRow> {
   private final String persistenceId;
   private final Range range;
   private final Supplier<CompletionStage<Long>> deletedTo;
-  private final @Nullable List<QueryItem> query;
+  private final @Nullable List<QueryItem> indexQuery;
   private RangeCursor cursor;
 
   /** The number of rows that may still be delivered. */
@@ -113,11 +112,11 @@ public final class EventPages implements PageCursor<EventRow> {
     this.persistenceId = persistenceId;
     this.range = range;
     this.deletedTo = deletedTo;
-    this.cursor = new RangeCursor(range, table.partitions(), null);
+    this.cursor = new RangeCursor(range, table.partitions(), /* only= */ null);
     this.remaining = range.limit();
-    this.query = range.to() - range.from() < MIN_INDEXED ? null : range.query();
+    this.indexQuery = range.to() - range.from() < MIN_INDEXED_ROWS ? null : range.query();
     if (range.from() <= range.to()) {
-      this.nextRequest = query == null ? openPartition() : openPart(query, cursor.expected());
+      nextRequest = indexQuery == null ? openPartition() : openPart(indexQuery, cursor.expected());
     }
   }
 
@@ -206,7 +205,7 @@ public final class EventPages implements PageCursor<EventRow> {
       cursor.pass(sequenceNr).ifPresent(gaps::add);
       last = sequenceNr;
       Optional<EventRow> stored = EventRows.read(persistenceId, row);
-      if (query != null) {
+      if (indexQuery != null) {
         stored.ifPresent(toIndex::add);
       }
       Optional<EventRow> event = stored.filter(range.filter());
@@ -215,15 +214,16 @@ public final class EventPages implements PageCursor<EventRow> {
     }
     if (largest > 0) {
       largestRow = Math.max(largest, largestRow / 2);
-      table.lately().saw(largest);
+      table.lately().saw(largest); // Other reads of this table estimate their pages by it.
     }
     remaining -= rows.size();
-    nextRequest = remaining <= 0 ? null : isCut ? reopenPartition() : requestAfter(answer);
-    if (nextRequest == null && remaining > 0) { // The range is read, or one of its parts.
-      cursor.gapAtEnd().ifPresent(gaps::add);
-      long next = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
-      if (query != null && range.from() <= next && next <= range.to()) {
-        nextRequest = openPart(query, next);
+    if (remaining <= 0) {
+      nextRequest = null;
+    } else {
+      nextRequest = isCut ? reopenPartition() : requestAfter(answer);
+      if (nextRequest == null) { // The range is read, or one of its parts.
+        cursor.gapAtEnd().ifPresent(gaps::add);
+        nextRequest = openNextPart();
       }
     }
     CompletionStage<Void> checked = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
@@ -260,31 +260,37 @@ public final class EventPages implements PageCursor<EventRow> {
     return page.hasMorePages() && !cursor.isAtEnd() ? Requests.following(page) : openPartition();
   }
 
+  private @Nullable BoundStatement openNextPart() {
+    long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
+    boolean isInRange = range.from() <= start && start <= range.to();
+    return indexQuery != null && isInRange ? openPart(indexQuery, start) : null;
+  }
+
   /**
    * Moves on to the next candidates; null if there are none. They are listed only if they are so
    * far apart that a full list gets further than one page of a range would.
    */
   private @Nullable BoundStatement openPart(List<QueryItem> items, long start) {
-    int maxListed = Math.min(MAX_LISTED, table.requests().inLimits().rows());
+    int maxListed = Math.min(MAX_LISTED_ROWS, table.requests().inLimits().rows());
     long maxAverageDistance = 2L + range.maxPageRows() / maxListed;
     long end = range.reverse() ? range.from() : range.to();
     var candidates = table.index().candidates(persistenceId, items, start, end).iterator();
     List<Long> part = new ArrayList<>();
     boolean isRun = true;
-    while (candidates.hasNext() && part.size() < MAX_RUN) {
+    while (candidates.hasNext() && part.size() < MAX_RUN_ROWS) {
       long next = candidates.nextLong();
-      boolean isNear =
+      boolean isDenseWithNext =
           part.isEmpty() || Math.abs(next - part.get(0)) <= maxAverageDistance * part.size();
-      if (!isNear && part.size() >= maxListed) {
+      if (!isDenseWithNext && part.size() >= maxListed) {
         break;
       }
-      isRun = isNear;
+      isRun = isDenseWithNext;
       part.add(next);
     }
     if (part.isEmpty()) {
       return null;
     }
-    Range span =
+    Range span = // A cursor uses only the ends and the direction.
         new Range(min(part), max(part), /* limit= */ 1, /* maxPageRows= */ 1, range.reverse());
     cursor = new RangeCursor(span, table.partitions(), isRun ? null : new TreeSet<>(part));
     return openPartition();

@@ -19,16 +19,19 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Decodes a row of {@code commit_log} that was read with all columns. A row has one of three forms:
- * by lane, with its entries in blobs, or with its entries in the lists of earlier builds.
+ * Decodes a row of {@code commit_log} that was read with all columns. A row has one of three forms.
+ * <em>By lane</em>, its entries are in the map {@code lane_entries}, and all else is in a {@link
+ * LaneHeader}. Otherwise its entries are in blobs, or in the lists of earlier builds.
  */
 final class LogColumns {
+  /** All but {@code lane_entries}, of which a query may select only some lanes. */
   static final String HEAD_COLUMNS =
       "position, batch_entries, settled_to, voided, after, adopted_entries, deletable_to, logged_at,"
           + " batches, adopted, lane_header, ";
+
   static final String COLUMNS = HEAD_COLUMNS + "lane_entries";
 
-  // Rows are read by position, since readers of the feed read thousands within a second.
+  // Columns are read by index, since readers of the feed read thousands of rows within a second.
   static final int POSITION = Columns.indexOf("position", COLUMNS);
   private static final int ENTRIES = Columns.indexOf("batch_entries", COLUMNS);
   private static final int FORMER_ENTRIES = Columns.indexOf("batches", COLUMNS);
@@ -53,11 +56,10 @@ final class LogColumns {
       TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
 
   /**
-   * Whether the row is complete. A row that was stored at quorum is always read completely. For
-   * other rows, builds before schema version 3 may have left a replica with only the position, or
-   * with only the columns that they knew. A read of some lanes may leave only these. Every complete
-   * row has its entries and its adopted batches, in the columns of its build, even if they are
-   * empty.
+   * Whether the row is complete in all lanes, as it always is if it was stored at quorum. Of other
+   * rows, a replica may have only what a read has repaired: some lanes, or the columns that a build
+   * before schema version 3 selected. A complete row has its entries and its adopted batches, in
+   * the columns of its build, even if they are empty.
    */
   static boolean isWhole(UUID writer, Row row) {
     return isComplete(writer, row, Lanes.ALL);
@@ -77,13 +79,13 @@ final class LogColumns {
   }
 
   private static LaneHeader header(UUID writer, Row row) {
-    return decoded(
+    return orDamage(
         writer,
         row,
         () -> {
           LaneHeader header = LaneHeader.decode(requireNonNull(row.getBytesUnsafe(LANE_HEADER)));
           if (header.row().position() != row.getLong(POSITION)) {
-            throw new BufferUnderflowException();
+            throw new BufferUnderflowException(); // Reported as damage, like other malformed bytes.
           }
           return header;
         });
@@ -93,13 +95,14 @@ final class LogColumns {
     return isByLane(row) ? header(writer, row).row().settledTo() : row.getLong(SETTLED_TO);
   }
 
-  /** The bytes of a row. Entries count alike in all forms, since they take the same memory. */
+  /** The bytes of a row. Entries by lane are stored shorter, but take the same memory as others. */
   static int sizeOf(UUID writer, Row row) {
     return isByLane(row) ? sizeOf(row, header(writer, row)) : Columns.sizeOf(row);
   }
 
   static int sizeOf(Row row, LaneHeader header) {
-    return Columns.sizeOf(row) + LaneCell.SAVED_BYTES * header.order().remaining();
+    int entries = header.order().remaining();
+    return Columns.sizeOf(row) + LaneCell.SAVED_BYTES * entries;
   }
 
   private static Cells cells(Row row) {
@@ -108,7 +111,7 @@ final class LogColumns {
 
   LogRow row(UUID writer, Row row) {
     if (isByLane(row)) {
-      return decoded(writer, row, () -> header(writer, row).with(cells(row), writer));
+      return orDamage(writer, row, () -> header(writer, row).with(cells(row), writer));
     }
     return new LogRow(
         row.getLong(POSITION),
@@ -124,10 +127,10 @@ final class LogColumns {
   /** Rows of earlier builds have the same bytes in a column of another type. */
   private static List<LogEntry> entries(UUID writer, Row row, int column, int formerColumn) {
     ByteBuffer bytes = row.getBytesUnsafe(row.isNull(column) ? formerColumn : column);
-    return decoded(writer, row, () -> LogEntries.decode(bytes, writer, row.getLong(POSITION)));
+    return orDamage(writer, row, () -> LogEntries.decode(bytes, writer, row.getLong(POSITION)));
   }
 
-  private static <T> T decoded(UUID writer, Row row, Supplier<T> decoding) {
+  private static <T> T orDamage(UUID writer, Row row, Supplier<T> decoding) {
     try {
       return decoding.get();
     } catch (BufferUnderflowException malformed) {

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
  * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
  *
- * <p>With a budget of 64 MiB, consumers of sources may hold 48. The last quarter is left to the
- * node, so actors recover however slowly consumers take their events. {@link Holder#CHECK} has 8
- * more. Only a read that needs more than a quarter can exceed the budget: it is admitted when no
- * other read of its holder has anything.
+ * <p>Consumers of sources may hold three quarters of the budget. The rest is left to the node, so
+ * actors recover however slowly consumers take their events. {@link Holder#CHECK} has an eighth in
+ * addition. A read that does not fit is still admitted when no other read of its holder has
+ * anything; a consumer's read only if it needs more than a quarter.
  */
 public final class ReadBudget {
   /** The party that decides how long a page is held. Each has its own queue and share. */
@@ -49,19 +49,10 @@ public final class ReadBudget {
     CONSUMER
   }
 
-  /**
-   * The limits in the section.
-   *
-   * @param maxWaiting the most reads that wait at a time
-   * @param timeout how long a read waits, unless it has its own timeout
-   */
+  /** At most {@code maxWaiting} reads of a holder wait, by default each for {@code timeout}. */
   public record Limits(long maxBytes, int maxWaiting, Duration timeout) {}
 
-  /**
-   * The holder of a read, and how long it waits for room.
-   *
-   * @param timeout {@code null} for the usual time
-   */
+  /** The holder of a read, and how long it waits for room; null for the {@link Limits#timeout}. */
   public record Use(Holder holder, @Nullable Duration timeout) {
     public static Use byCheck() {
       return new Use(Holder.CHECK, null);
@@ -97,7 +88,7 @@ public final class ReadBudget {
   }
 
   private record Waiter(
-      Reservation reservation, long number, Need need, CompletableFuture<Void> admitted) {}
+      Reservation reservation, long arrival, Need need, CompletableFuture<Void> admitted) {}
 
   private final String section;
   private final Limits limits;
@@ -108,7 +99,7 @@ public final class ReadBudget {
   private final Map<Holder, Queue<Waiter>> waiting = new EnumMap<>(Holder.class);
 
   @GuardedBy("this")
-  private long nextNumber;
+  private long arrivals;
 
   /** The part of the held bytes that is reserved for answers that Cassandra has not given yet. */
   private long awaitedBytes;
@@ -189,16 +180,16 @@ public final class ReadBudget {
     return requireNonNull(waiting.get(holder));
   }
 
-  private long room(Holder holder) {
-    long sharedRoom = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
+  private long free(Holder holder) {
+    long sharedFree = maxBytes() - held(Holder.NODE) - held(Holder.CONSUMER);
     return switch (holder) {
       case CHECK -> maxBytes() / 8 - held(Holder.CHECK);
-      case NODE -> sharedRoom;
-      case CONSUMER -> Math.min(sharedRoom, roomOfConsumers());
+      case NODE -> sharedFree;
+      case CONSUMER -> Math.min(sharedFree, freeForConsumers());
     };
   }
 
-  private long roomOfConsumers() {
+  private long freeForConsumers() {
     return maxBytes() - maxBytes() / 4 - held(Holder.CONSUMER);
   }
 
@@ -220,10 +211,8 @@ public final class ReadBudget {
     Holder holder = next.reservation().holder;
     queue(holder).remove();
     // Beyond its least size, a read gets at most half of the free room, to leave some for others.
-    next.reservation()
-        .set(
-            Math.max(next.need().least(), Math.min(next.need().most(), room(holder) / 2)),
-            /* awaitsAnswer= */ true);
+    long granted = Math.max(next.need().least(), Math.min(next.need().most(), free(holder) / 2));
+    next.reservation().set(granted, /* awaitsAnswer= */ true);
     return next;
   }
 
@@ -242,15 +231,15 @@ public final class ReadBudget {
     if (node == null || consumer == null) {
       return node == null ? consumer : node;
     }
-    boolean waitsForConsumers = consumer.need().least() > roomOfConsumers() && !fits(consumer);
-    return waitsForConsumers || node.number() < consumer.number() ? node : consumer;
+    boolean waitsForConsumers = consumer.need().least() > freeForConsumers() && !fits(consumer);
+    return waitsForConsumers || node.arrival() < consumer.arrival() ? node : consumer;
   }
 
   private boolean fits(Waiter waiter) {
     Holder holder = waiter.reservation().holder;
     long least = waiter.need().least();
     boolean mayExceedAlone = holder != Holder.CONSUMER || least > maxBytes() / 4;
-    return least <= room(holder) || (held(holder) == 0 && mayExceedAlone);
+    return least <= free(holder) || (held(holder) == 0 && mayExceedAlone);
   }
 
   /** The bytes that one page holds. */
@@ -285,7 +274,7 @@ public final class ReadBudget {
 
     /**
      * Gives up all bytes, and waits for room. Only one call at a time is allowed. Fails with a
-     * {@link StorageException} of effect {@code NONE}. Its cause is a {@link OverloadException} if
+     * {@link StorageException} of effect {@code NONE}. Its cause is an {@link OverloadException} if
      * there was no room.
      */
     public CompletionStage<Void> reserve(Need need) {
@@ -295,15 +284,15 @@ public final class ReadBudget {
         if (closed || isClosed) {
           return failedFuture(ended());
         }
-        set(0, false);
-        mine = new Waiter(this, nextNumber++, need, admitted);
+        set(0, /* awaitsAnswer= */ false);
+        mine = new Waiter(this, arrivals++, need, admitted);
         waiter = mine;
         queue(holder).add(mine);
       }
       admit();
       if (admitted.isDone()) {
         return admitted;
-      } else if (leavesFullQueue(mine)) {
+      } else if (removeIfQueueIsFull(mine)) {
         return failedFuture(
             refuse(
                 String.format(
@@ -330,7 +319,7 @@ public final class ReadBudget {
               executor);
     }
 
-    private boolean leavesFullQueue(Waiter mine) {
+    private boolean removeIfQueueIsFull(Waiter mine) {
       synchronized (ReadBudget.this) {
         return queue(holder).size() > limits.maxWaiting() && queue(holder).remove(mine);
       }
@@ -356,24 +345,24 @@ public final class ReadBudget {
 
     /** Holds the size that has arrived. Returns false, and changes nothing, if there is no room. */
     public boolean resize(long size) {
-      return resize(Need.of(size), false);
+      return resize(Need.of(size), /* awaitsAnswer= */ false);
     }
 
     /**
-     * The same for a further request. It grows beyond the least size only if no read waits and half
-     * of the budget stays free.
+     * Resizes for a further request, without waiting; false if the least size does not fit. It
+     * grows beyond that size only if no read waits and half of the budget stays free.
      */
     public boolean resize(Need need) {
-      return resize(need, true);
+      return resize(need, /* awaitsAnswer= */ true);
     }
 
     private boolean resize(Need need, boolean awaitsAnswer) {
       synchronized (ReadBudget.this) {
-        long room = Math.max(0, room(holder));
-        if (isClosed || need.least() > bytes + room) {
+        long free = Math.max(0, free(holder));
+        if (isClosed || need.least() > bytes + free) {
           return false;
         }
-        long spare = closed || waiting() > 0 ? 0 : Math.max(0, room - maxBytes() / 2);
+        long spare = closed || waiting() > 0 ? 0 : Math.max(0, free - maxBytes() / 2);
         set(Math.max(need.least(), Math.min(need.most(), bytes + spare)), awaitsAnswer);
       }
       admit();
@@ -382,15 +371,15 @@ public final class ReadBudget {
 
     /** Gives up all bytes for ever, and ends the waiting. */
     void close() {
-      Waiter last;
+      Waiter dequeued;
       synchronized (ReadBudget.this) {
         isClosed = true;
-        last = bytes == 0 && waiter != null && queue(holder).remove(waiter) ? waiter : null;
-        set(0, false);
+        dequeued = bytes == 0 && waiter != null && queue(holder).remove(waiter) ? waiter : null;
+        set(0, /* awaitsAnswer= */ false);
       }
       admit();
-      if (last != null) {
-        last.admitted().completeExceptionally(ended());
+      if (dequeued != null) {
+        dequeued.admitted().completeExceptionally(ended());
       }
     }
   }

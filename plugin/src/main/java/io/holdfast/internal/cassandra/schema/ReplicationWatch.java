@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Notices while a node runs that the keyspace was dropped, or that its replication was changed to
  * one that a start would refuse. All requests of the session are refused from then on, even if the
  * change is undone or the keyspace is created again: only a new start claims all streams again.
- * Thread-safe.
+ * The store's lock shuts a node out in the same way, through {@link #refuse}. Thread-safe.
  */
 public final class ReplicationWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationWatch.class);
@@ -162,6 +162,7 @@ public final class ReplicationWatch {
       return;
     }
     SchemaCheck check = new SchemaCheck(settings);
+    // The number of nodes serves only a warning about a single replica, which 1 leaves out.
     check.replication(now, recorded(current).orElse(before), datacenter, /* nodes= */ 1);
     check.warnings().forEach(LOG::warn);
     if (!check.refusals().isEmpty()) {
@@ -171,6 +172,7 @@ public final class ReplicationWatch {
     }
   }
 
+  /** The replication that all stored rows are known to have. A table's comment records it. */
   private static Optional<Replication> recorded(KeyspaceMetadata keyspace) {
     return keyspace
         .getTable(SETTINGS)

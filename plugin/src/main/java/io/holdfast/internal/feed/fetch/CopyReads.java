@@ -115,13 +115,13 @@ public final class CopyReads {
   /** Reads the copies of those batches for which it is worth it. */
   public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment readerBegan) {
     if (readers.getAsInt() <= 1) {
-      // Later readers could not use these pages, and this one needs only its last ones again.
+      // A reader uses no page from before its start, and this one needs only its last pages again.
       pages.trimTo(PageSize.BYTES);
     }
-    Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get()));
+    Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get())); // So all share pages.
     return lookup
-        .find(readerBegan)
-        .thenCompose(first -> lookup.find(lookup.asked))
+        .findInPagesSince(readerBegan)
+        .thenCompose(first -> lookup.findInPagesSince(lookup.began))
         .thenApply(second -> lookup.end());
   }
 
@@ -132,7 +132,7 @@ public final class CopyReads {
   /** One reader's search for some batches. */
   private final class Lookup {
     private final Lanes lanes;
-    final Moment asked = clocks.now();
+    final Moment began = clocks.now();
 
     /** For each batch, its entry as long as a read may find its copy. */
     private final List<@Nullable LogEntry> missing = new ArrayList<>();
@@ -158,7 +158,7 @@ public final class CopyReads {
      * place are stored at different times, so a page from before this lookup may lack some. Only
      * these batches stay missing, and a second call looks for them in fresh pages.
      */
-    CompletionStage<Void> find(Moment since) {
+    CompletionStage<Void> findInPagesSince(Moment since) {
       Set<Key> places = new LinkedHashSet<>();
       for (LogEntry batch : missing) {
         if (batch != null) {
@@ -180,17 +180,18 @@ public final class CopyReads {
 
     private void take(Map<Key, Page<StoredCopies>> arrived) {
       for (int i = 0; i < missing.size(); i++) {
-        LogEntry batch = missing.set(i, null);
+        LogEntry batch = missing.get(i);
+        missing.set(i, null);
         Page<StoredCopies> page = batch == null ? null : arrived.get(keyOf(batch));
         if (batch == null || page == null) {
           continue;
         }
         ByteBuffer copy = page.content().toCompletableFuture().join().find(batch);
         if (copy == null) {
-          missing.set(i, page.beganAfter(asked) ? null : batch);
+          missing.set(i, page.beganAfter(began) ? null : batch);
           continue;
         }
-        List<EventRow> rows = CopyFormat.decode(copy, batch);
+        List<EventRow> rows = CopyFormat.decode(copy, batch); // Null if removed or damaged.
         if (rows != null) {
           found.set(i, rows);
           used++;
@@ -213,7 +214,7 @@ public final class CopyReads {
         .exceptionally(failure -> Map.of())
         .thenApply(
             read -> {
-              count(read);
+              recordSizes(read);
               return keys.stream()
                   .collect(
                       Collectors.toMap(
@@ -222,7 +223,7 @@ public final class CopyReads {
             });
   }
 
-  private void count(Map<CopyPlace, StoredCopies> read) {
+  private void recordSizes(Map<CopyPlace, StoredCopies> read) {
     long copies = read.values().stream().mapToLong(StoredCopies::size).sum();
     if (copies > 0) {
       copyBytes = read.values().stream().mapToLong(StoredCopies::bytes).sum() / copies;

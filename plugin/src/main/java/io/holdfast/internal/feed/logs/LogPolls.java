@@ -66,10 +66,7 @@ final class LogPolls {
       return;
     }
     boolean isFull = startIfDue(Task.FULL_POLL, settings.hintedPollInterval());
-    if (!isFull
-        && logs.writers().living().stream()
-            .noneMatch(
-                writer -> logs.endOf(writer).isPresent() && logs.mayGrowWithoutHint(writer))) {
+    if (!isFull && logs.writers().living().stream().noneMatch(this::needsEachPoll)) {
       pollLater();
       return;
     }
@@ -85,6 +82,11 @@ final class LogPolls {
             });
   }
 
+  private boolean needsEachPoll(RegisteredWriter writer) {
+    boolean isNextRowAwaited = logs.endOf(writer).isPresent();
+    return isNextRowAwaited && logs.mayGrowWithoutHint(writer);
+  }
+
   private CompletionStage<Void> readLogs(boolean isFull) {
     boolean checksDeletions = isFull && startIfDue(Task.DELETIONS, DELETION_INTERVAL);
     List<CompletableFuture<?>> reads = new ArrayList<>();
@@ -98,7 +100,7 @@ final class LogPolls {
     }
     if (!resting.isEmpty() && startIfDue(Task.SAMPLE, SAMPLE_INTERVAL)) {
       RegisteredWriter writer = resting.get(Math.floorMod(samples++, resting.size()));
-      reads.add(read(writer, !isIdle(writer)));
+      reads.add(read(writer, /* checksDeletion= */ !isIdle(writer)));
     }
     return Stages.all(reads);
   }
@@ -108,11 +110,12 @@ final class LogPolls {
         && writer.lastHeartbeat().plus(IDLE_REPORT_AGE).isAfter(clocks.wall().instant());
   }
 
+  /** Reads the row that readers wait for. If the check finds it deleted, they wake up and fail. */
   private CompletableFuture<Void> read(RegisteredWriter writer, boolean checksDeletion) {
-    OptionalLong end = logs.endOf(writer);
-    return end.isEmpty()
+    OptionalLong awaitedRow = logs.endOf(writer);
+    return awaitedRow.isEmpty()
         ? completedFuture(null)
-        : logs.read(writer.id(), end.getAsLong(), /* isKnownStored= */ false)
+        : logs.read(writer.id(), awaitedRow.getAsLong(), /* isKnownStored= */ false)
             .<Void>thenCompose(
                 rows -> checksDeletion ? logs.forgetDeleted(writer.id()) : completedFuture(null))
             .toCompletableFuture();

@@ -37,18 +37,17 @@ import java.util.function.LongConsumer;
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
-   * The sizes to expect, judging by the previous page.
+   * The sizes to expect, judging by the previous page. An empty page halves {@code eventBytes}.
    *
    * @param eventBytes the average size of an event
-   * @param maxEvents falls after a page was cut. It is then twice the events that did fit. Streams
-   *     are read in parallel, but used in the order of the logs, so everything behind a cut is read
-   *     again
+   * @param maxEvents after a cut, only twice the events that did fit. Streams are read in parallel,
+   *     but used in the order of the logs, so everything behind a cut is read again
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
     static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);
 
-    Estimate after(List<WantedBatch> window, Window.Page page, Found found) {
-      long read = events(window) - events(page.rest());
+    Estimate after(List<WantedBatch> batches, Window.Page page, Found found) {
+      long read = events(batches) - events(page.rest());
       return new Estimate(
           1 + (page.events().isEmpty() ? eventBytes / 2 : page.bytes() / page.events().size()),
           page.rest().isEmpty() ? Math.max(maxEvents, 2 * read) : 2 * read,
@@ -59,7 +58,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   private final CopyReads copies;
   private final EntryReads streams;
   private final FeedFilter filter;
-  private final Moment began;
+  private final Moment readerBegan;
 
   @GuardedBy("this")
   private final Deque<WantedBatch> unread = new ArrayDeque<>();
@@ -74,7 +73,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     this.copies = copies;
     this.streams = streams;
     this.filter = filter;
-    this.began = began;
+    this.readerBegan = began;
   }
 
   /** Tells the listener how many deleted events each page has passed. */
@@ -83,6 +82,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   }
 
   synchronized void add(WantedRow row) {
+    // A read fetches all copies of a row, wanted or not. Its wanted batches share that cost.
     double copiesPerBatch = (double) copies.copiesOf(row) / row.parts().size();
     for (EntryPart part : row.parts()) {
       unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : copiesPerBatch));
@@ -104,34 +104,35 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   public synchronized Request<FeedRow> next() {
     long maxEvents = Math.min(estimate.maxEvents(), PageSize.BYTES / estimate.eventBytes());
     long maxCopies = copies.copiesAtOnce();
-    List<WantedBatch> window = new ArrayList<>();
+    List<WantedBatch> batches = new ArrayList<>();
     long events = 0;
-    double copied = 0;
+    double toFetch = 0;
     for (WantedBatch batch : unread) {
       events += batch.part().events();
-      if (!window.isEmpty() && (events > maxEvents || copied + batch.copies() > maxCopies)) {
+      if (!batches.isEmpty() && (events > maxEvents || toFetch + batch.copies() > maxCopies)) {
         break;
       }
-      copied += batch.copies();
-      window.add(batch);
+      toFetch += batch.copies();
+      batches.add(batch);
     }
-    String operation = EventPages.operation(window.get(0).part().entry().persistenceId());
-    if (copied > 0) {
+    String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
+    if (toFetch > 0) {
       return new Request<>(
           operation,
-          copies.need((long) copied, window.size()),
-          room -> withCopies(take(window), room));
+          copies.need((long) toFetch, batches.size()),
+          room -> withCopies(take(batches), room));
     }
-    Window ranges = new Window(window, List.of());
+    Window window = new Window(batches, /* copies= */ List.of());
     return new Request<>(
         operation,
-        streams.need(ranges.ranges(), estimate.largestRow()),
-        room -> read(take(window), ranges, room, /* heldByCopies= */ 0));
+        streams.need(window.ranges(), estimate.largestRow()),
+        room -> read(take(batches), window, room, /* heldByCopies= */ 0));
   }
 
   private CompletionStage<List<FeedRow>> withCopies(List<WantedBatch> batches, Reservation room) {
+    Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copies
-        .read(batches, Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max()), began)
+        .read(batches, lanes, readerBegan)
         .thenCompose(
             copied -> {
               Window window = new Window(batches, copied.batches());
@@ -139,7 +140,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
               Need rest = streams.need(window.ranges(), estimate.largestRow());
               return room.resize(new Need(held + rest.least(), held + rest.most()))
                   ? read(batches, window, room, held)
-                  : completedFuture(drop(batches, room));
+                  : completedFuture(retryFromStreams(batches, room));
             });
   }
 
@@ -147,14 +148,13 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   private CompletionStage<List<FeedRow>> read(
       List<WantedBatch> batches, Window window, Reservation room, long heldByCopies) {
     return streams
-        .read(window.ranges(), room.bytes() - heldByCopies, began)
+        .read(window.ranges(), room.bytes() - heldByCopies, readerBegan)
         .thenApply(
             found -> {
               Window.Page page = window.page(found.parts(), filter);
               estimate = estimate.after(batches, page, found);
-
               if (!room.resize(heldByCopies + found.heldBytes())) {
-                return drop(batches, room);
+                return retryFromStreams(batches, room);
               }
               putBack(page.rest());
               onDeleted.accept(page.deleted());
@@ -162,8 +162,8 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             });
   }
 
-  /** Gives up a page that does not fit. Reads of streams can be cut to any room. */
-  private List<FeedRow> drop(List<WantedBatch> batches, Reservation room) {
+  /** Queues the whole batches again, without their copies: only reads of streams fit any room. */
+  private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation room) {
     putBack(batches.stream().map(batch -> batch.inStreamFrom(0)).toList());
     room.resize(0);
     return List.of();

@@ -32,7 +32,7 @@ final class Window {
    */
   record Page(List<FeedRow> events, long bytes, List<WantedBatch> rest, long deleted) {}
 
-  private static final Part UNREAD = new Part(List.of(), 0, 0);
+  private static final Part UNREAD = new Part(List.of(), /* readTo= */ 0, /* deletedTo= */ 0);
 
   private final List<WantedBatch> batches;
   private final List<@Nullable List<EventRow>> copies;
@@ -41,7 +41,7 @@ final class Window {
   /** For each batch without a copy, the index of its range. */
   private final int[] rangeOf;
 
-  /** Takes the copies as {@code CopyReads.Copied#batches} has them, or an empty list for none. */
+  /** Takes for each batch its copy's events, or null. An empty list means that none has a copy. */
   Window(List<WantedBatch> batches, List<@Nullable List<EventRow>> copies) {
     this.batches = batches;
     this.copies = copies;
@@ -83,27 +83,27 @@ final class Window {
     int[] nextRowOfRange = new int[ranges.size()];
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
-      long lastSequenceNr = batch.part().entry().lastSequenceNr();
+      long first = batch.part().fromSequenceNr();
+      long last = batch.part().entry().lastSequenceNr();
       List<EventRow> copy = copyOf(i);
-      Part source =
-          copy != null
-              ? new Part(copy, lastSequenceNr, 0)
-              : rangeOf[i] < readOfRanges.size() ? readOfRanges.get(rangeOf[i]) : UNREAD;
+      Part source = UNREAD;
+      if (copy != null) {
+        source = new Part(copy, /* readTo= */ last, /* deletedTo= */ 0);
+      } else if (rangeOf[i] < readOfRanges.size()) {
+        source = readOfRanges.get(rangeOf[i]);
+      }
       int next = copy == null ? nextRowOfRange[rangeOf[i]] : 0;
-      for (;
-          next < source.rows().size() && source.rows().get(next).sequenceNr() <= lastSequenceNr;
-          next++) {
-        EventRow event = source.rows().get(next);
-        if (event.sequenceNr() >= batch.part().fromSequenceNr()
+      while (next < source.rows().size() && source.rows().get(next).sequenceNr() <= last) {
+        EventRow event = source.rows().get(next++);
+        if (event.sequenceNr() >= first
             && filter.includes(event.persistenceId(), event.type(), event.tags())) {
           events.add(new FeedRow(event, batch.row().offsetAfter(batch.part(), event.sequenceNr())));
           bytes += event.sizeInBytes();
         }
       }
-      deleted +=
-          Math.max(
-              0, Math.min(lastSequenceNr, source.deletedTo()) - batch.part().fromSequenceNr() + 1);
-      if (source.readTo() < lastSequenceNr) {
+      long lastDeleted = Math.min(last, source.deletedTo());
+      deleted += Math.max(0, lastDeleted - first + 1);
+      if (source.readTo() < last) {
         List<WantedBatch> rest = new ArrayList<>(batches.subList(i, batches.size()));
         rest.set(0, batch.inStreamFrom(source.readTo() + 1));
         return new Page(events, bytes, rest, deleted);

@@ -16,17 +16,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The builds that a subscription has had. Their order tells a rollback from a change on purpose: a
- * build or filter that comes back awaits the build that it replaces, and {@linkplain Selection
- * defers} events for it. A new one applies at once.
+ * The builds that a subscription has had. A new build applies at once. An earlier build or filter
+ * that comes back is a rollback, unless it <em>covers</em> the replaced build: gets and knows all
+ * its events. After a rollback, events that need the replaced build {@linkplain Selection wait}.
  *
  * <p>For example, A is deployed, then B with a new event type, and then A again. A came before B,
  * so B is <em>awaited</em>, and events of that type are parked. If an operator accepts the
  * rollback, the type is <em>abandoned</em>: handlers of typed streams skip it.
  *
- * <p>Abandoned types are one more entry of the order, {@code build-type-type}, because earlier
- * releases would drop a new field. The entry holds only for the build that it names: a node of such
- * a release may store another build, which brings a type back.
+ * <p>Earlier releases would drop a new field, so abandoned types are one more entry of the order:
+ * the hashes of the build and the types, joined by hyphens. It holds only for that build, because a
+ * node of such a release may store another build, which brings a type back.
  *
  * @param order hashes of builds and of filters, the latest last
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
@@ -35,8 +35,7 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
   /** Keeps the row small. It is enough for 50 builds. */
   private static final int MAX_ORDER = 100;
 
-  /** Follows the hash of the build, and separates the hashes of its abandoned types. */
-  private static final String WITHOUT = "-";
+  private static final String SEPARATOR = "-";
 
   public static BuildHistory beginningWith(Build first) {
     return new BuildHistory(hashes(first), List.of());
@@ -64,27 +63,28 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
       hashes(next).forEach(nextOrder::remove);
     }
     nextOrder.addAll(hashes(next));
-    return new BuildHistory(entries(nextOrder, next, abandonedBy(stored).stream()), stillAwaited);
+    List<String> entries = withAbandoned(nextOrder, next, abandonedBy(stored).stream());
+    return new BuildHistory(entries, stillAwaited);
   }
 
-  /** The hashes in an order, and then the abandoned types that the build does not know. */
-  private static List<String> entries(Set<String> order, Build build, Stream<String> abandoned) {
+  /** Replaces the entry of abandoned types by one with those types that the build does not know. */
+  private static List<String> withAbandoned(Set<String> order, Build build, Stream<String> types) {
     List<String> nextOrder = new ArrayList<>(order);
-    nextOrder.removeIf(entry -> entry.contains(WITHOUT));
-    List<String> types =
-        abandoned.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
-    if (!types.isEmpty()) {
-      nextOrder.add(build.shortId() + WITHOUT + String.join(WITHOUT, types));
+    nextOrder.removeIf(entry -> entry.contains(SEPARATOR));
+    List<String> abandoned =
+        types.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
+    if (!abandoned.isEmpty()) {
+      nextOrder.add(build.shortId() + SEPARATOR + String.join(SEPARATOR, abandoned));
     }
     return nextOrder.stream().skip(Math.max(0, nextOrder.size() - MAX_ORDER)).toList();
   }
 
   /** The hashes of the types that only the builds of accepted rollbacks knew. */
   Set<String> abandonedBy(Build build) {
-    String start = build.shortId() + WITHOUT;
+    String start = build.shortId() + SEPARATOR;
     return order.stream()
         .filter(entry -> entry.startsWith(start))
-        .flatMap(entry -> Arrays.stream(entry.split(WITHOUT, -1)).skip(1))
+        .flatMap(entry -> Arrays.stream(entry.split(SEPARATOR, -1)).skip(1))
         .collect(Collectors.toSet());
   }
 
@@ -103,8 +103,8 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     hashes(stored).forEach(nextOrder::remove);
     nextOrder.addAll(hashes(stored));
     Stream<String> types = awaited.stream().flatMap(build -> build.types().stream());
-    return new BuildHistory(
-        entries(nextOrder, stored, Stream.concat(abandonedBy(stored).stream(), types)), List.of());
+    Stream<String> abandoned = Stream.concat(abandonedBy(stored).stream(), types);
+    return new BuildHistory(withAbandoned(nextOrder, stored, abandoned), List.of());
   }
 
   /** Stops awaiting builds. Fails with an {@link IllegalArgumentException} if none is awaited. */
@@ -121,7 +121,7 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
       throw new IllegalArgumentException(
           "there is no rollback to accept: it is accepted already, or the old build has not taken over yet. That happens when the last new node has left");
     }
-    UUID token = SubscriptionStore.newOwner();
+    UUID token = SubscriptionStore.newOwner(); // Makes concurrent conditional writes fail.
     BuildHistory history = stored.lineage().accepting(stored.build());
     return new Build.Stored(
         stored.build(), stored.node(), stored.phase(), token, history, stored.hasLedger());

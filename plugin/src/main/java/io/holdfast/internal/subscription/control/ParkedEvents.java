@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parked events of a subscription: lists them, and passes them to the handler again. An event
- * is replayed only with the {@link ReplayLease}, if its instance has passed it, and if it is still
- * parked just before.
+ * Lists the parked events of a subscription, and gives them to the handler again. A replay holds
+ * the {@link ReplayLease}, and takes only events that are still parked, and that lie before their
+ * instance's offset.
  */
 record ParkedEvents(LocalSubscription local) {
 
@@ -29,10 +29,11 @@ record ParkedEvents(LocalSubscription local) {
     return replayWithLease(events, /* retries= */ false);
   }
 
-  /** Replays for an instance. Under {@code parkStream}, each event gets all its attempts. */
+  /** The automatic replay of an instance. Under {@code parkStream}, a failed event is retried. */
   CompletionStage<ReplayedEvents> replayDue(List<ParkedEvent> events) {
     FailurePolicy policy = local.handling().policy();
-    return replayWithLease(events, policy.keepsOrder() && policy.maxParked() > 0);
+    boolean isParkStream = policy.keepsOrder() && policy.maxParked() > 0;
+    return replayWithLease(events, /* retries= */ isParkStream);
   }
 
   private CompletionStage<ReplayedEvents> replayWithLease(

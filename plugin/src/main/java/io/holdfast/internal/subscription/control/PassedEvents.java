@@ -41,7 +41,7 @@ final class PassedEvents {
 
   private final LocalSubscription local;
   private final Clocks clocks;
-  private final Moment began;
+  private final Moment replayBegan;
 
   /** The time in which an instance stores its offset after it has parked an event. */
   private final Duration maxReportDelay;
@@ -49,17 +49,17 @@ final class PassedEvents {
   PassedEvents(LocalSubscription local) {
     this.local = local;
     this.clocks = local.clocks();
-    this.began = clocks.now();
+    this.replayBegan = clocks.now();
     this.maxReportDelay = local.settings().heartbeatInterval().multipliedBy(3);
   }
 
   /** The passed ones, in order. For a newly parked event, waits until the offset is stored. */
   CompletionStage<List<ParkedEvent>> among(List<ParkedEvent> events) {
     Polling polling = new Polling(clocks, PAUSES, maxReportDelay, Runnable::run);
-    Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> look =
+    Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> findAhead =
         () -> local.read().thenCompose(definition -> ahead(definition, events));
     return polling
-        .until(began, look, this::isStable)
+        .until(replayBegan, findAhead, this::isStable)
         .thenApply(
             found -> {
               Set<ParkedEvent> ahead =
@@ -72,13 +72,12 @@ final class PassedEvents {
   /** Whether no instance is about to store an offset after one of these events. */
   private boolean isStable(Optional<Set<ParkedEvent>> ahead) {
     Instant recently = clocks.wall().instant().minus(maxReportDelay);
-    return local.isClosed()
-        || (ahead.isPresent()
-            && (local.definition().paused()
-                || ahead.get().stream().noneMatch(event -> event.parkedAt().isAfter(recently))));
+    boolean noneIsNew =
+        ahead.orElse(Set.of()).stream().noneMatch(event -> event.parkedAt().isAfter(recently));
+    return local.isClosed() || (ahead.isPresent() && (local.definition().paused() || noneIsNew));
   }
 
-  /** The events that are not passed; empty while the offsets are handed over. */
+  /** The events that are not passed. There is no set during a handover: offsets are unknown. */
   private CompletionStage<Optional<Set<ParkedEvent>>> ahead(
       Subscription definition, List<ParkedEvent> events) {
     Map<Integer, List<ParkedEvent>> byInstance =
@@ -117,26 +116,26 @@ final class PassedEvents {
       FeedOffset offset,
       List<ParkedEvent> events,
       Set<ParkedEvent> ahead) {
-    Set<ParkedEvent> missing = new HashSet<>(events);
-    missing.removeIf(event -> PassedOffsets.hasPassed(offset, event));
-    if (missing.isEmpty()) {
+    Set<ParkedEvent> sought = new HashSet<>(events);
+    sought.removeIf(event -> PassedOffsets.hasPassed(offset, event));
+    if (sought.isEmpty()) {
       return completedFuture(null);
     }
-    Map<String, List<ParkedEvent>> doubtful =
-        missing.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
+    Map<String, List<ParkedEvent>> byStream =
+        sought.stream().collect(Collectors.groupingBy(ParkedEvent::streamId));
     IntSummaryStatistics slices =
-        doubtful.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
+        byStream.keySet().stream().mapToInt(FeedFilter::sliceOf).summaryStatistics();
     return new RangeReads(
             local, local.selection(definition), new SliceRange(slices.getMin(), slices.getMax()))
         .scan(
             offset,
             delivery -> {
-              for (ParkedEvent event : doubtful.getOrDefault(delivery.streamId(), List.of())) {
-                if (delivery.isParkedAs(event) && missing.remove(event)) {
+              for (ParkedEvent event : byStream.getOrDefault(delivery.streamId(), List.of())) {
+                if (delivery.isParkedAs(event) && sought.remove(event)) {
                   ahead.add(event);
                 }
               }
-              return !missing.isEmpty();
+              return !sought.isEmpty(); // Whether to scan on. An event that never comes is passed.
             });
   }
 }

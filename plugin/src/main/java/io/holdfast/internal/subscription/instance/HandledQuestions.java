@@ -58,9 +58,9 @@ final class HandledQuestions {
   private static final class Waiter {
     final AwaitedEvents events;
     final Consumer<HandledAnswer> reply;
-    EventLoop.Timer end = () -> {};
+    EventLoop.Timer timeout = () -> {};
     boolean isDone;
-    boolean wasSoughtAhead;
+    boolean isKnownAhead;
 
     Waiter(AwaitedEvents events, Consumer<HandledAnswer> reply) {
       this.events = events;
@@ -80,10 +80,10 @@ final class HandledQuestions {
   /** The last event of which a part was parked. Other parts may follow. */
   private @Nullable Delivery lastParked;
 
-  /** How often the instance has lost its place. An answer counts only if this has not changed. */
-  private int placeLosses;
+  /** Counts the calls of {@link #doubt}. A read's result is used only if none came meanwhile. */
+  private int doubts;
 
-  private boolean knowsPlace;
+  private boolean knowsOffset;
 
   /** Whether the events ahead are being read, or will be after a pause. */
   private boolean isReadingAhead;
@@ -105,18 +105,18 @@ final class HandledQuestions {
 
   /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
   void doubt() {
-    placeLosses++;
-    knowsPlace = false;
+    doubts++;
+    knowsOffset = false;
     passed.clear();
   }
 
-  /** The instance knows its place. */
+  /** The instance knows from which offset it continues, so answers are possible again. */
   void begin() {
-    knowsPlace = true;
+    knowsOffset = true;
     UUID generation = progress.get().generation();
-    // Such a caller may know of a reset that this instance has not noticed yet. It asks again.
+    // A caller with another generation may know of a reset that is unnoticed here. It asks again.
     waiters().stream().filter(waiter -> !waiter.events.mayBeIn(generation)).forEach(this::finish);
-    waiters().forEach(waiter -> waiter.wasSoughtAhead = false);
+    waiters().forEach(waiter -> waiter.isKnownAhead = false);
     readAheadAfter(Duration.ZERO);
   }
 
@@ -139,7 +139,7 @@ final class HandledQuestions {
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     Waiter waiter = new Waiter(events, reply);
-    waiter.end = loop.after(waitTime, () -> unlist(waiter));
+    waiter.timeout = loop.after(waitTime, () -> removeFromWaiting(waiter));
     waiting.computeIfAbsent(events.streamId(), added -> new ArrayList<>()).add(waiter);
   }
 
@@ -154,11 +154,11 @@ final class HandledQuestions {
 
   private void finish(Waiter waiter) {
     waiter.isDone = true;
-    waiter.end.cancel();
-    unlist(waiter);
+    waiter.timeout.cancel();
+    removeFromWaiting(waiter);
   }
 
-  private void unlist(Waiter waiter) {
+  private void removeFromWaiting(Waiter waiter) {
     waiting.computeIfPresent(
         waiter.events.streamId(),
         (streamId, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
@@ -169,7 +169,7 @@ final class HandledQuestions {
     if (isParked) {
       lastParked = event;
     }
-    if (!event.last() || !knowsPlace) {
+    if (!event.last() || !knowsOffset) {
       return;
     }
     boolean isPartParked = lastParked != null && event.isPartOf(lastParked);
@@ -183,17 +183,16 @@ final class HandledQuestions {
     }
   }
 
-  /** Answers for events that are passed, unless the store has lost them since. */
+  /** Answers for passed events, after reading the stored position: a restore may have undone it. */
   private void answer(AwaitedEvents events, Consumer<HandledAnswer> reply) {
-    int before = placeLosses;
+    int doubtsBefore = doubts;
     loop.whenComplete(
         session.current(progress.get().offset()),
         (position, failure) -> {
           if (position == null) {
-            reply.accept(
-                new HandledAnswer.Behind(
-                    State.RETRYING, FailureText.of(requireNonNull(failure)), null));
-          } else if (position.isEmpty() || before != placeLosses) {
+            String error = FailureText.of(requireNonNull(failure));
+            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
+          } else if (position.isEmpty() || doubtsBefore != doubts) { // Empty if others changed it.
             addWaiter(events, local.settings().heartbeatInterval(), reply);
             readAheadAfter(local.settings().pollInterval());
           } else {
@@ -205,9 +204,9 @@ final class HandledQuestions {
   }
 
   /**
-   * Without an answer, the caller asks again.
+   * Tells handled events from parked ones. If that fails, the caller gets no reply, and asks again.
    *
-   * @param isListed whether the store has one of the events as parked. Its row may be missing
+   * @param isListed whether the stored position lists one of them as parked. Its row may be missing
    */
   private void answerWhetherParked(
       AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
@@ -215,11 +214,11 @@ final class HandledQuestions {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
-    int before = placeLosses;
+    int doubtsBefore = doubts;
     loop.whenComplete(
         rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion()),
         (parked, failure) -> {
-          if (parked == null || before != placeLosses) {
+          if (parked == null || doubtsBefore != doubts) {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
           } else if (!parked.isEmpty()) {
             answerForQueue(parked.get(0), reply);
@@ -232,8 +231,9 @@ final class HandledQuestions {
 
   /** Answers "parked" only if the queue needs an operator or a deployment; otherwise "behind". */
   private void answerForQueue(ParkedEvent row, Consumer<HandledAnswer> reply) {
+    boolean mayWaitBehindAnother = row.attempts() == 0 && local.build().keepsOrder();
     CompletionStage<List<ParkedEvent>> queue =
-        row.attempts() == 0 && local.build().keepsOrder()
+        mayWaitBehindAnother
             ? rows.ofStream(row.streamId(), 1, row.version())
             : completedFuture(List.of(row));
     queue.thenAccept(
@@ -245,9 +245,8 @@ final class HandledQuestions {
                 if (reason != null && !WaitReason.endsByItself(reason)) {
                   reply.accept(new HandledAnswer.Parked(row.version(), row.error()));
                 } else if (ParkedRows.isRetried(first)) {
-                  reply.accept(
-                      new HandledAnswer.Behind(
-                          State.RETRYING, local.retries().describe(first), null));
+                  String error = local.retries().describe(first);
+                  reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
                 } else {
                   reply.accept(new HandledAnswer.Behind(progress.get().state(), row.error(), null));
                 }
@@ -272,11 +271,11 @@ final class HandledQuestions {
       isReadingAhead = false;
       return;
     }
-    if (!knowsPlace) {
+    if (!knowsOffset) {
       answerFromAhead(waiters, null);
       return;
     }
-    int before = placeLosses;
+    int doubtsBefore = doubts;
     loop.whenComplete(
         completedFuture(progress.get().offset()).thenCompose(eventsAfter),
         (found, failure) -> {
@@ -284,7 +283,7 @@ final class HandledQuestions {
             LOG.debug("Cannot read the events ahead: {}", failure.toString());
           }
           answerFromAhead(
-              waiters, found != null && before == placeLosses ? found.orElse(null) : null);
+              waiters, found != null && doubtsBefore == doubts ? found.orElse(null) : null);
         });
   }
 
@@ -301,17 +300,17 @@ final class HandledQuestions {
         answer(events, waiter.reply);
         hasAnswered = true;
       } else {
-        waiter.wasSoughtAhead = ahead != null;
-        reportTo(waiter, ahead);
+        waiter.isKnownAhead = ahead != null;
+        replyBehind(waiter, ahead);
       }
     }
     isReadingAhead = false;
-    if (knowsPlace && waiters().stream().anyMatch(one -> !one.wasSoughtAhead)) {
+    if (knowsOffset && waiters().stream().anyMatch(one -> !one.isKnownAhead)) {
       readAheadAfter(hasAnswered ? PAUSE : local.settings().pollInterval());
     }
   }
 
-  private void reportTo(Waiter waiter, @Nullable EventsAhead ahead) {
+  private void replyBehind(Waiter waiter, @Nullable EventsAhead ahead) {
     InstanceProgress now = progress.get();
     if (now.state() != State.UNKNOWN) {
       waiter.reply.accept(
@@ -326,10 +325,7 @@ final class HandledQuestions {
   private static final class PassedVersions {
     private static final int MAX_STREAMS = 10_000;
 
-    /**
-     * @param from from this version on, no event is parked; above {@code to} if the last one is
-     * @param to the highest version that was passed
-     */
+    /** All versions up to {@code to} are passed. Those from {@code from} on are not parked. */
     private record Range(long from, long to) {}
 
     private final Map<String, Range> ranges = new RecentEntries<>(MAX_STREAMS);
@@ -339,13 +335,13 @@ final class HandledQuestions {
      * that are known may have been parked before the instance started, so only the next version
      * extends a range.
      */
-    void add(String streamId, long version, boolean isParked) {
+    void add(String streamId, long version, boolean mayBeParked) {
       Range before = ranges.get(streamId);
       if (before == null) {
-        ranges.put(streamId, new Range(isParked ? version + 1 : version, version));
+        ranges.put(streamId, new Range(mayBeParked ? version + 1 : version, version));
       } else if (version > before.to) {
         long from = version == before.to + 1 ? before.from : version;
-        ranges.put(streamId, new Range(isParked ? version + 1 : from, version));
+        ranges.put(streamId, new Range(mayBeParked ? version + 1 : from, version));
       }
     }
 
