@@ -18,23 +18,21 @@ import org.apache.pekko.actor.setup.Setup;
  * }</pre>
  *
  * <p>The application closes the session, after the actor system has ended. {@code
- * docs/configuration.md} says which options of the session matter to Holdfast.
+ * docs/operations/configuration.md} says which options of the session matter to Holdfast.
  */
 public final class SessionSetup extends Setup {
   private final CqlSession session;
 
-  /**
-   * @param session is open
-   */
+  /** The session must be open. */
   public SessionSetup(CqlSession session) {
     this.session = requireNonNull(session, "session");
   }
 
   /**
-   * A new builder, to use instead of {@link CqlSession#builder}. Its sessions keep their connection
-   * when Cassandra answers a conditional write with a timeout. With protocol 5, the driver's own
-   * sessions close it, and fail all requests on it. They also send an event and its log entry in
-   * one packet. Nothing else differs.
+   * A new builder, to use instead of {@link CqlSession#builder}. Its sessions differ in only two
+   * ways. They send an event and its log entry in one packet. And they keep their connection when
+   * Cassandra answers a conditional write with a timeout; with protocol 5, the driver's own
+   * sessions close it, and fail all requests on it.
    */
   public static CqlSessionBuilder sessionBuilder() {
     return new DriverSessions(/* isOwn= */ false);

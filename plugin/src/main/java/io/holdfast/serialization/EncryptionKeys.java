@@ -16,8 +16,8 @@ import javax.crypto.SecretKey;
 public interface EncryptionKeys {
   /**
    * The id of the key for encrypting a payload. It must be the same when an append is retried. An
-   * id must never be reused for another key, and must not begin with {@code subject:}, as those of
-   * the keys do that Holdfast keeps.
+   * id must never be reused for another key, and must not begin with {@code subject:}, which is the
+   * prefix of the keys that Holdfast keeps.
    *
    * @param type the event's logical type name
    * @return empty to store this payload unencrypted

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
 
-/** MySQL. It has no limit for idle transactions, but that for idle sessions does the same. */
+/**
+ * MySQL. The server must end the transaction of a silent node, but has no timeout for idle
+ * transactions. So this dialect sets the timeout for idle sessions, which has the same effect.
+ */
 final class MySqlDialect extends InnoDbDialect {
   private final long beganNanos = System.nanoTime();
 
@@ -21,24 +24,33 @@ final class MySqlDialect extends InnoDbDialect {
     execute("SET innodb_lock_wait_timeout = 1, lock_wait_timeout = 1");
   }
 
+  /** All waits for row locks on the server. If the count is unchanged, no statement has waited. */
   @Override
   long unpreventedLockWaits() throws SQLException {
     return status(connection(), "Innodb_row_lock_waits");
   }
 
   /**
-   * The server does not notice a closed connection while it runs a statement. After a fail-over or
-   * a restart, another session may have the same number.
+   * Closes the connection, and kills its session from another one, because the server does not
+   * notice a closed connection while it runs a statement. After a failover or a restart, another
+   * session may have the same id, so nothing is killed then.
    */
   @Override
   void abort(Connection own, DataSource others) throws SQLException {
-    free(own);
+    free(own); // First, so that the pool has room for the other connection.
     try (Connection other = others.getConnection()) {
-      long uptime = status(other, "Uptime");
-      if (uptime >= Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds()
-          && run(other, "SELECT " + SERVER).equals(List.of(session().server()))) {
+      if (!hasServerRestarted(other) && reachesSameServer(other)) {
         run(other, "KILL " + session().id());
       }
     }
+  }
+
+  private boolean hasServerRestarted(Connection other) throws SQLException {
+    long uptimeSeconds = status(other, "Uptime");
+    return uptimeSeconds < Duration.ofNanos(System.nanoTime() - beganNanos).toSeconds();
+  }
+
+  private boolean reachesSameServer(Connection other) throws SQLException {
+    return run(other, "SELECT " + SERVER).equals(List.of(session().server()));
   }
 }

@@ -12,14 +12,15 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last handled versions of the streams of one instance, for one transaction at a time.
+ * The last handled versions of the streams of one instance, for one transaction at a time. These
+ * streams are the instance's <em>share</em>.
  *
  * <p>Reading and writing a row for each stream would cost as much as many handlers do. So a
  * transaction packs its versions into one row of {@code holdfast_batches}, and the instance
  * remembers them. It trusts its memory only if the rows that may have its streams are exactly those
  * that it wrote; a rollback, a restore, and a transaction of anybody else all change that.
- * Otherwise it moves the rows' versions to {@code holdfast_streams}, and begins anew. It also moves
- * them when they become too many.
+ * Otherwise it <em>unpacks</em> the rows: it moves their versions to {@code holdfast_streams},
+ * which has a row for each stream, and begins anew. It also unpacks when they become too many.
  *
  * <p>{@link Effects} uses the versions to skip events that the feed repeats. An example:
  *
@@ -29,21 +30,24 @@ import org.jspecify.annotations.Nullable;
  *       matches the memory, so version 6 of stream a needs no query.
  *   <li>It stores row 73 ({@code a 7}), but is rolled back. The memory now wrongly says 7.
  *   <li>The next summary does not match the 3 remembered rows. So the memory is dropped, and the
- *       rows are <em>unpacked</em>: {@code holdfast_streams} gets a = 6 and b = 2.
+ *       rows are unpacked: {@code holdfast_streams} gets a = 6 and b = 2.
  * </ol>
+ *
+ * <p>At the isolation level "serializable", reading the summary would conflict with other read
+ * models. There a transaction checks the memory with {@link #haveRoomFor} and {@link #areCurrent}.
  */
 final class Versions {
   private static final int MAX_ROWS = 100;
 
-  /** Bounds the memory of all instances together, and the time of a move. */
+  /** Bounds the memory of all instances together, and the time that unpacking takes. */
   private static final int MAX_STREAMS = 20_000;
 
   private final Ledger.Share share;
 
-  /** The versions that this instance has stored, in either table. */
+  /** The versions that this instance has stored, in either table, by stream id. */
   private final Map<String, Long> known = new HashMap<>();
 
-  /** Those that are only in {@code holdfast_batches}, by the keys of streams. */
+  /** Those that are only in {@code holdfast_batches}, by the stream's {@link LedgerSchema#key}. */
   private final Map<String, Long> packed = new HashMap<>();
 
   /** Random, so that others' rows have other ids; 62 bits, so that counting up cannot overflow. */
@@ -75,6 +79,7 @@ final class Versions {
     Map<String, Long> moved = new HashMap<>();
     for (String batch : ledger.takeBatches(share)) {
       for (String line : batch.lines().toList()) {
+        // A line has a stream's key, a space, and its version.
         int gap = line.indexOf(' ');
         moved.merge(line.substring(0, gap), Long.parseLong(line.substring(gap + 1)), Math::max);
       }
@@ -83,7 +88,10 @@ final class Versions {
     return new Versions(share);
   }
 
-  /** Whether a transaction that reads no summary can use them, if {@link #areCurrent}. */
+  /**
+   * Whether a transaction of a share can go on without a summary: there is a packed row for {@link
+   * #areCurrent} to look for, and no unpacking is due.
+   */
   boolean haveRoomFor(Ledger.Share wanted) {
     return share.equals(wanted) && rows > 0 && !isFull();
   }
@@ -137,6 +145,7 @@ final class Versions {
     return found;
   }
 
+  /** Packs versions, given by stream id, into one new row, and remembers them. */
   void store(Ledger ledger, Map<String, Long> versions) throws SQLException {
     StringBuilder batch = new StringBuilder();
     versions.forEach(

@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the states together
  */
 public final class SeveralStreams<S> {
-  private final CommandService<?, ?, ?> service;
+  private final CommandService<?, ?, ?> service; // that of the first stream
   private final Set<String> ids;
-  private final Supplier<Scope<S>> begin;
+  private final Supplier<Scope<S>> newScope; // A scope folds the states for one decision.
 
-  SeveralStreams(CommandService<?, ?, ?> service, Set<String> ids, Supplier<Scope<S>> begin) {
+  SeveralStreams(CommandService<?, ?, ?> service, Set<String> ids, Supplier<Scope<S>> newScope) {
     this.service = service;
     this.ids = ids;
-    this.begin = begin;
+    this.newScope = newScope;
   }
 
   /** Whether these may be the same store, with its serializer and its keys, or views of it. */
@@ -54,11 +54,11 @@ public final class SeveralStreams<S> {
   boolean hasStoreOf(SeveralStreams<?> others) {
     Streams these = StoreView.of(service.store).streams();
     Streams those = StoreView.of(others.service.store).streams();
-    return these == null || those == null || these == those;
+    return these == null || those == null || these == those; // null: an application's wrapper
   }
 
   <R> SeveralStreams<R> map(Function<S, R> convert) {
-    return new SeveralStreams<>(service, ids, () -> begin.get().map(convert));
+    return new SeveralStreams<>(service, ids, () -> newScope.get().map(convert));
   }
 
   /**
@@ -79,7 +79,8 @@ public final class SeveralStreams<S> {
             "a decision names stream '%s' twice; each stream has one state".formatted(id));
       }
     }
-    return new SeveralStreams<>(service, all, () -> begin.get().and(others.begin.get(), join));
+    return new SeveralStreams<>(
+        service, all, () -> newScope.get().and(others.newScope.get(), join));
   }
 
   /** Decides on events without metadata; see the other {@code decide}. */
@@ -107,6 +108,7 @@ public final class SeveralStreams<S> {
     return start(decision, null, metadata, Command.Reply.throwing(DecidedAll::new));
   }
 
+  /** Handles a decision alone, outside the services' queues. A command's id becomes a tag. */
   <R> CompletionStage<R> start(
       Function<S, Map<String, ? extends List<?>>> decision,
       @Nullable String commandId,
@@ -116,7 +118,7 @@ public final class SeveralStreams<S> {
       String tag = commandId == null ? null : CommandIds.tag(ids.iterator().next(), commandId);
       Handling.alone(
           new Command<>(service, StoreView.of(service.store), decision, tag, metadata, reply),
-          begin);
+          newScope);
     } catch (Throwable thrown) {
       reply.fail(thrown);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The serializer of {@link ActorStreams}. Pekko deserializes their events. It writes JSON for those
- * who publish them.
+ * The serializer of the read-only {@link ActorStreams}. It only writes payloads as JSON, for code
+ * that publishes events. It never reads, because Pekko deserializes the events of actors.
  */
 final class ActorPayloads implements EventSerializer {
   private final EventSerializer json = JsonEventSerializer.create();

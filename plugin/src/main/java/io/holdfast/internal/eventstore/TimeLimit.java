@@ -15,21 +15,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a view of the store gives to each call.
+ * The timeout of each call, as {@code EventStore.withTimeout} sets it.
  *
  * @param limit {@code null} if only the settings limit a call
  */
 record TimeLimit(Clocks clocks, @Nullable Duration limit) {
-  /** The answer to a query, which changes nothing. */
-  <T> CompletionStage<T> answered(String streamId, Supplier<CompletionStage<T>> question) {
-    return limited(streamId, checked(question), UnavailableException::new);
+  /** Runs a query. It changes nothing, so a timeout means "unavailable", not "unknown". */
+  <T> CompletionStage<T> answered(String streamId, Supplier<CompletionStage<T>> query) {
+    CompletionStage<T> answerOrRejection = checked(query);
+    return limited(streamId, answerOrRejection, UnavailableException::new);
   }
 
-  /** Fails a stage that is not complete in time, with {@code late(streamId, message)}. */
+  /** Fails a stage that is not complete in time, with {@code error(streamId, message)}. */
   <T> CompletionStage<T> limited(
       String streamId,
       CompletionStage<T> stage,
-      BiFunction<String, String, EventStoreException> late) {
+      BiFunction<String, String, EventStoreException> error) {
     if (limit != null) {
       long limitMillis = TimeUnit.MILLISECONDS.convert(limit);
       clocks.onTimeout(
@@ -39,7 +40,7 @@ record TimeLimit(Clocks clocks, @Nullable Duration limit) {
             String message =
                 String.format(
                     Locale.ROOT, "stream '%s' gave no answer within %,d ms", streamId, limitMillis);
-            stage.toCompletableFuture().completeExceptionally(late.apply(streamId, message));
+            stage.toCompletableFuture().completeExceptionally(error.apply(streamId, message));
           });
     }
     return stage;

@@ -77,7 +77,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Map<String, Report> reports = new HashMap<>();
 
   /** The suspects whose streams have had stand-ins. */
-  private final Set<String> replaced = new HashSet<>();
+  private final Set<String> failedOver = new HashSet<>();
 
   private @Nullable CompletableFuture<Void> connecting;
   private boolean hasEverDoubtedShards;
@@ -109,16 +109,16 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   private void onTick(long now) {
     ping();
-    observe(now);
+    updateMembership(now);
     if (ticks++ % TICKS_PER_SECOND == 0) {
       findPeers();
     }
     failover.setStrangers(membership.members().size() > peers.ids().size());
     if (peers.ids().size() > 1) {
-      peers.unready().forEach(this::ask);
+      peers.unready().forEach(this::askForReport); // The question makes them connect to Cassandra.
     }
     if (isFailingOver()) {
-      RoutingRule.voters(view()).forEach(this::ask);
+      RoutingRule.voters(view()).forEach(this::askForReport);
       if (membership.suspects().isEmpty()) {
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
@@ -140,36 +140,36 @@ final class FailoverActor extends AbstractActorWithTimers {
     return new View(membership.members(), membership.suspects(), peers.ids(), reports);
   }
 
-  private void observe(long now) {
+  private void updateMembership(long now) {
     Set<String> before = membership.suspects();
-    membership.update(now).forEach(this::forget);
+    membership.update(now).forEach(this::onMemberRemoved);
     if (!before.equals(membership.suspects())) {
       reports.clear();
       for (String id : before) {
-        if (!membership.suspects().contains(id) && replaced.remove(id)) {
-          membership.returned(id, now);
+        if (!membership.suspects().contains(id) && failedOver.remove(id)) {
+          membership.returned(id, now); // Repeated returns delay the member's next failover.
         }
       }
     }
   }
 
-  private void forget(String id, boolean hasLeftInOrder) {
+  private void onMemberRemoved(String id, boolean hasLeftInOrder) {
     if (id.equals(self)) {
       return;
     }
     // A member that restarts quickly may be removed before anybody suspects it.
     if (!hasLeftInOrder && peers.ids().contains(id)) {
       doubtAllShards();
-      failover.requests().doubt(request -> true);
+      failover.requests().doubt(request -> true); // All may be lost: retryRerouted fails them.
     }
     peers.remove(id);
-    replaced.remove(id);
+    failedOver.remove(id);
   }
 
   /** Distrusts Cluster Sharding for each shard, until a probe gets through to it. */
   private void doubtAllShards() {
-    if (probes.unconfirmed().isEmpty() && membership.suspects().isEmpty()) {
-      reports.clear();
+    if (!isFailingOver()) {
+      reports.clear(); // They are of an earlier failover.
     }
     hasEverDoubtedShards = true;
     probes.doubtAll();
@@ -188,23 +188,21 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   private void onIdentity(ActorIdentity identity) {
     String id = (String) identity.correlationId();
-    identity
-        .getActorRef()
-        .ifPresent(
-            actor -> {
-              pings.answered(id);
-              addPeer(id, actor);
-            });
+    ActorRef actor = identity.getActorRef().orElse(null);
+    if (actor != null) {
+      pings.answered(id);
+      addPeer(id, actor);
+    }
   }
 
   private void addPeer(String id, ActorRef actor) {
     boolean isMember = membership.members().stream().anyMatch(node -> node.id().equals(id));
     if (isMember && peers.add(id, actor)) {
-      ask(id);
+      askForReport(id);
     }
   }
 
-  private void ask(String id) {
+  private void askForReport(String id) {
     peers.tell(id, new Ask(self));
   }
 
@@ -212,10 +210,10 @@ final class FailoverActor extends AbstractActorWithTimers {
     long now = System.nanoTime();
     ActorRef asker = getSender();
     ActorRef me = getSelf();
-    observe(now);
+    updateMembership(now);
     addPeer(ask.from(), asker);
     List<String> reached = membership.reached();
-    boolean isReady = isConnected();
+    boolean isReady = pollConnection();
     boolean canStandIn =
         isReady
             && (failover.role.isEmpty() || cluster.getSelfRoles().contains(failover.role))
@@ -241,7 +239,8 @@ final class FailoverActor extends AbstractActorWithTimers {
     return shards;
   }
 
-  private boolean isConnected() {
+  /** Whether this node is connected to Cassandra. If not, it begins to connect, or tries again. */
+  private boolean pollConnection() {
     if (connecting == null || connecting.isCompletedExceptionally()) {
       connecting = connect.get().toCompletableFuture();
     }
@@ -258,8 +257,11 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (report.isDiverting() && !hasEverDoubtedShards) {
       doubtAllShards(); // This node has joined after the loss.
     }
-    if (isFailingOver() && !report.equals(reports.put(report.from(), report))) {
-      updateRoutes();
+    if (isFailingOver()) {
+      Report previous = reports.put(report.from(), report);
+      if (!report.equals(previous)) {
+        updateRoutes();
+      }
     }
   }
 
@@ -274,10 +276,11 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (decision instanceof Divert divert) {
       if (!membership.suspects().isEmpty()) {
         doubtAllShards();
-        membership.suspects().stream().filter(replaced::add).forEach(this::publish);
+        membership.suspects().stream().filter(failedOver::add).forEach(this::publish);
       }
       failover.route(divert.routes(probes.unconfirmed()));
     } else if (decision == All.UNDECIDED) {
+      // Reports are missing. Keep the routes, except for shards whose probes got through.
       Map<String, Route> kept = new HashMap<>(failover.routes());
       kept.keySet().retainAll(probes.unconfirmed());
       failover.route(kept);
@@ -287,7 +290,8 @@ final class FailoverActor extends AbstractActorWithTimers {
       }
       failover.route(Map.of());
     }
-    if (local.setCutOff(decision == All.CUT_OFF)) {
+    boolean isNewlyCutOff = local.setCutOff(decision == All.CUT_OFF);
+    if (isNewlyCutOff) {
       LOG.warn(
           "This node cannot reach {}: it serves its streams until they take them",
           membership.suspects());
@@ -302,7 +306,7 @@ final class FailoverActor extends AbstractActorWithTimers {
         .publish(new StreamsFailedOver(AddressFromURIString.parse(Node.addressOf(id))));
   }
 
-  /** Fails the attempts whose routes have changed, so that their callers retry them. */
+  /** Fails the attempts that are rerouted or may be lost, so that their callers retry them. */
   private void retryRerouted() {
     long sentBefore = System.nanoTime() - settings.earliestRetry().toNanos();
     OpenRequests requests = failover.requests();

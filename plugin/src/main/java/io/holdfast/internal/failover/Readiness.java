@@ -30,11 +30,12 @@ import org.apache.pekko.pattern.Patterns;
 
 /**
  * Tells {@link ReadyAllocation} whether a node can use the keyspace, so that no shard goes to one
- * that cannot. Each node runs an actor that answers this, with or without failover. Thread-safe.
+ * that cannot. Each node runs an actor that answers this, with or without failover. Through the same
+ * actor, a stopping node asks the allocation to move its shards away. Thread-safe.
  *
- * <p>A node of an earlier build lacks that actor, and cannot use a keyspace above schema version 8.
- * Up to that version, its failover actor is asked instead. If it has none either, it counts as
- * ready below version 8, and as unknown at version 8.
+ * <p>A node of an earlier build lacks that actor. It is unready if the keyspace's schema version is
+ * above 8. Otherwise its failover actor is asked. A node with neither actor counts as ready if the
+ * keyspace's version is below 8, and as unknown if it is 8.
  */
 public final class Readiness {
   /** From the best host to the worst. */
@@ -46,7 +47,7 @@ public final class Readiness {
   }
 
   /** The schema version of the builds that have a failover, but not the actor of this class. */
-  private static final int REPORTING_VERSION = 8;
+  private static final int FAILOVER_VERSION = 8;
 
   private static final String QUESTION = "ready";
 
@@ -80,16 +81,17 @@ public final class Readiness {
       Supplier<CompletionStage<Integer>> schemaVersion) {
     Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
-    Map<String, String> probes = settings.probeIds();
+    Map<String, String> probeIds = settings.probeIds();
     ActorRef nobody = readiness.system.provider().ignoreRef();
     ReadyAllocation allocation =
         new ReadyAllocation(
             ClusterSharding.get(system).defaultShardAllocationStrategy(sharding),
             Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos()),
-            readiness::of,
+            readiness::stateOf,
+            // Makes the region look up the shard's home, by a message whose answer is ignored.
             (region, shard) ->
                 region.tell(
-                    new ShardingEnvelope<>(probes.getOrDefault(shard, shard), new Identify(0)),
+                    new ShardingEnvelope<>(probeIds.getOrDefault(shard, shard), new Identify(0)),
                     nobody));
     try {
       readiness.system.systemActorOf(
@@ -101,7 +103,7 @@ public final class Readiness {
   }
 
   /** Waits for a node that is still connecting. Never fails. */
-  private CompletionStage<State> of(ActorRef region) {
+  private CompletionStage<State> stateOf(ActorRef region) {
     return find(region, name)
         .thenCompose(
             found ->
@@ -112,7 +114,7 @@ public final class Readiness {
   }
 
   private CompletionStage<State> ofEarlierBuild(ActorRef region, int version) {
-    if (version > REPORTING_VERSION) {
+    if (version > FAILOVER_VERSION) {
       return completedFuture(State.UNREADY);
     }
     // Without the id of a member, the asker is not taken for a peer.
@@ -123,7 +125,7 @@ public final class Readiness {
                 found.isPresent()
                     ? ask(found.get(), anonymous)
                         .thenApply(answer -> state(((Report) answer).isReady()))
-                    : completedFuture(version < REPORTING_VERSION ? State.READY : State.UNKNOWN));
+                    : completedFuture(version < FAILOVER_VERSION ? State.READY : State.UNKNOWN));
   }
 
   private static State state(boolean isReady) {
@@ -153,12 +155,12 @@ public final class Readiness {
     public Receive createReceive() {
       return receiveBuilder()
           .matchEquals(QUESTION, question -> answer(getSender()))
-          .match(ActorRef.class, stoppingRegion -> empty(stoppingRegion, getSender()))
+          .match(ActorRef.class, stoppingRegion -> moveNextShards(stoppingRegion, getSender()))
           .build();
     }
 
-    private void empty(ActorRef region, ActorRef asker) {
-      allocation.nextStep(region).thenAccept(goesOn -> asker.tell(goesOn, ActorRef.noSender()));
+    private void moveNextShards(ActorRef region, ActorRef asker) {
+      allocation.nextStep(region).thenAccept(hasMore -> asker.tell(hasMore, ActorRef.noSender()));
     }
 
     private void answer(ActorRef asker) {

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.Stages;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +31,7 @@ final class StreamCache {
   private final int maxIdle;
 
   @GuardedBy("this")
-  private boolean hasReleasedOwned;
+  private boolean wasAnyUnpinnedOwned;
 
   StreamCache(int maxIdle) {
     this.maxIdle = maxIdle;
@@ -83,11 +82,12 @@ final class StreamCache {
         stream.isInDoubt() ? Optional.of(stream.persistenceId) : Optional.empty());
   }
 
-  /** Whether the writer has ever owned a stream. Exact only while no operation runs. */
+  /** Whether the writer has ever owned a stream (had an epoch). Exact only if no operation runs. */
   synchronized boolean hasOwnedAny() {
-    return hasReleasedOwned || pinned.values().stream().anyMatch(stream -> stream.epoch() > 0);
+    return wasAnyUnpinnedOwned || pinned.values().stream().anyMatch(stream -> stream.epoch() > 0);
   }
 
+  /** The streams whose deletion is recorded, but whose rows are not all removed (purged) yet. */
   synchronized List<String> halfDeleted() {
     return pinned.values().stream()
         .filter(stream -> !stream.isPurged())
@@ -99,15 +99,14 @@ final class StreamCache {
     if (--stream.operations > 0 || stream.mustBeRemembered()) {
       return;
     }
-    hasReleasedOwned |= stream.epoch() > 0;
+    wasAnyUnpinnedOwned |= stream.epoch() > 0;
     pinned.remove(stream.persistenceId);
-    if (!stream.isEmpty()) {
+    if (!stream.isEmpty()) { // "Empty" means that nothing is known of it.
       idle.put(stream.persistenceId, stream);
     }
     if (idle.size() > maxIdle) {
-      Iterator<CachedStream> eldest = idle.values().iterator();
-      eldest.next();
-      eldest.remove();
+      String leastRecentlyUsed = idle.keySet().iterator().next();
+      idle.remove(leastRecentlyUsed);
     }
   }
 }

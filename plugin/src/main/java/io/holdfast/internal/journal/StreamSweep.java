@@ -71,11 +71,11 @@ public final class StreamSweep {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(30));
 
-  private record Failed(Set<Silence> due, Moment at, int attempts) {}
+  private record FailedSweep(Set<Silence> due, Moment at, int attempts) {}
 
   private final CassandraStorage storage;
   private final Clocks clocks;
-  private final Function<Predicate<UUID>, Adoption> adoptions;
+  private final Function<Predicate<UUID>, Adoption> newAdoption;
   private final SilentWriters writers;
   private final AtomicBoolean isReadingWriters = new AtomicBoolean();
 
@@ -86,16 +86,16 @@ public final class StreamSweep {
   private boolean sweeping;
 
   @GuardedBy("this")
-  private final Map<Silence, Failed> failed = new HashMap<>();
+  private final Map<Silence, FailedSweep> failed = new HashMap<>();
 
   private volatile boolean closed;
 
-  /** {@code adoptions} begins an adoption from the writers that a predicate selects. */
+  /** {@code newAdoption} begins an adoption from the writers that a predicate selects. */
   public StreamSweep(
-      CassandraStorage storage, Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions) {
+      CassandraStorage storage, Clocks clocks, Function<Predicate<UUID>, Adoption> newAdoption) {
     this.storage = storage;
     this.clocks = clocks;
-    this.adoptions = adoptions;
+    this.newAdoption = newAdoption;
     this.writers = new SilentWriters(storage, clocks);
   }
 
@@ -115,6 +115,7 @@ public final class StreamSweep {
     closed = true;
   }
 
+  /** Begins one sweep for all new silences. If there are none, it retries a failed sweep. */
   private synchronized void sweepIfDue(Set<Silence> silent) {
     swept.retainAll(silent);
     Set<Silence> due = new HashSet<>(silent);
@@ -122,7 +123,7 @@ public final class StreamSweep {
     failed.keySet().retainAll(silent);
     // A sweep that keeps failing must not hold up writers that fall silent later.
     due.removeAll(failed.keySet());
-    Failed retry = due.isEmpty() ? nextRetry() : null;
+    FailedSweep retry = due.isEmpty() ? nextRetry() : null;
     if (retry != null) {
       due.addAll(retry.due());
       due.retainAll(silent);
@@ -140,7 +141,7 @@ public final class StreamSweep {
   }
 
   @GuardedBy("this")
-  private @Nullable Failed nextRetry() {
+  private @Nullable FailedSweep nextRetry() {
     return failed.values().stream()
         .filter(one -> clocks.remaining(BACKOFF.after(one.attempts()), one.at()).isZero())
         .findAny()
@@ -153,7 +154,7 @@ public final class StreamSweep {
       failed.keySet().removeAll(due);
       swept.addAll(due);
     } else if (!closed) {
-      Failed retry = new Failed(due, clocks.now(), attempt);
+      FailedSweep retry = new FailedSweep(due, clocks.now(), attempt);
       due.forEach(silence -> failed.put(silence, retry));
       LOG.warn(
           "The feed may lack the last events of the silent writers {}; next attempt in {} s: {}",
@@ -171,18 +172,19 @@ public final class StreamSweep {
       if (mayCloseLogs
           && silence.isLong()
           && entry != null
-          && entry.closing() == Closing.POSSIBLE) {
+          && entry.closing() == Closing.POSSIBLE) { // Its build would notice a closing.
         toClose.add(entry);
         toSweep.add(new Silence(silence.writer(), silence.heartbeat(), CLOSING_STAGE));
       } else {
         toSweep.add(silence);
       }
     }
-    Adoption ofLostStreams = adoptions.apply(writer -> false);
+    // Streams that others have taken from these writers need no claim, so it selects no owner.
+    Adoption ofLostStreams = newAdoption.apply(writer -> false);
     return new LogClosing(storage, clocks).run(toClose, () -> sweep(toSweep), ofLostStreams);
   }
 
-  /** Records that closed logs have had their last sweep. */
+  /** Records the last sweep of closed logs, and rereads their entries, which polling skips. */
   private CompletionStage<Void> recordLastSweeps(Set<Silence> due) {
     List<RegisteredWriter> last =
         due.stream()
@@ -206,17 +208,17 @@ public final class StreamSweep {
   private CompletionStage<Void> sweep(Set<Silence> due) {
     List<Integer> parts = new ArrayList<>(IntStream.range(0, PARTS).boxed().toList());
     Collections.shuffle(parts);
-    CompletableFuture<?>[] all = new CompletableFuture<?>[PARTS];
-    CompletableFuture<?> last = completedFuture(null);
+    CompletableFuture<?>[] outcomes = new CompletableFuture<?>[PARTS];
+    CompletableFuture<?> previous = completedFuture(null);
     for (int part : parts) {
-      last =
-          last.handle((done, failure) -> part)
-              .thenCompose(next -> needingPart(due, next))
+      CompletableFuture<Integer> turn = previous.handle((done, ignoredFailure) -> part);
+      outcomes[part] =
+          turn.thenCompose(begun -> needingPart(due, part))
               .thenCompose(
                   pending -> pending.isEmpty() ? completedFuture(null) : sweepPart(pending, part));
-      all[part] = last;
+      previous = outcomes[part];
     }
-    return Stages.all(List.of(all));
+    return Stages.all(List.of(outcomes));
   }
 
   /**
@@ -232,7 +234,7 @@ public final class StreamSweep {
                   pending.isEmpty() && !closed
                       ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
                       : completedFuture(false);
-              return isSwept.thenApply(done -> done || pending.add(silence));
+              return isSwept.thenApply(wasSwept -> wasSwept || pending.add(silence));
             })
         .thenApply(done -> pending);
   }
@@ -241,7 +243,7 @@ public final class StreamSweep {
     Map<UUID, Silence> byWriter =
         pending.stream().collect(Collectors.toMap(Silence::writer, one -> one));
     Adoption adoption =
-        adoptions.apply(writer -> byWriter.containsKey(writer) && lasts(byWriter.get(writer)));
+        newAdoption.apply(writer -> byWriter.containsKey(writer) && lasts(byWriter.get(writer)));
     return storage.with(
         tables ->
             inspect(tables.streams().scan(TokenRange.part(part, PARTS)), pending, adoption)

@@ -128,10 +128,7 @@ public final class WriteRequests {
     }
   }
 
-  /**
-   * Lets writes fail that take longer than the breaker's time-out. Must be called every few
-   * seconds.
-   */
+  /** Fails the writes that exceed the breaker's timeout. Must be called every few seconds. */
   public void expire() {
     running.forEach(this::expire);
   }

@@ -3,10 +3,7 @@ package io.holdfast.internal.metrics;
 
 import java.util.Locale;
 
-/**
- * A problem of a node, or of the Cassandra that it uses. {@code docs/monitoring.md} explains each.
- * For Holdfast's own use.
- */
+/** A problem of a node or its Cassandra. {@code docs/operations/monitoring.md} explains each. */
 public enum Problem {
   /** Cassandra does not answer at all. */
   CASSANDRA_SILENT,

@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the events of event store streams, or else those of persistent actors, page by page, from
- * any node and without any load on the stream's actor. Thread-safe.
+ * any node and without any load on the stream's actor. It also reads their feed. Thread-safe.
  *
- * <p>The caller limits a read to a version that the stream's owner has acknowledged. All events up
+ * <p>The caller limits a range to a version that the stream's owner has acknowledged. All events up
  * to there are settled and cannot vanish. Events above that version are never read.
  */
 public final class StreamReader implements StoredStreams {
@@ -56,7 +56,7 @@ public final class StreamReader implements StoredStreams {
    * @param reverse whether to begin with the highest version
    * @param oldestMillis the earliest timestamp to include, in milliseconds since 1970
    * @param filter selects events that match one of its items; {@code null} for all
-   * @param sizes what is known of the stream's rows
+   * @param sizes a known limit for the size of the stream's rows
    */
   public record Range(
       long fromVersion,
@@ -70,20 +70,19 @@ public final class StreamReader implements StoredStreams {
       return new Range(fromVersion, toVersion, reverse, Long.MIN_VALUE, null, SizeBound.NONE);
     }
 
-    /** This range, with a limit for its rows. */
+    /** This range, with a limit for the size of its rows. */
     public Range with(SizeBound known) {
       return new Range(fromVersion, toVersion, reverse, oldestMillis, filter, known);
     }
 
-    /** Whether the range includes the event of every version. */
-    private boolean isWhole() {
+    private boolean isUnfiltered() {
       return oldestMillis == Long.MIN_VALUE && filter == null;
     }
 
     /** The part of the range that contains its first events, if every version has an event. */
     public Range first(long events) {
       boolean isEmpty = toVersion < fromVersion; // and the difference may be too large for a long
-      if (isEmpty || !isWhole() || toVersion - fromVersion < events) {
+      if (isEmpty || !isUnfiltered() || toVersion - fromVersion < events) {
         return this;
       }
       return reverse
@@ -138,7 +137,7 @@ public final class StreamReader implements StoredStreams {
 
   /** A reader for applications, whose pages and offsets must always complete. */
   public StreamReader(ClassicActorSystemProvider system, String store, End end) {
-    this(system, store, end, new RowEvents(null));
+    this(system, store, end, new RowEvents(/* actors= */ null));
   }
 
   private StreamReader(ClassicActorSystemProvider system, String store, End end, RowEvents events) {
@@ -185,36 +184,37 @@ public final class StreamReader implements StoredStreams {
   @Override
   public CompletionStage<Page> readPage(String streamId, Range range, int limit, long maxBytes) {
     return end.guard(
-        readPage(streamId, range, limit, maxBytes, GzipPayloads::expandedSize)
+        collect(streamId, range, limit, maxBytes, GzipPayloads::expandedSize)
+            // Only moves a failure to the dispatcher.
             .exceptionallyComposeAsync(CompletableFuture::failedFuture, executor)
             .toCompletableFuture());
   }
 
   /**
-   * The first events of the range; at least one if the range has any.
+   * Like {@link #readPage}, but compressed events count as stored, and no {@link End} guards it.
    *
    * @param maxBytes the maximum size of the events, as {@link EventData#sizeInBytes} counts
    * @return completes on the actor system's dispatcher
    */
   public CompletionStage<Page> readStored(String streamId, Range range, int limit, long maxBytes) {
-    return readPage(streamId, range, limit, maxBytes, EventData::sizeInBytes);
+    return collect(streamId, range, limit, maxBytes, EventData::sizeInBytes);
   }
 
-  private CompletionStage<Page> readPage(
+  private CompletionStage<Page> collect(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
     return new CollectedRead(
             storage.readBudget(),
             () -> storage.eventPages(streamId, rows(range, limit)),
             events,
             () -> new PageBuilder(range, limit, maxBytes, sizeOf),
-            PageSize.held(1, Math.min(maxBytes, Integer.MAX_VALUE)),
+            /* fullBytes= */ PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE)),
             executor)
         .read();
   }
 
   /**
    * Passes events to a visitor, from the highest version down, until it returns false. Both
-   * versions are inclusive.
+   * versions are inclusive. As far as possible, it reads only outlines: ids, types and tags.
    *
    * @return completes on any thread
    */
@@ -222,7 +222,7 @@ public final class StreamReader implements StoredStreams {
       String streamId, long fromVersion, long toVersion, EventOutlines.Visitor visitor) {
     return storage
         .with(tables -> tables.events().outlines().visit(streamId, fromVersion, toVersion, visitor))
-        .thenCompose(rest -> visitWhole(streamId, fromVersion, rest, visitor));
+        .thenCompose(unvisitedTo -> visitWhole(streamId, fromVersion, unvisitedTo, visitor));
   }
 
   /** Reads whole rows, also those of earlier builds. Fails if events are missing. */
@@ -297,11 +297,11 @@ public final class StreamReader implements StoredStreams {
   }
 
   private Source<FeedItem, NotUsed> items(FeedFilter filter, Source<FeedRow, NotUsed> rows) {
-    Predicate<FeedRow> takes = blindSpots.taking(filter);
+    Predicate<FeedRow> isOfOwnKind = blindSpots.taking(filter); // of actors, or of an event store
     return rows.via(
         new MapConcat<FeedRow, FeedItem>(
             item ->
-                takes.test(item)
+                isOfOwnKind.test(item)
                     ? List.of(
                         new FeedItem(
                             item.row().persistenceId(), events.of(item.row()), item.offset()))
@@ -312,7 +312,7 @@ public final class StreamReader implements StoredStreams {
     return new EventPages.Range(
         range.fromVersion(),
         range.toVersion(),
-        range.isWhole() ? limit : Long.MAX_VALUE,
+        range.isUnfiltered() ? limit : Long.MAX_VALUE,
         pageSize(),
         range.reverse(),
         row -> range.includes(row.timestampMillis(), row.type(), row.tags()),

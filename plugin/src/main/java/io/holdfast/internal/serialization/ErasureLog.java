@@ -17,8 +17,8 @@ import org.apache.pekko.util.ByteString;
  * Numbers the erasures, so that subscriptions can follow them. An entry is written after its key is
  * destroyed, so each later read of that key finds the erasure. Thread-safe.
  *
- * <p>The log is stored in the table of keys. Its rows look like erased subjects, so earlier
- * releases skip them, and have their values in place of the encrypted key. If {@code anna} is the
+ * <p>The log is stored in the table of keys. Its rows look like erased subjects, so that earlier
+ * releases skip them. A row's value stands in place of the encrypted key. If {@code anna} is the
  * seventh erasure, these rows are written in order, each with the {@link #PREFIX}:
  *
  * <ol>
@@ -81,14 +81,15 @@ public final class ErasureLog {
   }
 
   private CompletionStage<Void> append(List<String> subjects) {
-    CompletionStage<Long> last = completedFuture(LAST).thenCompose(this::number);
+    // Inside thenCompose, an exception of the read fails the stage instead of being thrown.
+    CompletionStage<Long> last = completedFuture(LAST).thenCompose(this::readNumber);
     for (String subject : subjects) {
       last = last.thenCompose(before -> insert(subject, before + 1));
     }
     return last.thenCompose(this::raiseLast);
   }
 
-  /** Takes the first free number from this one on. */
+  /** Takes the first free number from this one on. {@code create} returns the row that won. */
   private CompletionStage<Long> insert(String subject, long number) {
     return rows.create(row(PREFIX + number, subject))
         .thenCompose(
@@ -117,19 +118,20 @@ public final class ErasureLog {
   }
 
   private static StoredKey row(String name, String value) {
-    return new StoredKey(name, ByteString.fromString(value), /* createdAt= */ null, Instant.now());
+    Instant erasedAt = Instant.now();
+    return new StoredKey(name, ByteString.fromString(value), /* createdAt= */ null, erasedAt);
   }
 
-  /** The tool of an earlier release copies these rows without their values. */
+  /** 0 if the value is empty: the tool of an earlier release copies these rows without it. */
   private static long numberIn(StoredKey row) {
     return row.encrypted().isEmpty() ? 0 : Long.parseLong(row.encrypted().utf8String());
   }
 
-  private CompletionStage<Long> number(String name) {
+  private CompletionStage<Long> readNumber(String name) {
     return rows.read(name).thenApply(found -> found.map(ErasureLog::numberIn).orElse(0L));
   }
 
-  private CompletionStage<Optional<Entry>> entry(long number) {
+  private CompletionStage<Optional<Entry>> readEntry(long number) {
     return number == 0
         ? completedFuture(Optional.empty())
         : rows.read(PREFIX + number)
@@ -145,27 +147,27 @@ public final class ErasureLog {
 
   /** A number that includes all completed erasures; 0 if there is none. */
   public CompletionStage<Long> last() {
-    return number(LAST);
+    return readNumber(LAST);
   }
 
   /** The first entry after a number, up to another one. A restore may have left gaps. */
   public CompletionStage<Optional<Entry>> next(long after, long upTo) {
     return after >= upTo
         ? completedFuture(Optional.empty())
-        : entry(after + 1)
+        : readEntry(after + 1)
             .thenCompose(
                 found -> found.isPresent() ? completedFuture(found) : next(after + 1, upTo));
   }
 
   public CompletionStage<Optional<Entry>> find(String subject) {
-    return number(OF_SUBJECT + subject)
-        .thenCompose(this::entry)
+    return readNumber(OF_SUBJECT + subject)
+        .thenCompose(this::readEntry)
         .thenApply(found -> found.filter(entry -> entry.subject().equals(subject)));
   }
 
   /** The mark; or {@link Mark#NONE} if it is of another log, or a restore has lost its entry. */
   public CompletionStage<Mark> verified(Mark mark) {
-    return entry(mark.number())
+    return readEntry(mark.number())
         .thenApply(found -> found.map(Entry::mark).filter(mark::equals).orElse(Mark.NONE));
   }
 

@@ -55,25 +55,25 @@ final class UnknownSettings {
 
   private final String store;
   private final ConfigObject known;
-  private final List<String> knownPaths = new ArrayList<>();
+  private final List<String> suggestions = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private UnknownSettings(String store, ConfigObject known) {
+  private UnknownSettings(String store, ConfigObject current) {
     this.store = store;
-    this.known = known.withFallback(FormerSettings.NAMES);
-    addPaths("", known);
+    this.known = current.withFallback(FormerSettings.NAMES);
+    addPaths("", current); // Former names are accepted, but never suggested.
   }
 
   /** Throws if there are unknown settings, and names the most similar known one for each. */
   static void refuse(Config root, String store) {
-    UnknownSettings unknown = new UnknownSettings(store, known(root));
+    UnknownSettings unknown = new UnknownSettings(store, currentSettings(root));
     unknown.compare("", root.getObject(store), unknown.known);
     if (!unknown.problems.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", unknown.problems));
     }
   }
 
-  private static ConfigObject known(Config root) {
+  private static ConfigObject currentSettings(Config root) {
     Config known =
         ConfigFactory.defaultReferenceUnresolved(UnknownSettings.class.getClassLoader())
             .getConfig(Section.DEFAULT_STORE)
@@ -90,7 +90,7 @@ final class UnknownSettings {
     section.forEach(
         (key, value) -> {
           String path = prefix + ConfigUtil.joinPath(key);
-          knownPaths.add(path);
+          suggestions.add(path);
           if (value instanceof ConfigObject inner) {
             addPaths(path + ".", inner);
           }
@@ -98,75 +98,75 @@ final class UnknownSettings {
   }
 
   private void compare(String prefix, ConfigObject section, ConfigObject reference) {
-    new TreeMap<>(section)
-        .forEach(
-            (key, value) -> {
-              String path = prefix + ConfigUtil.joinPath(key);
-              ConfigValue expected = reference.getOrDefault(key, ofSameClass(value));
-              if (expected == null && prefix.isEmpty() && belongsToApplication(key, value)) {
-                FormerSettings.warn(
-                    "%s.%s is no setting of Holdfast, and is ignored; the nearest is %s.%s. Put settings of your own outside '%s'"
-                        .formatted(store, path, store, nearest(path), store));
-              } else if (expected == null) {
-                problems.add(
-                    "%s.%s: there is no such setting; the nearest is %s.%s"
-                        .formatted(store, path, store, nearest(path)));
-              } else if (value instanceof ConfigObject inner
-                  && expected instanceof ConfigObject inReference
-                  && !inReference.isEmpty()) {
-                compare(path + ".", inner, inReference);
-              }
-            });
+    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(section).entrySet()) {
+      String key = entry.getKey();
+      ConfigValue value = entry.getValue();
+      String path = prefix + ConfigUtil.joinPath(key);
+      ConfigValue expected = reference.getOrDefault(key, sectionOfSamePlugin(value));
+      if (expected == null && prefix.isEmpty() && belongsToApplication(key, value)) {
+        FormerSettings.warn(
+            "%s.%s is no setting of Holdfast, and is ignored; the nearest is %s.%s. Put settings of your own outside '%s'"
+                .formatted(store, path, store, nearest(path), store));
+      } else if (expected == null) {
+        problems.add(
+            "%s.%s: there is no such setting; the nearest is %s.%s"
+                .formatted(store, path, store, nearest(path)));
+      } else if (value instanceof ConfigObject inner
+          && expected instanceof ConfigObject inReference
+          && !inReference.isEmpty()) {
+        compare(path + ".", inner, inReference);
+      }
+    }
   }
 
   /** Whether an entry beside the store's sections is probably the application's own. */
   private boolean belongsToApplication(String name, ConfigValue value) {
-    return known.keySet().stream().noneMatch(ours -> plain(ours).equals(plain(name)))
-        && !resemblesOurs(name, value, known);
+    return known.keySet().stream().noneMatch(ours -> normalized(ours).equals(normalized(name)))
+        && !resemblesAnyIn(name, value, known);
   }
 
-  private static String plain(String name) {
+  private static String normalized(String name) {
     return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "");
   }
 
   /** Whether an entry is probably one from any level of a known section, misspelt or misplaced. */
-  private static boolean resemblesOurs(String name, ConfigValue value, ConfigObject section) {
+  private static boolean resemblesAnyIn(String name, ConfigValue value, ConfigObject section) {
     return section.entrySet().stream()
         .anyMatch(
             ours ->
                 resembles(name, value, ours.getKey(), ours.getValue())
                     || (ours.getValue() instanceof ConfigObject inner
-                        && resemblesOurs(name, value, inner)));
+                        && resemblesAnyIn(name, value, inner)));
   }
 
   /** Sections resemble each other if their names are roughly alike, and they share a key. */
   private static boolean resembles(
       String name, ConfigValue value, String ourName, ConfigValue ours) {
     if (!(value instanceof ConfigObject section)) {
-      return isAlike(name, ourName);
+      return isSpeltLike(name, ourName);
     }
     if (!(ours instanceof ConfigObject ourSection)) {
       return false;
     }
     if (ourSection.isEmpty()) {
-      return isAlike(name, ourName);
+      return isSpeltLike(name, ourName);
     }
     boolean isRoughlyAlike =
-        distance(plain(name), plain(ourName)) <= Math.max(2, ourName.length() / 3);
-    return isRoughlyAlike && section.keySet().stream().anyMatch(key -> hasAlike(ourSection, key));
+        distance(normalized(name), normalized(ourName)) <= Math.max(2, ourName.length() / 3);
+    return isRoughlyAlike && section.keySet().stream().anyMatch(key -> hasKey(ourSection, key));
   }
 
-  /** Whether a section has such a key, at any level. */
-  private static boolean hasAlike(ConfigObject section, String key) {
+  /** Whether a section has this key at any level, allowing for typos. */
+  private static boolean hasKey(ConfigObject section, String key) {
     return section.entrySet().stream()
         .anyMatch(
             ours ->
-                isAlike(key, ours.getKey())
-                    || (ours.getValue() instanceof ConfigObject inner && hasAlike(inner, key)));
+                isSpeltLike(key, ours.getKey())
+                    || (ours.getValue() instanceof ConfigObject inner && hasKey(inner, key)));
   }
 
   /** Allows one typo in a name of 6–10 characters, two in one of 11–15, and so on. */
-  private static boolean isAlike(String name, String ours) {
+  private static boolean isSpeltLike(String name, String ours) {
     return distance(name, ours) <= (ours.length() - 1) / 5;
   }
 
@@ -174,7 +174,7 @@ final class UnknownSettings {
    * The first known section with the same plugin class. A further plugin, such as {@code
    * holdfast.other-journal}, has the same settings.
    */
-  private @Nullable ConfigValue ofSameClass(ConfigValue section) {
+  private @Nullable ConfigValue sectionOfSamePlugin(ConfigValue section) {
     String name = className(section);
     return name.isEmpty()
         ? null
@@ -193,7 +193,7 @@ final class UnknownSettings {
   /** Prefers a setting with the same name in another section. */
   private String nearest(String path) {
     return Collections.min(
-        knownPaths,
+        suggestions,
         Comparator.comparingInt((String other) -> distance(name(path), name(other)))
             .thenComparingInt(other -> distance(path, other)));
   }

@@ -60,7 +60,10 @@ final class Target implements AutoCloseable {
   /** The mark replaces the last 48 bits of a time UUID, its field "node". */
   private static final long MARK_BITS = (1L << 48) - 1;
 
-  /** A log that ends this soon after a heartbeat was ended by its writer. Others wait for days. */
+  /**
+   * A log that ends this soon after a heartbeat, and was not closed, was ended by its writer.
+   * Without a closing, other nodes retire a silent writer only after days.
+   */
   private static final Duration OWN_END = Duration.ofHours(1);
 
   private final WritingNode node;
@@ -68,7 +71,7 @@ final class Target implements AutoCloseable {
   private final EventReads events;
   private final long mark;
 
-  /** The imports that have ended in good order. All that they have stored is settled and logged. */
+  /** The writers that were finished at the start. All their batches are settled and logged. */
   private final Set<UUID> finished;
 
   private final Adoptions adoptions;
@@ -139,8 +142,9 @@ final class Target implements AutoCloseable {
   }
 
   /**
-   * The {@link Copy#owner}. It is inverted if the owner has not ended in good order, so that no
-   * fingerprint of {@link #self} matches. Without a feed, writers have no log to end.
+   * The {@link Copy#owner}: a hash of the stream's owners. A run stores {@link #self} in its
+   * fingerprints, and the next run passes over an id only if this hash equals that. So the hash is
+   * inverted if the owner is not finished. Without a feed, writers have no log to end.
    */
   private long ownerHash(StreamOwnership row) {
     long writers = 0;
@@ -163,6 +167,7 @@ final class Target implements AutoCloseable {
    */
   void list(TokenRange range, IdListing listing) {
     fingerprints.list(range, listing);
+    // A fact that has only one number gets 0 as its second.
     reads.forEachPage(
         reads.keyspace().scanPartitionEnds(range).inLongPages(),
         page ->
@@ -193,7 +198,12 @@ final class Target implements AutoCloseable {
         });
   }
 
-  /** Reads the owner after the snapshots: if it is an import, no application has saved them. */
+  /**
+   * Reads the state of an id. It reads the owner after the snapshots: if that is still an import,
+   * no application has saved them.
+   *
+   * @param isRetry whether to read the snapshots even if the listing has found none
+   */
   Copy read(ListedId listed, boolean isRetry) {
     String id = listed.id();
     NavigableMap<Long, Long> snapshots =
@@ -207,6 +217,7 @@ final class Target implements AutoCloseable {
     if (imported && hasFinishedOwner(row)) {
       Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
       long highest = Math.max(tail.sequenceNr(), row.settledTo());
+      // A batch up to the head is an earlier owner's, and that one may not be finished.
       boolean ownerWroteLastBatch = highest > row.head();
       boolean hasNoEvents = highest == row.deletedTo();
       if (ownerWroteLastBatch || hasNoEvents) {
@@ -257,7 +268,7 @@ final class Target implements AutoCloseable {
    * examines this writer's streams as it does after a kill.
    */
   void end() {
-    adoptions.finish(node);
+    adoptions.finish(node); // Recovers the streams whose writes have failed, or throws.
     Answers.get(node.writer().end());
     Answers.get(node.writer().seal());
   }

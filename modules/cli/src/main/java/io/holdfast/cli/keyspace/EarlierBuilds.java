@@ -47,7 +47,7 @@ import java.util.TreeSet;
 public final class EarlierBuilds implements AutoCloseable {
   private final KeyspaceSession keyspace;
   private final CqlSession session;
-  private final SchemaVersion version;
+  private final SchemaVersion keyspaceVersion;
 
   /**
    * Connects. No table or column may be missing.
@@ -57,7 +57,7 @@ public final class EarlierBuilds implements AutoCloseable {
   public EarlierBuilds(Config config, String store) {
     this.keyspace = KeyspaceSession.open(config, store);
     this.session = keyspace.session();
-    this.version = SchemaVersion.of(keyspace.stored());
+    this.keyspaceVersion = SchemaVersion.of(keyspace.stored());
   }
 
   /** The writers of earlier builds that have not ended. Some may have died. */
@@ -81,21 +81,25 @@ public final class EarlierBuilds implements AutoCloseable {
             "node %s supports only version %s".formatted(node.address(), node.schemaVersion()));
       }
     }
-    if (members.isEmpty() && !version.showsIdleNodes()) {
+    // Without a list of members, only its connection shows an idle node below version 7.
+    if (members.isEmpty() && !keyspaceVersion.showsIdleNodes()) {
       found.addAll(otherClients());
     }
-    nodes.forEach(node -> members.remove(node.address()));
-    members.forEach(
+    Set<String> unrecordedMembers = new HashSet<>(members);
+    nodes.forEach(node -> unrecordedMembers.remove(node.address()));
+    unrecordedMembers.forEach(
         member -> found.add("cluster member %s has recorded no version".formatted(member)));
     return found;
   }
 
   /** A sentence if a client without a record is, or may be, an idle node. May take 40 s. */
   public Optional<String> idleOutsider() {
-    if (version.recordsNodes()) {
+    if (keyspaceVersion.recordsNodes()) {
       return Optional.empty();
     }
     try {
+      // Such a node sends a query every 20–25 s that later builds never send. Watching for it is
+      // slow, and needless if all clients are known.
       return !otherClients().isEmpty() && new FormerProbe(keyspace).isSent()
           ? Optional.of(
               "an idle node of an earlier build, outside the cluster, reads this keyspace")

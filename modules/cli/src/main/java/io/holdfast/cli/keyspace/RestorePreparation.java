@@ -52,6 +52,7 @@ public final class RestorePreparation {
   public RestorePreparation(AllReplicas replicas) {
     this.replicas = replicas;
     this.keyspace = replicas.keyspace();
+    // Has each table's name, and each column as "table.column".
     Set<String> names = replicas.names();
     List<String> signsOfHoldfast =
         Stream.of(PLAN, "events.partition_nr", "streams.epoch").filter(names::contains).toList();
@@ -62,13 +63,27 @@ public final class RestorePreparation {
     }
     List<String> dropped =
         Stream.concat(tables().stream(), Stream.of(PLAN)).filter(names::contains).toList();
-    String existingTable = signsOfHoldfast.get(0).replaceFirst("\\..*", "");
+    // The right to create is tested on a table that exists, so that the test changes nothing.
+    String existingTable = tableOf(signsOfHoldfast.get(0));
     SchemaRights.require(replicas, existingTable, dropped);
     // Refuses a table that cannot be dropped, before the command locks the store.
     tables().stream().filter(names::contains).forEach(this::describe);
   }
 
-  /** The tables that are emptied. Nodes that still run stop working when the first is dropped. */
+  private static String tableOf(String tableOrColumn) {
+    return tableOrColumn.replaceFirst("\\..*", "");
+  }
+
+  /** A table's description has its former id, under which Paxos would find the old writes. */
+  private static String withNewTableId(String statement) {
+    return statement.replaceFirst(
+        "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID());
+  }
+
+  /**
+   * The tables that are emptied, in the order in which they are dropped. Nodes that still run stop
+   * working when the first one, {@code settings}, is dropped.
+   */
   public static List<String> tables() {
     List<String> tables = new ArrayList<>(List.of(SettingsTable.DEFINITION.name()));
     Schema.TABLES.stream()
@@ -93,9 +108,7 @@ public final class RestorePreparation {
     replicas.awaitSchema();
     progress.accept("Creating the tables");
     for (String statement : plan) {
-      replicas.beginSchemaChange(
-          statement.replaceFirst(
-              "\\) WITH ID = [0-9a-f-]{36}", ") WITH ID = " + UUID.randomUUID()));
+      replicas.beginSchemaChange(withNewTableId(statement));
       // The store's lock stops a frozen writer by a notice in its inbox, in the table revocations.
       // The notices were dropped with that table. It is created first, so that it has them again
       // before any event can be stored.

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The format is described in {@code docs/internals/storage-format.md}. Numbers are big-endian. A
  * length is a number in base 128, lowest digit first, with the high bit set in all bytes except the
  * last. A string is its length in bytes, followed by its UTF-8 bytes. Additional bytes at the end
- * are ignored.
+ * are ignored. Other formats, such as that of copies, share the static methods for these parts.
  *
  * <p>Before schema version 3, a header did not say where its batch ends and which columns its row
  * has. Later builds appended the transaction, the checksums and the sizes, so a header may end
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *     number of a rejected event; {@link #UNKNOWN} before schema version 3
  * @param transaction the transaction of which the row's batch is a part; {@code null} for none
  * @param checksums {@code null} in rows of earlier builds
- * @param sizes of the stream's rows up to the end of the batch; stored only after checksums
+ * @param sizes a size limit for a range of rows that ends with the batch; stored after checksums
  */
 public record EventHeader(
     long batchFirstSequenceNr,
@@ -197,7 +197,7 @@ public record EventHeader(
       size += Integer.BYTES + maxSize(metadata.manifest());
       size += MAX_LENGTH_BYTES + metadata.bytes().size();
     }
-    return size + TRANSACTION_BYTES + CHECKSUM_BYTES + 2 * MAX_LENGTH_BYTES;
+    return size + TRANSACTION_BYTES + CHECKSUM_BYTES + 2 * MAX_LENGTH_BYTES; // two for the sizes
   }
 
   /** No character takes more than three bytes. */
@@ -258,6 +258,7 @@ public record EventHeader(
         hasTransactionFlag && bytes.get() == 1 ? new UUID(bytes.getLong(), bytes.getLong()) : null;
     // The flag for "no transaction" is written only if checksums follow.
     boolean hasChecksums = transaction == null ? hasTransactionFlag : bytes.hasRemaining();
+    EventChecksums checksums = hasChecksums ? verifiedChecksums(start, bytes) : null;
     return new EventHeader(
         batchFirst,
         batchLast,
@@ -271,12 +272,12 @@ public record EventHeader(
         metadata,
         columns,
         transaction,
-        hasChecksums ? checksums(start, bytes) : null,
-        sizes(batchLast, bytes));
+        checksums,
+        readSizes(batchLast, bytes));
   }
 
   /** No checksum covers these bytes. They decide nothing about events, so bad ones are ignored. */
-  private static SizeBound sizes(long batchLast, ByteBuffer bytes) {
+  private static SizeBound readSizes(long batchLast, ByteBuffer bytes) {
     try {
       int rows = bytes.hasRemaining() ? length(bytes) : 0;
       int rowBytes = rows > 0 ? length(bytes) : 0;
@@ -288,7 +289,7 @@ public record EventHeader(
     }
   }
 
-  private static EventChecksums checksums(int start, ByteBuffer bytes) {
+  private static EventChecksums verifiedChecksums(int start, ByteBuffer bytes) {
     EventChecksums checksums = new EventChecksums(bytes.getInt(), bytes.getInt());
     int found = checksumFrom(start, bytes);
     if (bytes.getInt() != found) {

@@ -48,9 +48,7 @@ public final class CopyFormat {
 
   private CopyFormat() {}
 
-  /**
-   * The key of a copy's cell. After a collision, {@link #decode} rejects the other batch's copy.
-   */
+  /** The key of a copy's cell. After a collision, {@link #decode} rejects the wrong copy. */
   static long key(String persistenceId, long firstSequenceNr) {
     return ((long) persistenceId.hashCode() << Integer.SIZE) + firstSequenceNr;
   }
@@ -59,6 +57,7 @@ public final class CopyFormat {
     return key(batch.persistenceId(), batch.firstSequenceNr());
   }
 
+  /** The key in the map {@code lane_copies}: its highest bits are the stream's lane. */
   static long laneKey(LogEntry batch) {
     return Lanes.key(Lanes.of(batch.persistenceId()), key(batch));
   }
@@ -177,8 +176,11 @@ public final class CopyFormat {
   }
 
   private static LogEntry batch(ByteBuffer bytes) {
-    return new LogEntry(
-        text(bytes), length(bytes), length(bytes), bytes.getLong(), Set.of(), Set.of());
+    String persistenceId = text(bytes);
+    long first = length(bytes);
+    long last = length(bytes);
+    long epoch = bytes.getLong();
+    return new LogEntry(persistenceId, first, last, epoch, Set.of(), Set.of());
   }
 
   private static EventRow event(
@@ -188,6 +190,7 @@ public final class CopyFormat {
     String writerUuid = text(bytes);
     String manifest = text(bytes);
     Set<String> tags = Set.copyOf(EventHeader.tags(bytes));
+    // An actor's event is encoded like metadata. If it is absent, an event store's event follows.
     SerializedObject object = EventHeader.metadata(bytes);
     Content content =
         object == null ? new StreamEvent(data(bytes, tags), transaction) : new ActorEvent(object);
@@ -203,11 +206,11 @@ public final class CopyFormat {
   }
 
   private static EventData data(ByteBuffer bytes, Set<String> tags) {
-    return new EventData(
-        text(bytes),
-        text(bytes),
-        new SerializedPayload(text(bytes), ByteString.fromArrayUnsafe(array(bytes))),
-        bytes.get() == 0 ? null : text(bytes),
-        tags);
+    String id = text(bytes);
+    String type = text(bytes);
+    String contentType = text(bytes);
+    ByteString payload = ByteString.fromArrayUnsafe(array(bytes));
+    String metadata = bytes.get() == 0 ? null : text(bytes);
+    return new EventData(id, type, new SerializedPayload(contentType, payload), metadata, tags);
   }
 }

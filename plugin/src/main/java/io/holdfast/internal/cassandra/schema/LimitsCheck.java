@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Compares the limits and guardrails of one Cassandra node with the requests of a store. A limit
- * that stops a node of Holdfast is refused. One that fails some requests, or makes Cassandra warn
- * of them, is a warning. Lists after {@code IN} are not checked, because they adapt.
+ * that would stop a node of Holdfast <em>refuses</em> the start. If Cassandra would only fail some
+ * requests, or warn of them, the start warns. Lists after {@code IN} adapt to their limits.
  */
 final class LimitsCheck {
   /**
@@ -27,6 +27,10 @@ final class LimitsCheck {
     String text(List<String> nodes) {
       return "Cassandra has %s = %s on %s: %s in cassandra.yaml of all Cassandra nodes"
           .formatted(name, value, String.join(", ", nodes), advice);
+    }
+
+    private Finding asFutureWarning() {
+      return new Finding(WARNING, name, value, "once requests go there, " + advice);
     }
   }
 
@@ -41,79 +45,65 @@ final class LimitsCheck {
   private static final String SMALL_TIMES =
       "rows of logs, revocations and snapshots have the write times 1 and 2";
 
+  private final Map<String, String> limits;
   private final CassandraSettings settings;
   private final StorageDemands demands;
   private final List<Finding> findings = new ArrayList<>();
 
-  private LimitsCheck(CassandraSettings settings, StorageDemands demands) {
+  private LimitsCheck(
+      Map<String, String> limits, CassandraSettings settings, StorageDemands demands) {
+    this.limits = limits;
     this.settings = settings;
     this.demands = demands;
   }
 
   static List<Finding> run(
       ServerSettings server, CassandraSettings settings, StorageDemands demands) {
-    LimitsCheck check = new LimitsCheck(settings, demands);
-    check.guardrails(server.guardrails());
+    List<Finding> all = new LimitsCheck(server.guardrails(), settings, demands).checkGuardrails();
     if (!server.coordinates()) {
       // Only a request's coordinator applies guardrails.
-      check.findings.replaceAll(
-          found ->
-              new Finding(
-                  WARNING,
-                  found.name(),
-                  found.value(),
-                  "once requests go there, " + found.advice()));
+      all.replaceAll(Finding::asFutureWarning);
     }
-    check.limits(server.values());
-    return check.findings;
+    all.addAll(new LimitsCheck(server.values(), settings, demands).checkOtherLimits());
+    return all;
   }
 
-  private void guardrails(Map<String, String> limits) {
-    timestamps(limits);
-    consistency(limits);
-    refusesBelow(
-        limits,
+  private List<Finding> checkGuardrails() {
+    checkTimestamps();
+    checkConsistency();
+    refuseStartBelow(
         "items_per_collection_fail_threshold",
         MAX_ITEMS,
         "the writer log of a node could not go on after it takes streams of many writers over");
-    warnsBelow(limits, "items_per_collection_warn_threshold", MAX_ITEMS, MAPS);
-    thresholds(limits, "column_value_size", demands.valueBytes(), largeValues());
-    thresholds(limits, "collection_size", 1 << 20, MAPS);
-    thresholds(
-        limits,
+    serverWarnsBelow("items_per_collection_warn_threshold", MAX_ITEMS, MAPS);
+    bothThresholds("column_value_size", demands.valueBytes(), largeValues());
+    bothThresholds("collection_size", 1 << 20, MAPS);
+    bothThresholds(
         "page_size",
         demands.pageRows(),
         "pages of Holdfast and of datastax-java-driver.basic.request.page-size have more rows");
-    thresholds(
-        limits, "in_select_cartesian_product", 2, "reads of a stream's snapshot name two rows");
+    bothThresholds("in_select_cartesian_product", 2, "reads of a stream's snapshot name two rows");
+    return findings;
   }
 
-  private void timestamps(Map<String, String> limits) {
+  private void checkTimestamps() {
     if ("false".equals(limits.get("user_timestamps_enabled"))) {
-      add(
-          REFUSAL,
-          limits,
-          "user_timestamps_enabled",
-          "epochs are write times, so no event could be written. Set it to true");
+      String advice = "epochs are write times, so no event could be written. Set it to true";
+      add(REFUSAL, "user_timestamps_enabled", advice);
     }
     expectUnset(
-        REFUSAL,
-        limits,
-        "minimum_timestamp_fail_threshold",
-        SMALL_TIMES + ", so none could be written");
+        REFUSAL, "minimum_timestamp_fail_threshold", SMALL_TIMES + ", so none could be written");
     expectUnset(
         WARNING,
-        limits,
         "minimum_timestamp_warn_threshold",
         SMALL_TIMES + ", so that it would warn of most appends");
     expectUnset(
         WARNING,
-        limits,
         "maximum_timestamp_fail_threshold",
         "a stream whose epoch is further ahead, after a claim by a node whose clock was, could not be written");
   }
 
-  private void consistency(Map<String, String> limits) {
+  private void checkConsistency() {
     String level = settings.consistency().level.name();
     String serial = settings.consistency().serial.name();
     String uses = "Holdfast uses %s and %s".formatted(level, serial);
@@ -122,43 +112,41 @@ final class LimitsCheck {
       String disallowed = kind + "_consistency_levels_disallowed";
       String warned = kind + "_consistency_levels_warned";
       if (namesAny(limits.getOrDefault(disallowed, ""), used)) {
-        add(REFUSAL, limits, disallowed, uses + ". Allow them");
+        add(REFUSAL, disallowed, uses + ". Allow them");
       }
       if (namesAny(limits.getOrDefault(warned, ""), used)) {
-        add(WARNING, limits, warned, uses + ", so that it would warn of each request. Remove them");
+        add(WARNING, warned, uses + ", so that it would warn of each request. Remove them");
       }
     }
   }
 
   /** Unlike guardrails, these limits also apply to superusers. */
-  private void limits(Map<String, String> limits) {
+  private List<Finding> checkOtherLimits() {
     String inbox = "fence reads pass a tombstone for each revocation";
-    refusesBelow(
-        limits,
+    refuseStartBelow(
         "tombstone_failure_threshold",
         Revocation.MAX_REMOVED,
         "a node from which many streams are taken could write nothing for hours, since its "
             + inbox);
-    warnsBelow(limits, "tombstone_warn_threshold", Revocation.MAX_REMOVED, inbox);
-    failsBelow(limits, "max_mutation_size", demands.valueBytes(), largeValues());
+    serverWarnsBelow("tombstone_warn_threshold", Revocation.MAX_REMOVED, inbox);
+    requestsFailBelow("max_mutation_size", demands.valueBytes(), largeValues());
     String groups = settings.path("advanced.write-groups.max-bytes") + " allows more";
-    failsBelow(
-        limits,
+    requestsFailBelow(
         "batch_size_fail_threshold",
         demands.groupBytes(),
         groups + ", and each larger request is refused and sent again in parts");
-    warnsBelow(limits, "batch_size_warn_threshold", demands.groupBytes(), groups);
-    warnsBelow(
-        limits,
+    serverWarnsBelow("batch_size_warn_threshold", demands.groupBytes(), groups);
+    serverWarnsBelow(
         "unlogged_batch_across_partitions_warn_threshold",
         settings.maxRequestPartitions(),
         settings.path("advanced.write-groups.max-streams") + " allows more");
     if ("true".equals(limits.get("read_thresholds_enabled"))) {
       int page = Math.max(demands.valueBytes(), CommitLogTable.MAX_PAGE_BYTES);
       String pages = "pages of the writer log may have more, or " + largeValues();
-      thresholds(limits, "coordinator_read_size", page, pages);
-      thresholds(limits, "local_read_size", page, pages);
+      bothThresholds("coordinator_read_size", page, pages);
+      bothThresholds("local_read_size", page, pages);
     }
+    return findings;
   }
 
   private String largeValues() {
@@ -169,38 +157,37 @@ final class LimitsCheck {
             settings.path("durable-state-store.max-bytes"));
   }
 
-  private void thresholds(Map<String, String> limits, String guardrail, long least, String why) {
-    failsBelow(limits, guardrail + "_fail_threshold", least, why);
-    warnsBelow(limits, guardrail + "_warn_threshold", least, why);
+  private void bothThresholds(String guardrail, long least, String why) {
+    requestsFailBelow(guardrail + "_fail_threshold", least, why);
+    serverWarnsBelow(guardrail + "_warn_threshold", least, why);
   }
 
-  private void refusesBelow(Map<String, String> limits, String name, long least, String why) {
-    atLeast(REFUSAL, limits, name, least, why);
+  private void refuseStartBelow(String name, long least, String why) {
+    expectAtLeast(REFUSAL, name, least, why);
   }
 
-  private void failsBelow(Map<String, String> limits, String name, long least, String why) {
-    atLeast(WARNING, limits, name, least, why + ", so that it would refuse some");
+  private void requestsFailBelow(String name, long least, String why) {
+    expectAtLeast(WARNING, name, least, why + ", so that it would refuse some");
   }
 
-  private void warnsBelow(Map<String, String> limits, String name, long least, String why) {
-    atLeast(WARNING, limits, name, least, why + ", so that it would warn of some");
+  private void serverWarnsBelow(String name, long least, String why) {
+    expectAtLeast(WARNING, name, least, why + ", so that it would warn of some");
   }
 
-  private void atLeast(
-      boolean refuses, Map<String, String> limits, String name, long least, String why) {
+  private void expectAtLeast(boolean refuses, String name, long least, String why) {
     if (ServerSettings.parseLimit(limits.get(name)) < least) {
       String advice = String.format(Locale.ROOT, "%s. Raise it to %,d or more", why, least);
-      add(refuses, limits, name, advice);
+      add(refuses, name, advice);
     }
   }
 
-  private void expectUnset(boolean refuses, Map<String, String> limits, String name, String why) {
+  private void expectUnset(boolean refuses, String name, String why) {
     if (!limits.getOrDefault(name, "null").equals("null")) {
-      add(refuses, limits, name, why + ". Unset it");
+      add(refuses, name, why + ". Unset it");
     }
   }
 
-  private void add(boolean refuses, Map<String, String> limits, String name, String advice) {
+  private void add(boolean refuses, String name, String advice) {
     findings.add(new Finding(refuses, name, String.valueOf(limits.get(name)), advice));
   }
 

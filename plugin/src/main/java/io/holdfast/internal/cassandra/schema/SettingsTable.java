@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code settings}: the values on which all nodes must agree, such as the schema version.
- * That row always exists, so {@link #probe} reads it as a health check.
+ * That row always exists, so {@link #probe} reads it as a health check. Another row has the time of
+ * the last scan for expired deletions, and the table's CQL comment records the replication.
  */
 public final class SettingsTable {
   public static final TableDefinition DEFINITION =
@@ -35,7 +36,7 @@ public final class SettingsTable {
           WITH read_repair = 'BLOCKING'\
           """);
 
-  /** Keep the alias: the tool's {@code FormerProbe} finds earlier builds by the text without it. */
+  /** Keep "AS": without it, the tool's {@code FormerProbe} takes a node for an earlier build. */
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
@@ -44,8 +45,7 @@ public final class SettingsTable {
 
   private static final String EXPIRY_SCAN = "expiry-scan";
 
-  /** The beginning of the comment on the table. */
-  private static final String REPLICATION = "replication: ";
+  private static final String REPLICATION_PREFIX = "replication: ";
 
   private final Requests requests;
   private final Statements statements;
@@ -135,9 +135,9 @@ public final class SettingsTable {
   }
 
   /**
-   * The statement that records the replication that all stored rows have. After a change of the
-   * replication, only an operator knows whether the rows were repaired. The record is in the
-   * schema, which every Cassandra node has. A quorum of new replicas might miss a row.
+   * The statement that records under which replication the data is complete. After a change, only
+   * an operator knows whether the data was repaired. The record is a comment, because every
+   * Cassandra node has the schema, while a quorum of new replicas might lack a row.
    */
   static String recordReplication(String keyspace, Replication replication) {
     return "ALTER TABLE %s.settings WITH %s".formatted(keyspace, comment(replication));
@@ -145,13 +145,13 @@ public final class SettingsTable {
 
   /** The option of the table that records the replication. */
   static String comment(Replication replication) {
-    return "comment = '%s%s'".formatted(REPLICATION, quoted(replication.toString()));
+    return "comment = '%s%s'".formatted(REPLICATION_PREFIX, quoted(replication.toString()));
   }
 
   /** The replication that the table's comment records; empty if there is none. */
   static Optional<Replication> recordedReplication(@Nullable String comment) {
-    return comment != null && comment.startsWith(REPLICATION)
-        ? Optional.of(Replication.parse(comment.substring(REPLICATION.length())))
+    return comment != null && comment.startsWith(REPLICATION_PREFIX)
+        ? Optional.of(Replication.parse(comment.substring(REPLICATION_PREFIX.length())))
         : Optional.empty();
   }
 

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The pages that the readers of an actor system are reading or have just read, so that one read
  * serves them all. A reader that begins after a deletion must not get the deleted content from an
  * earlier page. So a reader gets only pages whose read began after the reader did, and at most
- * {@link #MAX_AGE} ago.
- *
- * <p>Thread-safe.
+ * {@link #MAX_AGE} ago. The total <em>weight</em> (size) of the pages is limited. Thread-safe.
  */
 public final class SharedPages<K, V> {
   static final Duration MAX_AGE = Duration.ofSeconds(2);

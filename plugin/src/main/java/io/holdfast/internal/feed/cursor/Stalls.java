@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Says why one reader does not advance, if the cause lasts for {@code feed.settle-timeout}. A
  * reader with an end fails. Any other reports a problem, tells its {@link WaitListener}, and keeps
- * waiting. Not thread-safe.
+ * waiting. There is no timer: the reader calls a cause's method at each try. Not thread-safe.
  */
 public final class Stalls {
   private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
@@ -53,6 +53,7 @@ public final class Stalls {
         row.entries().get(index).persistenceId(), "its events in " + name(writer, row.position()));
   }
 
+  /** An unfinished claim may still keep or clear the events. */
   public void inDoubt(String stream, String events) {
     reportIfLasting(
         "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
@@ -85,7 +86,8 @@ public final class Stalls {
     Clocks clocks = node.clocks();
     Duration timeout = node.settings().settleTimeout();
     Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));
-    if (!clocks.remaining(timeout, stall.since()).isZero()) {
+    boolean hasLasted = clocks.remaining(timeout, stall.since()).isZero();
+    if (!hasLasted) {
       return;
     }
     String problem =
@@ -99,7 +101,7 @@ public final class Stalls {
       fail.accept(new StorageException(problem, Effect.NONE));
       return;
     }
-    listener.waits(problem, node.settings().settleDelay());
+    listener.waits(problem, /* interval= */ node.settings().settleDelay());
     Moment reported = stall.reported();
     if (reported != null && !clocks.remaining(REPORT_INTERVAL, reported).isZero()) {
       return;

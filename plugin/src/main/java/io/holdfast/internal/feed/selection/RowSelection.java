@@ -35,9 +35,9 @@ public record RowSelection(
     Clocks clocks,
     Measurements measurements) {
   /**
-   * Moves on behind a row.
+   * Moves the positions past a row. Awaited events come first if the row continues their streams.
    *
-   * @param missing the row's entries that are to be awaited
+   * @param missing the row's entries to await, because they lack events and cannot be revoked
    * @param wanted gets the events to deliver
    */
   public void pass(Taken taken, List<Awaited> missing, LogMerge logs, List<WantedRow> wanted) {
@@ -45,10 +45,10 @@ public record RowSelection(
       deliver(awaited.overtakenBy(taken), wanted);
       awaited.addAll(missing, Verdict.UNREVOKED);
     }
-    select(taken, logs).ifPresent(wanted::add);
+    selectAndPass(taken, logs).ifPresent(wanted::add);
   }
 
-  /** Moves on behind awaited entries whose events have arrived. */
+  /** Ends the wait for entries whose events have arrived. Each has one event, so one offset. */
   public void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
     for (Awaited one : arrived) {
       LogPositions before = positions.current();
@@ -60,7 +60,7 @@ public record RowSelection(
             new WantedRow(
                 (part, sequenceNr) -> after,
                 after,
-                List.of(new EntryPart(entry, 0, entry.firstSequenceNr()))));
+                List.of(new EntryPart(entry, /* index= */ 0, entry.firstSequenceNr()))));
       }
     }
   }
@@ -77,8 +77,8 @@ public record RowSelection(
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writer, row.position(), index));
   }
 
-  /** Empty if the reader wants nothing of the row. */
-  private Optional<WantedRow> select(Taken taken, LogMerge logs) {
+  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. */
+  private Optional<WantedRow> selectAndPass(Taken taken, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writer = logs.numberOf(taken.writer());
     List<EntryPart> wanted = wantedParts(taken, writer);
@@ -122,6 +122,7 @@ public record RowSelection(
     return wanted;
   }
 
+  /** A row's copies are read together, so all of them count if one is wanted. */
   private static int countCopies(Taken taken, List<EntryPart> wanted) {
     int copies = 0;
     if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {

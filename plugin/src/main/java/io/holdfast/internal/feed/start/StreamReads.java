@@ -56,7 +56,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
  * show that they are settled, the rest of that stream is read by itself.
  *
- * <p>Events that are logged while the streams are read come from their stream and from a log.
+ * <p>Events that are logged while the streams are read are found in their stream and in a log.
  *
  * <p>Only {@link #rows} needs Pekko. A simulation calls the same steps in the same order.
  */
@@ -64,7 +64,7 @@ public final class StreamReads {
   /** The delay before the next look at a stream that is being claimed. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** A reader whose range begins in the streams. {@code seen} gets the streams that it reads. */
+  /** A reader whose range begins in the streams. {@code seen} lets it skip repeats in logs. */
   public record Reader(FeedRange range, FeedFilter filter, SeenStreams seen) {}
 
   /**
@@ -79,7 +79,7 @@ public final class StreamReads {
   private final LogCursor.Node node;
   private final Reader reader;
   private final FeedRange range;
-  private final StreamPlace begin;
+  private final StreamPlace resumeAfter;
   private final KnownWriters writers;
 
   private StreamReads(
@@ -88,7 +88,7 @@ public final class StreamReads {
     this.node = node;
     this.reader = reader;
     this.range = reader.range();
-    this.begin = requireNonNull(range.begin().streams(), "streams");
+    this.resumeAfter = requireNonNull(range.begin().streams(), "streams");
     this.writers = writers;
   }
 
@@ -97,7 +97,7 @@ public final class StreamReads {
       FenceStorage<?> storage, LogCursor.Node node, Reader reader) {
     return node.logs()
         .readWriters()
-        .thenCompose(known -> node.logs().check(reader.range().begin()))
+        .thenCompose(refreshed -> node.logs().check(reader.range().begin()))
         .thenApply(writers -> new StreamReads(storage, node, reader, writers));
   }
 
@@ -110,8 +110,8 @@ public final class StreamReads {
   public Source<FeedRow, NotUsed> rows(
       StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
     return Source.fromMaterializer(
-            (materializer, attributes) ->
-                groups.read(begin).mapAsync(1, group -> find(group, WaitListener.in(attributes))))
+            (materializer, given) ->
+                groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(given))))
         .mapMaterializedValue(ignored -> NotUsed.getInstance())
         // In lists, since each element of an inner source costs a message.
         .flatMapConcat(group -> events(group, pages))
@@ -159,7 +159,7 @@ public final class StreamReads {
             });
   }
 
-  /** The events of a group that have not been used, one stream after the other. */
+  /** The events of a group after the reader's offset, one stream after the other. */
   private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group, FeedPages pages) {
     List<FeedRow> read = new ArrayList<>();
     List<WantedRow> unread = new ArrayList<>();
@@ -181,18 +181,18 @@ public final class StreamReads {
         .map(List::of);
   }
 
-  /** Adds the unused events of a stream: those that its group has read, and the later ones. */
+  /** Adds a stream's undelivered events: to {@code read} if scanned, else to {@code unread}. */
   public void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
     SettledStream settled = stream.settled();
     String id = stream.scanned().persistenceId();
-    long used = id.equals(begin.persistenceId()) ? begin.sequenceNr() : 0;
-    long first = 1 + Math.max(used, settled.deletedTo());
+    long deliveredTo = id.equals(resumeAfter.persistenceId()) ? resumeAfter.sequenceNr() : 0;
+    long first = 1 + Math.max(deliveredTo, settled.deletedTo());
     long scannedTo = stream.scanned().settled().sequenceNr();
     long last = Math.max(scannedTo, settled.sequenceNr());
     if (first > last) {
       return;
     }
-    // These events stand for a batch. Nobody asks for its epoch, types and tags.
+    // Later stages take log entries, so make one up. Nobody asks for its epoch, types and tags.
     LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
     reader.seen().add(events);
     LongFunction<FeedOffset> offsets =
@@ -211,7 +211,7 @@ public final class StreamReads {
           new WantedRow(
               (part, sequenceNr) -> offsets.apply(sequenceNr),
               offsets.apply(last),
-              List.of(new EntryPart(events, 0, Math.max(first, scannedTo + 1)))));
+              List.of(new EntryPart(events, /* index= */ 0, Math.max(first, scannedTo + 1)))));
     }
   }
 
@@ -221,7 +221,7 @@ public final class StreamReads {
         .readWriters()
         .thenApply(
             now -> {
-              if (now != writers) {
+              if (now != writers) { // The same object, unless the stored list was replaced.
                 throw LogCache.listReplaced();
               }
               return range.withoutStreams();

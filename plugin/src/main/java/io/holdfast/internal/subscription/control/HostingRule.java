@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
  * nodes has each instance. Pure functions of the row, the members and this node's build.
  *
  * <ul>
- *   <li>A start stores its build, unless the stored one exceeds it, came after it, or belongs to
- *       another service.
+ *   <li>A start stores its build, unless the stored one <em>outranks</em> it (exceeds it, or came
+ *       after it), or belongs to another service.
  *   <li>Later a node replaces a build that its own exceeds, or one that has no nodes any more.
  *   <li>The instances are spread over the members that have the stored build.
  * </ul>
@@ -75,8 +75,8 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   record Refuse() implements Decision {}
 
   /**
-   * @param isRenewed whether the row has changed since the start began. One new token serves all
-   *     nodes that start together
+   * @param isRenewed whether the row has changed since the start began. A start rewrites even its
+   *     own build, to fail others' pending writes. Nodes that start together need only one rewrite
    */
   Decision atStart(Optional<Stored> row, boolean isRenewed, Evidence evidence) {
     if (row.isEmpty() || isOwn(row.get())) {
@@ -90,9 +90,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   }
 
   /**
-   * Keeps another service from taking the subscription; empty if the start may go on. A name proves
-   * little: services may share that of their actor systems, and one may change it. So in doubt, the
-   * stored build must be dead, or a member of this cluster must have the subscription.
+   * Keeps another service from taking the subscription; empty if the start may go on. A service's
+   * name proves little: its default, the actor system's name, may be shared, and it may change. So
+   * in doubt, the stored build must be dead, or this cluster must already have the subscription.
    */
   private Optional<Decision> objection(Stored other, Evidence evidence) {
     boolean hasSameName = own.service().equals(other.build().service());
@@ -147,6 +147,7 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
         : new Keep();
   }
 
+  /** Stores this node's build only if no other member has the stored one. */
   private Decision storeIfGone(Build.Phase phase, Evidence evidence) {
     return evidence
         .hasBuild()
@@ -154,7 +155,7 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
         .orElse(new FindOut(Fact.BUILD_IN_CLUSTER));
   }
 
-  /** A node that runs no instances has nothing to store. */
+  /** Only a <em>host</em>, a node with the role for instances, stores its build. */
   private Decision store(Build.Phase phase) {
     return members.isHost() ? new Store(phase) : new Keep();
   }
@@ -163,11 +164,12 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
     return row.build().id().equals(own.id());
   }
 
+  /** Stored with a build, because others cannot ask a node that is still joining its cluster. */
   private Build.Phase phase() {
     return members.isUp() ? Build.Phase.UP : Build.Phase.JOINING;
   }
 
-  /** The instances that this node should run. */
+  /** The instances that this node should run; none if the definition names another build. */
   Set<Integer> share(String subscription, Subscription definition) {
     Set<Integer> share = new TreeSet<>();
     if (members.isHost() && members.isUp() && own.countsIn(definition)) {

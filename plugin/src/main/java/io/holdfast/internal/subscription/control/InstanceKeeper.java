@@ -24,18 +24,21 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 /**
  * The actor of a node's {@link Hosting}. The instances are its children. A child is at first only a
  * name, which shows other nodes that its number is reserved. {@code BEGIN} makes it an instance.
+ *
+ * <p>Each node of a build registers a <em>marker</em> actor with Pekko's receptionist. When the
+ * list of markers changes, the instances are placed anew.
  */
 final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   private enum Begin implements Message, NoSerializationVerificationNeeded {
     BEGIN
   }
 
-  private record Found(Receptionist.Listing listing) implements Message {}
+  private record Markers(Receptionist.Listing listing) implements Message {}
 
   private final LocalSubscription local;
   private final SubscriptionRegistry registry;
   private final ClusterMembers members;
-  private final ActorRef<Message> caller;
+  private final ActorRef<Message> callerActor;
   private final Map<Integer, ActorRef<Message>> children = new HashMap<>();
   private final Hosting hosting;
 
@@ -46,20 +49,16 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       SubscriptionRegistry registry,
       ClusterMembers members,
       BuildElection election,
-      ActorRef<Message> caller) {
+      ActorRef<Message> callerActor) {
     super(context, timers);
     this.local = local;
     this.registry = registry;
     this.members = members;
-    this.caller = caller;
-    this.hosting = new Hosting(local, this, members, election, this);
-    context
-        .getSystem()
-        .receptionist()
-        .tell(
-            Receptionist.subscribe(
-                keyOf(local, members),
-                context.messageAdapter(Receptionist.Listing.class, Found::new)));
+    this.callerActor = callerActor;
+    this.hosting = new Hosting(local, /* loop= */ this, members, election, /* instances= */ this);
+    ActorRef<Receptionist.Listing> adapter =
+        context.messageAdapter(Receptionist.Listing.class, Markers::new);
+    context.getSystem().receptionist().tell(Receptionist.subscribe(keyOf(local, members), adapter));
   }
 
   /** The key under which the nodes of a build find each other. */
@@ -74,7 +73,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
       SubscriptionRegistry registry,
       ClusterMembers members,
       BuildElection election) {
-    ActorRef<Message> caller =
+    ActorRef<Message> callerActor =
         actors.start(CallerActor.create(local, registry), members.callerName());
     actors.start(
         Behaviors.<Message>withTimers(
@@ -82,9 +81,9 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
                 Behaviors.setup(
                     context ->
                         new InstanceKeeper(
-                            context, timers, local, registry, members, election, caller))),
+                            context, timers, local, registry, members, election, callerActor))),
         members.keeperName());
-    return caller;
+    return callerActor;
   }
 
   @Override
@@ -114,10 +113,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
 
   @Override
   public void counted(int instances) {
-    caller.tell(new CallerActor.Rescaled(instances));
+    callerActor.tell(new CallerActor.Rescaled(instances));
   }
 
-  private void found(Receptionist.Listing listing) {
+  private void markersChanged(Receptionist.Listing listing) {
     members.offeredBy(
         listing.getAllServiceInstances(keyOf(local, members)).stream()
             .map(marker -> marker.path().address().toString())
@@ -133,7 +132,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   @Override
   public Receive<Message> createReceive() {
     return receiveCallbacks()
-        .onMessage(Found.class, found -> run(() -> found(found.listing())))
+        .onMessage(Markers.class, markers -> run(() -> markersChanged(markers.listing())))
         .onSignal(
             Terminated.class,
             child -> run(() -> ended(Integer.parseInt(child.getRef().path().name()))))

@@ -38,6 +38,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
     return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : end());
   }
 
+  /** The handover is complete or withdrawn. The read refreshes this node's cached definition. */
   private CompletionStage<InstanceInput> end() {
     return local.read().thenApply(now -> Signal.HANDED_OVER);
   }
@@ -51,22 +52,23 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
           local.name(),
           old.instances(),
           obstacle.get());
+      // The number 0 withdraws the request.
       return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> end());
     }
     return finalOffset(old, instance)
-        .thenCompose(
-            own ->
-                own.isPresent()
-                    ? finishIfAllReady(old)
-                    : local
-                        .progress()
-                        .freeze(old, instance, reported)
-                        .thenCompose(last -> last.isEmpty() ? end() : report(old, last.get())));
+        .thenCompose(own -> own.isPresent() ? finishIfAllReady(old) : freeze(old, reported));
   }
 
-  private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int of) {
+  private CompletionStage<InstanceInput> freeze(Subscription old, FeedOffset reported) {
     return local
-        .report(of)
+        .progress()
+        .freeze(old, instance, reported) // empty if the handover is already over
+        .thenCompose(frozen -> frozen.isEmpty() ? end() : reportFinal(old, frozen.get()));
+  }
+
+  private CompletionStage<Optional<FeedOffset>> finalOffset(Subscription old, int number) {
+    return local
+        .report(number)
         .thenApply(
             found ->
                 found
@@ -75,7 +77,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
                     .map(Progress::offset));
   }
 
-  private CompletionStage<InstanceInput> report(Subscription old, FeedOffset offset) {
+  private CompletionStage<InstanceInput> reportFinal(Subscription old, FeedOffset offset) {
     Instant now = local.clocks().wall().instant();
     Progress last =
         new Progress(old.generation(), offset, Progress.HANDED_OVER, 0, /* error= */ null, now);
@@ -101,7 +103,7 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
   private CompletionStage<InstanceInput> beginNext(Subscription old, List<FeedOffset> finals) {
     return local
         .progress()
-        .assign(old, finals)
+        .assign(old, finals) // empty if the handover is already over
         .thenCompose(
             beginning ->
                 beginning.isEmpty()

@@ -10,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  * All that the {@link InstanceMachine} remembers between two inputs. The {@link Phase} and the
  * {@link Reading} change separately: the feed may break while the handler is busy. Immutable.
  *
- * @param wanted the subscription's definition as last read; null until the instance's row is taken
- * @param followed the orders that it acts on. They change only between two steps
+ * @param checkpoint when the instance stores its next report
+ * @param wanted the latest orders (the stored definition); null until the instance's row is taken
+ * @param followed the orders that it acts on. They catch up with {@code wanted} between two steps
  * @param maxEvents the most events of the next batch
  * @param movedAt when the offset last moved, or the instance last tried to move it on
- * @param retried names an event that is set aside, and still gets its attempts
+ * @param retried the status text about an event that is set aside, and is still being retried
  */
 record InstanceState(
     Phase phase,
@@ -51,17 +52,17 @@ record InstanceState(
   /** The state of the feed. */
   sealed interface Reading {}
 
-  /** The instance must ask its store where to continue. */
+  /** The instance must read its stored offset before it can open the feed. */
   record Closed() implements Reading {}
 
-  /** The place is known, and the instance is paused. */
+  /** The offset is known, but the feed stays closed, because the subscription is paused. */
   record Placed() implements Reading {}
 
   /**
    * The feed is open.
    *
-   * @param steadyAt from then on, its silence shows that earlier failures are over
-   * @param obstacle why the feed is held up, as it has said before {@code steadyAt}
+   * @param steadyAt if the feed reports no trouble until then, earlier failures count as over
+   * @param obstacle the feed's last reason for waiting; dropped after {@code steadyAt}
    */
   record Following(Backlog backlog, Instant steadyAt, Optional<String> obstacle)
       implements Reading {}
@@ -72,7 +73,7 @@ record InstanceState(
   /** The feed has ended. A backoff follows when the step in flight has completed. */
   record Broken(Optional<String> error) implements Reading {}
 
-  /** Whether the instance knows its place, and has no event to pass. */
+  /** Whether the instance knows its offset, and has no event to pass. */
   boolean isWaiting() {
     return reading instanceof Placed
         || (reading instanceof Following following && following.backlog().isEmpty());

@@ -10,18 +10,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Reads the feed. An <em>event</em> here is the list of the parts of one stored event. Reading goes
- * on after an event that cannot be deserialized. Callbacks run on any thread.
+ * Reads the feed. An <em>event</em> here is a list with a {@link Delivery} for each of its parts.
+ * Reading goes on after an event that cannot be deserialized. Callbacks run on any thread.
  */
 public interface FeedReader {
-  /** Replaces a group of events before they are delivered. An empty result ends the reading. */
+  /** Selects the events to deliver. An empty Optional ends the reading, as after a new build. */
   interface Sieve {
     CompletionStage<Optional<List<List<Delivery>>>> sift(List<List<Delivery>> events);
   }
 
   /** The receiver of an endless reading. */
   interface Follower extends WaitListener {
-    /** Receives the parts of one or more events, when its last stage has completed. */
+    /** Receives the parts of one or more events. The next call waits for the returned stage. */
     CompletionStage<?> deliver(List<Delivery> deliveries);
 
     /** The reading has ended by itself. */
@@ -31,14 +31,14 @@ public interface FeedReader {
   /**
    * Reads all events after an offset, without an end.
    *
-   * @param maxEvents the most events of a batch, or {@code EventHandling#ONE_BY_ONE}. A delivery
-   *     may have several batches
+   * @param maxEvents the most events of a handler's batch, or {@code EventHandling#ONE_BY_ONE}. One
+   *     call of {@link Follower#deliver} may bring several batches
    * @return stops reading; can be repeated
    */
   Runnable follow(
       FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower);
 
-  /** Reads the events after an offset that are stored now, for as long as the reader says true. */
+  /** Reads the events after an offset that are stored now, until {@code reader} returns false. */
   CompletionStage<Void> scan(
       FeedFilter filter,
       FeedOffset from,
