@@ -30,8 +30,8 @@ import org.apache.pekko.pattern.Patterns;
 
 /**
  * Tells {@link ReadyAllocation} whether a node can use the keyspace, so that no shard goes to one
- * that cannot. Each node runs an actor that answers this, with or without failover. Through the same
- * actor, a stopping node asks the allocation to move its shards away. Thread-safe.
+ * that cannot. Each node runs an actor that answers this, with or without failover. Through the
+ * same actor, a stopping node asks the allocation to move its shards away. Thread-safe.
  *
  * <p>A node of an earlier build lacks that actor. It is unready if the keyspace's schema version is
  * above 8. Otherwise its failover actor is asked. A node with neither actor counts as ready if the
