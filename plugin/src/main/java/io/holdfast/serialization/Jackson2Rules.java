@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Hooks the shared rules into Jackson 2: which constructor creates an object ({@link
  * Constructors}), under which other names a property may be stored ({@link OtherNames}), and which
  * annotations this version would ignore ({@link ForeignAnnotations}). Jackson calls the hooks when
- * it first meets a class; a hook that returns null leaves the decision to Jackson.
+ * it first meets a class; a hook that returns null leaves the decision to Jackson. Reads also skip
+ * computed getters, accept a scalar for one parameter, and keep a Kotlin object a singleton.
  */
 final class Jackson2Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
@@ -85,7 +86,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonCreator.@Nullable Mode findCreatorAnnotation(
         MapperConfig<?> config, Annotated creator) {
-      // Keep using the constructor that Jackson would choose without Kotlin's module.
+      // Yield to the constructor without parameters, which Jackson uses without Kotlin's module.
       return hasDetectedKotlin
               && !creator.hasAnnotation(JsonCreator.class)
               && Constructors.yields(creator.getAnnotated())
@@ -135,9 +136,9 @@ final class Jackson2Rules extends SimpleModule {
           hasDetectedKotlin && Language.KOTLIN.has(type)
               ? OtherNames.withoutModules(type)
               : Map.of();
-      Optional<UnaryOperator<String>> naming =
+      Optional<UnaryOperator<String>> jackson3 =
           Jackson.THREE.isPresent() ? Jackson3Names.of(bean.getClassInfo()) : Optional.empty();
-      if (formerNames.isEmpty() && naming.isEmpty()) {
+      if (formerNames.isEmpty() && jackson3.isEmpty()) {
         return;
       }
       List<String> ownNames =
@@ -147,9 +148,9 @@ final class Jackson2Rules extends SimpleModule {
           otherNames.add(
               property.getMutator(), formerNames.get(property.getGetter().getName()), ownNames);
         }
-        if (naming.isPresent() && !property.isExplicitlyNamed()) {
+        if (jackson3.isPresent() && !property.isExplicitlyNamed()) {
           otherNames.add(
-              property.getMutator(), naming.get().apply(property.getInternalName()), ownNames);
+              property.getMutator(), jackson3.get().apply(property.getInternalName()), ownNames);
         }
       }
     }
@@ -182,6 +183,7 @@ final class Jackson2Rules extends SimpleModule {
               .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
+      // If the stored properties cover all fields, any other getter computes its value.
       if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
           && Constructors.areAllData(type, stored)) {
         for (BeanPropertyDefinition property : properties) {

@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  * streams. The helpers {@code query} and {@code update} bind the read model's name to the first
  * {@code ?} of a statement, so their callers pass only the further values.
  *
+ * <p>A restore may bring the offsets back before the application's rows. So {@link
+ * LedgerSchema#requireRestored} fails while one is in progress.
+ *
  * @param name the {@linkplain LedgerSchema#key key} of the read model
  */
 record Ledger(Dialect dialect, String name) {
@@ -59,7 +62,7 @@ record Ledger(Dialect dialect, String name) {
   }
 
   /**
-   * The facts that each batch needs, in one round trip.
+   * The facts that each transaction with events needs, in one round trip.
    *
    * @param batches the number of rows in {@code holdfast_batches} that may be of a share
    * @param lastId their highest id
@@ -97,6 +100,7 @@ record Ledger(Dialect dialect, String name) {
     return new Contents(offsets, parked);
   }
 
+  /** Describes the sessions that have long locked offsets, and ends those of silent nodes. */
   List<String> confrontHolders(WaitLimits limits) throws SQLException {
     return dialect.confrontHolders(name, limits);
   }
@@ -127,6 +131,7 @@ record Ledger(Dialect dialect, String name) {
       return true;
     }
     if (dialect instanceof PostgresDialect postgres) {
+      // One statement compares and replaces. The flush sends it, and so brings its outcome.
       List<Boolean> outcome = new ArrayList<>();
       postgres.replaceOffset(name, change, /* checksTables= */ false, outcome::add);
       dialect.pipeline.flush();
@@ -146,10 +151,11 @@ record Ledger(Dialect dialect, String name) {
    */
   void storeOffsetUnlessRestoring(OffsetChange change, Outcome outcome) throws SQLException {
     if (dialect instanceof PostgresDialect postgres && change.before().isPresent()) {
+      // The statement itself checks that no restore has replaced the tables.
       postgres.replaceOffset(name, change, /* checksTables= */ true, outcome);
       return;
     }
-    dialect.holdFirstTable();
+    dialect.holdFirstTable(); // A restore drops that table first, so it must wait for the commit.
     boolean isStored = storeOffset(change);
     LedgerSchema.requireRestored(this);
     outcome.accept(isStored);
@@ -325,7 +331,7 @@ record Ledger(Dialect dialect, String name) {
   }
 
   void park(String stream, long version) throws SQLException {
-    unpark(stream, version);
+    unpark(stream, version); // The insert would fail if the event is parked already.
     update(
         "INSERT INTO holdfast_parked (read_model, stream_key, version, encoded_stream_id) VALUES (?, ?, ?, ?)",
         key(stream),

@@ -128,8 +128,9 @@ final class Transaction implements TransactionRunner.Participant {
   }
 
   /**
-   * Locks an offset, and replaces it at the end of the transaction. If it is not the expected one,
-   * this call or the next statement fails.
+   * Locks an offset by writing the mark, which {@link #beforeCommit} replaces. If the offset is not
+   * the expected one, this call fails. The {@link Pipeline} may send the write only with the next
+   * statement, which then fails instead.
    */
   void advance(OffsetChange change) throws SQLException {
     // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
@@ -173,9 +174,10 @@ final class Transaction implements TransactionRunner.Participant {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
     }
-    Connection marked = ledger().connection();
+    Connection guarded = ledger().connection();
     hasCalledApplication = true;
     culprit = Culprit.APPLICATION;
+    // The database may end a silent transaction, so send statements while the code pauses.
     Optional<KeepAlive> keepAlive =
         ledger()
             .dialect()
@@ -183,7 +185,7 @@ final class Transaction implements TransactionRunner.Participant {
             .map(sql -> new KeepAlive(requireNonNull(connection), sql, limits));
     keepAlive.ifPresent(KeepAlive::start);
     try {
-      binding.run(marked, code);
+      binding.run(guarded, code);
     } finally {
       keepAlive.ifPresent(KeepAlive::stop);
     }
@@ -193,32 +195,35 @@ final class Transaction implements TransactionRunner.Participant {
   @Override
   public void work(Connection given) throws Exception {
     connection = given;
-    step(
+    runAndBlame(
         unused -> {
           begin(given);
           work.run(this);
         });
   }
 
+  /** Sets the isolation level and the time limits, and notes in {@link #undo} how to reset them. */
   private void begin(Connection given) throws SQLException {
     Cancellation cancellation = new Cancellation(given);
+    // Its users cannot end the transaction, and their statements can be cancelled.
     Connection guarded = GuardedConnection.of(given, cancellation::add);
     Dialect dialect = Dialect.of(guarded, facts);
     ledger = new Ledger(dialect, LedgerSchema.key(definition.name()));
-    limitAnswers(given);
-    Optional<Integer> level = dialect.levelToReplace(limits);
-    if (level.isPresent()) {
+    ensureNetworkTimeout(given);
+    Optional<Integer> formerLevel = dialect.levelToReplace(limits);
+    if (formerLevel.isPresent()) {
       given.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-      undo.push(used -> used.setTransactionIsolation(level.get()));
+      undo.push(used -> used.setTransactionIsolation(formerLevel.get()));
     }
     undo.push(used -> dialect.end());
     undo.push(used -> cancellation.prevent());
+    // After the handler's timeout, the offset must be unlocked, or no retry could succeed.
     LedgerStore.whenGivenUp(
         () -> cancellation.cancel(own -> dialect.abort(own, definition.dataSource())));
     dialect.begin(ledger().name(), limits);
   }
 
-  private void limitAnswers(Connection given) {
+  private void ensureNetworkTimeout(Connection given) {
     try {
       if (given.getNetworkTimeout() == 0) {
         given.setNetworkTimeout(Runnable::run, WaitLimits.millis(limits.answer()));
@@ -231,7 +236,7 @@ final class Transaction implements TransactionRunner.Participant {
 
   @Override
   public void beforeCommit() throws Exception {
-    step(
+    runAndBlame(
         unused -> {
           if (markToFinal != null && !ledger().storeOffset(markToFinal)) {
             throw new SQLTransactionRollbackException(
@@ -244,7 +249,7 @@ final class Transaction implements TransactionRunner.Participant {
   }
 
   /** Runs a step, and notes whom to blame. After it, only callbacks and the commit can fail. */
-  private void step(JdbcWork step) throws Exception {
+  private void runAndBlame(JdbcWork step) throws Exception {
     Connection used = requireNonNull(connection);
     culprit = Culprit.DATABASE;
     try {
@@ -273,9 +278,9 @@ final class Transaction implements TransactionRunner.Participant {
 
   @Override
   public void afterCompletion() {
-    for (JdbcWork step : undo) {
+    for (JdbcWork reset : undo) {
       try {
-        step.run(requireNonNull(connection));
+        reset.run(requireNonNull(connection));
       } catch (Exception ignored) {
         // The connection is broken, so its pool drops it.
       }

@@ -71,12 +71,9 @@ public abstract class DecisionModel<S> {
     requireNonNull(initialState, "initialState");
     requireNonNull(evolve, "evolve");
     requireNonNull(policy, "policy");
-    return holding(
-        query,
-        payloadType,
-        HeldState.of(initialState, policy, () -> initialState, evolve.getClass(), payloadType),
-        evolve,
-        evolveErased);
+    HeldState<S> held =
+        HeldState.of(initialState, policy, () -> initialState, evolve.getClass(), payloadType);
+    return holding(query, payloadType, held, evolve, evolveErased);
   }
 
   static <S, P> DecisionModel<S> holding(
@@ -85,7 +82,7 @@ public abstract class DecisionModel<S> {
       HeldState<S> state,
       BiFunction<S, P, S> evolve,
       BiFunction<S, String, S> evolveErased) {
-    return new Part<>(query, payloadType, state, evolve, evolveErased, Optional.empty());
+    return new Single<>(query, payloadType, state, evolve, evolveErased, Optional.empty());
   }
 
   /**
@@ -116,16 +113,19 @@ public abstract class DecisionModel<S> {
   /** The refusal of all commands, if the state lacks an erased event that it needs. */
   abstract Optional<CommandRefusedException> refusal();
 
-  /** Whether the states of all parts pass a test. */
+  /** Whether the states of all single models pass a test. A {@link HeldState} guards each. */
   abstract boolean all(Predicate<HeldState<?>> test);
 
-  /** The model after several events. This one is used up, unless its states are shareable. */
+  /**
+   * The model after several events. They may change a state of this model in place, unless its
+   * policy makes it immutable or copies it.
+   */
   abstract DecisionModel<S> afterAll(List<StreamDomainEvent<?>> events);
 
   /** The model after events that are not stored yet, and that all match. */
   abstract DecisionModel<S> afterNew(List<?> payloads);
 
-  private static final class Part<S, P> extends DecisionModel<S> {
+  private static final class Single<S, P> extends DecisionModel<S> {
     private final EventQuery query;
     private final Class<P> payloadType;
     private final HeldState<S> state;
@@ -133,7 +133,7 @@ public abstract class DecisionModel<S> {
     private final BiFunction<S, String, S> evolveErased;
     private final Optional<CommandRefusedException> refusal;
 
-    Part(
+    Single(
         EventQuery query,
         Class<P> payloadType,
         HeldState<S> state,
@@ -175,12 +175,13 @@ public abstract class DecisionModel<S> {
 
     @Override
     public DecisionModel<S> after(StreamDomainEvent<?> event) {
-      Part<S, P> next = afterAll(List.of(event));
+      Single<S, P> next = afterAll(List.of(event));
+      // The caller may keep the result, so later events must not change its state in place.
       return next.equals(this) ? this : next.with(next.state.asConstant());
     }
 
     @Override
-    Part<S, P> afterAll(List<StreamDomainEvent<?>> events) {
+    Single<S, P> afterAll(List<StreamDomainEvent<?>> events) {
       List<CommandRefusedException> refusals = new ArrayList<>(refusal.stream().toList());
       List<UnaryOperator<S>> steps = new ArrayList<>(events.size());
       for (StreamDomainEvent<?> event : events) {
@@ -192,10 +193,11 @@ public abstract class DecisionModel<S> {
         return this;
       }
       HeldState<S> next = state.after(steps, (before, step) -> step.apply(before));
-      return new Part<>(
+      return new Single<>(
           query, payloadType, next, evolve, evolveErased, refusals.stream().findFirst());
     }
 
+    /** If {@code evolveErased} refuses when the step runs, the step adds to {@code refusals}. */
     private UnaryOperator<S> step(
         StreamDomainEvent<?> event, List<CommandRefusedException> refusals) {
       if (!(event.payload() instanceof ErasedPayload)) {
@@ -219,8 +221,8 @@ public abstract class DecisionModel<S> {
           : with(state.afterNew(payloads.stream().map(payloadType::cast).toList(), evolve));
     }
 
-    private Part<S, P> with(HeldState<S> next) {
-      return new Part<>(query, payloadType, next, evolve, evolveErased, refusal);
+    private Single<S, P> with(HeldState<S> next) {
+      return new Single<>(query, payloadType, next, evolve, evolveErased, refusal);
     }
   }
 

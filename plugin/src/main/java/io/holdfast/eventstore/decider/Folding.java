@@ -41,6 +41,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #release} caches a mutable state, which only one command may have at a time. An
  *       immutable or copied state is <em>shareable</em>, and is cached as soon as it is folded.
  * </ol>
+ *
+ * <p>A state is <em>expiring</em> if its stream has a {@code maxCount} or {@code maxAge}. Any other
+ * is <em>reusable</em> once it is read. Only a {@link WholeStream} decider, which needs all events,
+ * folds its events before their append.
+ *
+ * <p>The events of a command with an id have a tag, by which a retry finds its <em>earlier
+ * call</em>.
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;
@@ -54,8 +61,8 @@ final class Folding<S, E> {
 
   private FoldedState<S> beforeRead;
 
-  /** The number of events for which no snapshot is due any more. */
-  private long eventsBefore;
+  /** The state's number of events when it was last cached. Only further ones cause a snapshot. */
+  private long eventsWhenCached;
 
   private boolean hasSoughtSnapshot;
 
@@ -101,8 +108,9 @@ final class Folding<S, E> {
 
   /** Shows the state to a decision. Its changes to the state do not last. */
   <R> R show(Function<S, R> decision) {
-    Optional<CommandRefusedException> refusal = model().refusal();
-    if (refusal.isPresent() && !(service.decider instanceof CommandService.Loading<?, ?>)) {
+    Optional<CommandRefusedException> refusal = model().refusal(); // because of an erased event
+    boolean isOnlyLoaded = service.decider instanceof CommandService.Loading<?, ?>;
+    if (refusal.isPresent() && !isOnlyLoaded) {
       throw refusal.get();
     }
     return model().show(decision);
@@ -116,19 +124,19 @@ final class Folding<S, E> {
     return folded.version();
   }
 
-  /** Takes the remembered state. Returns whether there is one. It may be outdated. */
+  /** Takes the cached state. Returns whether there is one. It may be outdated. */
   boolean recall() {
-    Optional<FoldedState<S>> remembered = service.states.get(streamId);
-    remembered.ifPresent(this::adoptIfNewer);
-    cachesOnRelease = remembered.isPresent() && !folded.model().all(HeldState::isShareable);
-    return remembered.isPresent();
+    Optional<FoldedState<S>> cached = service.states.get(streamId);
+    cached.ifPresent(this::adoptIfNewer);
+    cachesOnRelease = cached.isPresent() && !folded.model().all(HeldState::isShareable);
+    return cached.isPresent();
   }
 
   private void adoptIfNewer(FoldedState<S> known) {
     if (known.isNewerThan(folded)) {
       folded = known;
       isFresh = false;
-      eventsBefore = known.events();
+      eventsWhenCached = known.events();
     }
   }
 
@@ -147,9 +155,9 @@ final class Folding<S, E> {
         .allIds(folded)
         .thenCompose(
             ids -> {
-              if (ids.from() < folded.commandIds().from()) {
+              if (ids.from() < folded.commandIds().from()) { // Ids before a snapshot were read.
                 folded = folded.with(ids);
-                remember();
+                cacheNowOrOnRelease();
               }
               return Stages.all(
                   tags,
@@ -171,7 +179,7 @@ final class Folding<S, E> {
       folded = FoldedState.unread(initial.get());
       isFresh = true;
       // A state that is lost to dropped decisions may start from the snapshot again.
-      hasSoughtSnapshot &= beforeRead.isExpiring();
+      hasSoughtSnapshot = hasSoughtSnapshot && beforeRead.isExpiring();
     }
     return folded.isReusable() ? readPage() : readFromSnapshot();
   }
@@ -193,11 +201,9 @@ final class Folding<S, E> {
   }
 
   private CompletionStage<Void> readPage() {
+    long next = folded.version() + 1;
     ReadStreamOptions unread =
-        ReadStreamOptions.all()
-            .fromVersion(folded.version() + 1)
-            .limit(PAGE_EVENTS)
-            .matching(query);
+        ReadStreamOptions.all().fromVersion(next).limit(PAGE_EVENTS).matching(query);
     return store.readStream(streamId, unread, StreamPages.PAGE_BYTES).thenCompose(this::fold);
   }
 
@@ -209,7 +215,7 @@ final class Folding<S, E> {
       boolean pageHasFirstEvent = stream.firstVersion() > folded.version();
       folded = FoldedState.begin(initialModel(), stream);
       isFresh = true;
-      eventsBefore = 0;
+      eventsWhenCached = 0;
       if (!pageHasFirstEvent) {
         return readFromSnapshot();
       }
@@ -224,11 +230,11 @@ final class Folding<S, E> {
     if (read.continueFrom().isPresent()) {
       return readFromSnapshot();
     }
-    remember();
+    cacheNowOrOnRelease();
     return CompletableFuture.completedFuture(null);
   }
 
-  private void remember() {
+  private void cacheNowOrOnRelease() {
     if (!folded.isReusable()) {
       return;
     }
@@ -251,8 +257,8 @@ final class Folding<S, E> {
   private void snapshotAndCache() {
     boolean isSaved =
         service.snapshots != null
-            && service.snapshots.save(service.store, streamId, folded, eventsBefore);
-    eventsBefore = folded.events();
+            && service.snapshots.save(service.store, streamId, folded, eventsWhenCached);
+    eventsWhenCached = folded.events();
     // A state that cannot be copied must not change while its snapshot is being written.
     if (!isSaved || folded.model().all(HeldState::isCopyable)) {
       service.states.add(streamId, folded);
@@ -333,14 +339,14 @@ final class Folding<S, E> {
     decidedEvents = 0;
   }
 
-  /** Takes new events into account. */
+  /** Adds the events of a successful append to the state. */
   void append(AppendBatchResult appended) {
     folded =
         evolved == null || appended.events().isEmpty()
             ? folded.after(appended.events(), appended.currentVersion())
             : folded.evolvedTo(evolved, appended.events(), appended.currentVersion());
     appendedEvents = appended.events().size();
-    remember();
+    cacheNowOrOnRelease();
   }
 
   /** Whether the version of one of the appended events is a multiple of a number. */

@@ -81,7 +81,7 @@ public final class TypedSourceProvider<E>
 
   /** The envelopes of one run. */
   private final class Envelopes {
-    /** Stays where it is while another implementation of the store gives parts one offset. */
+    /** The offset of the latest envelope, from which the projection would resume. */
     private FeedOffset offset;
 
     Envelopes(FeedOffset begin) {
@@ -91,11 +91,12 @@ public final class TypedSourceProvider<E>
     Iterable<EventEnvelope<StreamDomainEvent<E>>> of(FeedEvent item) {
       String streamId = item.event().streamId();
       FeedPosition after = FeedPosition.of(item.offset());
+      // As in Pekko's queries, the offset names the part of a split event. Another EventStore may
+      // give all parts one offset. Then only the last takes it, or a restart would skip parts.
       if (item.last()) {
-        // As in Pekko's queries, the offset tells the part.
         int part = item.event().part();
         offset = part == 0 ? after : after.afterPart(streamId, part);
-      } else if (after.usedParts(streamId) > 0) {
+      } else if (after.usedParts(streamId) > 0) { // The part has its own offset.
         offset = after;
       }
       if (item.event().payload() instanceof ErasedPayload) {

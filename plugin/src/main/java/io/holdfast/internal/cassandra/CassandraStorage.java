@@ -59,7 +59,8 @@ import org.jspecify.annotations.Nullable;
  * blocks.
  *
  * <p>The methods are those that the fence needs, and those that combine tables. For a single
- * request, call the table's own method through {@link #with}.
+ * request, call the table's own method through {@link #with}. Writes that are <em>guarded</em> also
+ * check the store lock. Readers get their memory budget here, and notifications of local writes.
  */
 public class CassandraStorage implements FenceStorage<EventRow> {
   private final CassandraConnection connection;
@@ -80,12 +81,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
     this.eventStream = eventStream;
   }
 
-  /**
-   * The one storage that the store's section {@code cassandra}, and {@code datastax-java-driver},
-   * describe.
-   *
-   * @param store the path of the store's sections in the system's configuration
-   */
+  /** The one storage of a store, which is the path of its sections in the configuration. */
   public static CassandraStorage of(ClassicActorSystemProvider system, String store) {
     return CassandraConnections.of(system).storage(store);
   }
@@ -125,11 +121,9 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   /**
-   * Connects if there is no connection yet, and reads something small at the consistency of all
-   * reads.
+   * Connects if necessary, and reads something small at the consistency of all reads.
    *
-   * @param timeout how long the read may take, {@code null} for the timeout of other requests;
-   *     connecting may take longer
+   * @param timeout of the read, without connecting; {@code null} for that of other requests
    * @return the time of the Cassandra node that has answered, by its clock
    */
   public CompletionStage<Instant> probe(@Nullable Duration timeout) {
@@ -169,16 +163,17 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   public CompletionStage<EventRanges.Found> readRanges(
-      List<EventRanges.StreamRange> ranges, int parallelism, long room) {
+      List<EventRanges.StreamRange> ranges, int parallelism, long maxBytes) {
     return with(
         tables ->
-            new EventRanges(tables.events(), ranges, this::readDeletedTo, parallelism, room)
+            new EventRanges(tables.events(), ranges, this::readDeletedTo, parallelism, maxBytes)
                 .read());
   }
 
-  /** The size of a page for a reader whose largest recent row is given; 0 if it has met none. */
+  /** Sizes a reader's page. {@code seen} is the size of its largest recent row, or 0 for none. */
   public PageSize eventPageSize(long seen) {
-    return PageSize.of(connection.settings().largestEventBytes(), 0, seen, Long.MAX_VALUE);
+    long largest = connection.settings().largestEventBytes();
+    return PageSize.of(largest, /* lately= */ 0, seen, /* maxRows= */ Long.MAX_VALUE);
   }
 
   /** The memory for all reads of this actor system. */
@@ -503,6 +498,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Void> recordUnlogged(LogEntry batch) {
+    // The write of a durable state is decided instead: it is then stored, or never will be.
     return with(
         tables ->
             batch.isState()
@@ -574,14 +570,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   public CompletionStage<Void> deleteEvents(
       String persistenceId, long deletedTo, long toSequenceNr, long epoch) {
     return with(
-        tables ->
-            tables
-                .streamSnapshots()
-                .deleteTo(persistenceId, toSequenceNr)
-                .thenCompose(
-                    done ->
-                        tables
-                            .events()
-                            .deleteRange(persistenceId, deletedTo, toSequenceNr, epoch)));
+        tables -> {
+          CompletionStage<?> snapshotsDeleted =
+              tables.streamSnapshots().deleteTo(persistenceId, toSequenceNr);
+          return snapshotsDeleted.thenCompose(
+              done -> tables.events().deleteRange(persistenceId, deletedTo, toSequenceNr, epoch));
+        });
   }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A rejected event uses up its sequence number. If a stream ends at 4 and the batch begins at 7,
  * rows without events, <em>fillers</em>, take 5 and 6. They are part of the batch if it has room
  * for them. Otherwise they form separate batches, each of which passes the fence before the next
- * one begins. A stream without events skips a gap of that size instead, as if the numbers were
- * deleted.
+ * one begins. A stream without events skips a gap of a whole batch or more instead, as if the
+ * numbers were deleted.
  */
 final class BatchWrite<R> {
   /** Acknowledges a batch whose rows are in flight. */
@@ -119,28 +119,32 @@ final class BatchWrite<R> {
       return misplaced(stream, batch, "another actor wrote to this stream; recover it first");
     }
     long gap = batch.firstSequenceNr() - next;
-    if (gap >= maxBatchSize && stream.highestSequenceNr() == stream.deletedTo()) {
+    boolean isStreamEmpty = stream.highestSequenceNr() == stream.deletedTo();
+    if (gap >= maxBatchSize && isStreamEmpty) {
+      CompletionStage<Void> deletedRowsRemoved = change.purge(stream);
       return StorageException.withoutEffect(
-              change
-                  .purge(stream)
-                  .thenCompose(purged -> change.skipTo(stream, batch.firstSequenceNr() - 1)))
+              deletedRowsRemoved.thenCompose(done -> change.skipTo(stream, next + gap - 1)))
           .thenCompose(skipped -> run(skipped, batch, acknowledgement));
     }
     if (gap > MAX_GAP) {
-      return misplaced(
-          stream,
-          batch,
+      String why =
           String.format(
               Locale.ROOT,
               "at most %,d sequence numbers may be missing between two events. If a snapshot has the state, delete the earlier events first (deleteMessages)",
-              MAX_GAP));
+              MAX_GAP);
+      return misplaced(stream, batch, why);
     }
-    stream.beginWrite();
+    return write(stream, batch, next, acknowledgement);
+  }
+
+  private CompletionStage<Void> write(
+      CachedStream stream, Batch<R> batch, long next, Acknowledgement acknowledgement) {
+    stream.beginWrite(); // in doubt until endWrite
     SizeBound sizes = stream.sizes().then(storage.sizesOf(batch));
     return StorageException.withoutEffect(bidding.createIfNew(stream))
         .thenCompose(
             tenure -> {
-              stream.beginBatch(tenure.epoch());
+              stream.beginBatch(tenure.epoch()); // The inbox keeps revocations until endBatch.
               return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
                   .whenComplete(
                       (done, failure) -> {
@@ -154,9 +158,7 @@ final class BatchWrite<R> {
             });
   }
 
-  /**
-   * The feed's cached copy of the batch; null without a feed, or once the stream has a deletion.
-   */
+  /** The feed's copy of the batch; null without a feed, or once the stream has a deletion. */
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
     ByteBuffer bytes =
@@ -181,9 +183,10 @@ final class BatchWrite<R> {
   private CompletionStage<Void> insert(
       CachedStream stream, Batch<R> batch, long next, long epoch, Acknowledgement acknowledgement) {
     Moment issued = fence.now();
-    boolean hasEvents = !batch.rows().isEmpty();
+    boolean hasEvents = !batch.rows().isEmpty(); // A batch may consist of fillers.
     if (hasEvents && batch.lastSequenceNr() - next < maxBatchSize) {
       LogEntry entry = batch.entry(next, epoch);
+      // The log supplies its next position, which the rows store, and learns the outcome.
       return log.issue(
           entry,
           position ->
@@ -203,7 +206,7 @@ final class BatchWrite<R> {
                 storage
                     .fill(stream.persistenceId, next, fillTo, epoch, writer, position)
                     .thenCompose(stored -> log.append(fillers, fence.pass(stream, epoch, issued))));
-    return StorageException.withoutEffect(filled)
+    return StorageException.withoutEffect(filled) // No event has been sent yet.
         .thenCompose(
             done ->
                 fillTo == batch.lastSequenceNr()

@@ -7,9 +7,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The background work of a journal, from its start to its end. Only the journal's actor calls it.
- */
+/** A journal's background work, from its start to its end. Only the journal's actor calls it. */
 public record Maintenance(
     CassandraStorage storage,
     JournalSettings settings,
@@ -32,12 +30,12 @@ public record Maintenance(
   }
 
   public void run() {
-    requests.expire();
-    writerLog.sumUp();
-    watch.maintain();
-    retention.maintain();
-    expiry.maintain();
-    cutOffClaims.maintain();
+    requests.expire(); // fails the writes that have timed out
+    writerLog.sumUp(); // logs how many messages its rate limit has left out
+    watch.maintain(); // checks Cassandra's quorum, clock and disks
+    retention.maintain(); // deletes old rows of the writer logs
+    expiry.maintain(); // removes deleted events that were kept for the feed
+    cutOffClaims.maintain(); // claims the streams whose claimer has died
     if (settings.feed()) {
       sweep.maintain();
     }
@@ -56,6 +54,6 @@ public record Maintenance(
     sweep.close();
     expiry.close();
     writerLog.close();
-    writer.stop(requests.close());
+    writer.stop(/* answered= */ requests.close());
   }
 }

@@ -24,24 +24,20 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * The parked events of one subscription, as rows of its store. Thread-safe.
+ * The parked events of one subscription, as rows of its store. An event gets a row each time that
+ * it is parked; a listing has only the latest. Thread-safe.
  *
- * <p>A row stays in the partition of the instance that had its stream at the first start. An event
- * may have several rows: it is listed once, and removed with all of them.
+ * <p>A row stays in the partition of the instance that had its stream at the first start: after a
+ * change from 2 to 4 instances, instance 3 finds its events in partition 1. So {@code instance}
+ * means the partition in a stored row, and the present instance in a listing.
  *
  * <p>A row with positive attempts waits for an operator. With 0, its event has not failed, and
- * waits for another event, a build or a replay. A row with negative attempts is only set aside: its
- * event has failed that often, and is still retried. Users see neither it nor the rows behind it as
- * parked.
+ * waits for another event, a build or a replay. With -n, it has failed n times, and is still
+ * retried. Users see neither such a row nor the rows behind it as parked.
  *
- * <p>For example, a subscription starts with 2 instances, and changes to 4. Instance 3 then finds
- * its events in partition 1. So {@link #withInstance} gives a row the number of its partition
- * before a write, and that of its present instance in a listing.
- *
- * @param definition any definition that the subscription has had. Events are listed with its
- *     numbers of instances
- * @param confirmName follows each read and each new row, and fails after a {@link Retirement}.
- *     During a renaming, a read may miss removed rows, and a new row may come too late to be copied
+ * @param definition any that the subscription has had. Listings use its number of instances
+ * @param confirmName fails if the subscription is deleted or renamed. It follows each read and each
+ *     new row: a renaming may have removed rows before the read, or may not copy the new row
  */
 public record ParkedRows(
     SubscriptionStore store,
@@ -67,7 +63,7 @@ public record ParkedRows(
 
   /** All parked events, ordered by instance, stream and version. */
   public CompletionStage<List<ParkedEvent>> all() {
-    return read(0, definition.partitions() - 1).thenApply(ParkedRows::withoutRetried);
+    return listPartitions(0, definition.partitions() - 1).thenApply(ParkedRows::withoutRetried);
   }
 
   public static boolean isRetried(ParkedEvent row) {
@@ -90,10 +86,9 @@ public record ParkedRows(
   public CompletionStage<Optional<List<ParkedEvent>>> ofInstance(int instance) {
     SliceRange slices = InstanceSlices.slicesOf(instance, definition.instances());
     int slicesPerPartition = FeedFilter.NUMBER_OF_SLICES / definition.partitions();
-    return read(slices.min() / slicesPerPartition, slices.max() / slicesPerPartition)
-        .thenApply(
-            events ->
-                Optional.of(events.stream().filter(event -> event.instance() == instance).toList()))
+    return listPartitions(slices.min() / slicesPerPartition, slices.max() / slicesPerPartition)
+        .thenApply(events -> events.stream().filter(event -> event.instance() == instance).toList())
+        .thenApply(Optional::of)
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof TooManyTombstonesException
@@ -111,9 +106,8 @@ public record ParkedRows(
                     : OptionalLong.of(withoutRetried(events.get()).size()));
   }
 
-  private CompletionStage<List<ParkedEvent>> read(int firstPartition, int lastPartition) {
-    List<Integer> partitions =
-        IntStream.rangeClosed(firstPartition, lastPartition).boxed().toList();
+  private CompletionStage<List<ParkedEvent>> listPartitions(int first, int last) {
+    List<Integer> partitions = IntStream.rangeClosed(first, last).boxed().toList();
     return Stages.results(partitions, partition -> store.parked(name, partition))
         .thenCompose(this::confirmed)
         .thenApply(found -> latestOfEach(found.stream().flatMap(List::stream).toList()));
@@ -122,10 +116,10 @@ public record ParkedRows(
   /** The parked events of one stream in a range of versions, both inclusive. */
   public CompletionStage<List<ParkedEvent>> ofStream(
       String streamId, long fromVersion, long toVersion) {
-    return rows(streamId, fromVersion, toVersion).thenApply(this::latestOfEach);
+    return storedRows(streamId, fromVersion, toVersion).thenApply(this::latestOfEach);
   }
 
-  private CompletionStage<List<ParkedEvent>> rows(
+  private CompletionStage<List<ParkedEvent>> storedRows(
       String streamId, long fromVersion, long toVersion) {
     int partition = InstanceSlices.instanceOf(streamId, definition.partitions());
     return store
@@ -174,7 +168,7 @@ public record ParkedRows(
 
   /** The rows that an event has now; none if it is not parked. */
   public CompletionStage<List<ParkedEvent>> rowsOf(ParkedEvent event) {
-    return rows(event.streamId(), event.version(), event.version())
+    return storedRows(event.streamId(), event.version(), event.version())
         .thenApply(rows -> rows.stream().filter(row -> Key.of(row).equals(Key.of(event))).toList());
   }
 

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * instances. Nodes of earlier releases cannot parse it, and never replace it.
  *
  * @param token identifies the deletion or the renaming
- * @param copy tells the row under the new name from one that a late caller inserts again
+ * @param copy identifies the insert of the new name's row that got the offsets. A stalled caller
+ *     may insert another row later, which must not go into service
  * @param other the other name of a renaming; empty in a deletion
  * @param build the one that the mark has replaced
  */
 public record Retirement(Stage stage, UUID token, UUID copy, String other, @Nullable String build) {
   private static final String PREFIX = "! ";
 
+  /** The mark that begins a deletion or renaming. Its {@code copy} has no meaning yet. */
   public static Retirement first(Stage stage, UUID token, String other, @Nullable String build) {
     return new Retirement(stage, token, token, other, build);
   }
@@ -47,11 +49,11 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
     }
   }
 
-  public static Optional<Retirement> in(@Nullable String build) {
-    if (build == null || !build.startsWith(PREFIX)) {
+  public static Optional<Retirement> in(@Nullable String column) {
+    if (column == null || !column.startsWith(PREFIX)) {
       return Optional.empty();
     }
-    String[] words = build.split(" ", 6);
+    String[] words = column.split(" ", 6);
     return Optional.of(
         new Retirement(
             Stage.valueOf(words[1]),
@@ -82,14 +84,9 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
   }
 
   public String text() {
+    String encodedOther = URLEncoder.encode(other, UTF_8);
     return "%s%s %s %s %s %s"
-        .formatted(
-            PREFIX,
-            stage,
-            token,
-            copy,
-            URLEncoder.encode(other, UTF_8),
-            build == null ? "" : build);
+        .formatted(PREFIX, stage, token, copy, encodedOther, build == null ? "" : build);
   }
 
   public String explanation() {

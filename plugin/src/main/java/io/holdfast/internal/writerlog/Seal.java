@@ -12,7 +12,8 @@ import java.util.UUID;
  *
  * @param logEnd the first position of the writer's log without a row; {@link StoredBatch#UNLOGGED}
  *     if it kept no log
- * @param after the dependencies of its last claims, which no row of its log has published
+ * @param after the {@link LogRow#after} of its last claims, which no row has published: how far
+ *     readers must have read the log of each former owner
  * @param doubts the {@link String#hashCode} of each persistence id that it left in doubt
  */
 public record Seal(long logEnd, Map<UUID, Long> after, Set<Integer> doubts) {

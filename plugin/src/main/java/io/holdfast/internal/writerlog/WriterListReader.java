@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static io.holdfast.internal.writerlog.RegisteredWriter.FIRST_NUMBER;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -11,11 +12,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Follows the list of all writers. It begins with the stored summary, so that its cost does not
- * grow with the finished writers. The list counts as <em>replaced</em> if a known number has lost
- * its writer, because rows of the table were deleted. It is then read anew. Thread-safe.
+ * Follows the list of all writers, which numbers them from 1. It begins with a stored summary of
+ * the unfinished ones, so that its cost does not grow with the others. If rows were deleted, a
+ * known number loses its writer: the list is then <em>replaced</em>, and read anew. Thread-safe.
  */
 public final class WriterListReader {
 
@@ -28,8 +30,8 @@ public final class WriterListReader {
   /**
    * @param onEnded gets each writer whose log has ended
    * @param onReplaced is called when the stored list has been replaced
-   * @param onChanged is called after each change, also after one of these two. A caller that reads
-   *     the list may fail at its next request, and then nobody would find the change again
+   * @param onChanged is called after each change, also after one of these two. Only one read finds a
+   *     change, and its caller may fail before it acts on it
    */
   public WriterListReader(
       WriterStorage storage, Consumer<UUID> onEnded, Runnable onReplaced, Runnable onChanged) {
@@ -58,28 +60,24 @@ public final class WriterListReader {
       return readNew(known);
     }
     long last = known.last();
-    Set<Long> numbers =
-        new TreeSet<>(List.of(Math.max(RegisteredWriter.FIRST_NUMBER, last), last + 1));
-    known
-        .living(RegisteredWriter.FIRST_NUMBER, last + 1)
-        .forEach(writer -> numbers.add(writer.number()));
+    // The last entry shows a replaced list even if no writer lives; the next one, a new writer.
+    Set<Long> numbers = new TreeSet<>(List.of(Math.max(FIRST_NUMBER, last), last + 1));
+    known.living(FIRST_NUMBER, last + 1).forEach(writer -> numbers.add(writer.number()));
+    Predicate<RegisteredWriter> isKnown =
+        one -> one.number() <= last && one.id().equals(known.get(one.number()).id());
     return storage
         .readEntries(numbers)
         .thenCompose(
             found -> {
-              List<RegisteredWriter> confirmed =
-                  found.stream()
-                      .filter(
-                          one ->
-                              one.number() <= last && one.id().equals(known.get(one.number()).id()))
-                      .toList();
+              List<RegisteredWriter> confirmed = found.stream().filter(isKnown).toList();
               // All numbers but last + 1 must still have their writers, or the list was replaced.
               if (confirmed.size() < numbers.size() - 1) {
                 replace(known);
                 return readNew();
               }
               add(known, confirmed);
-              return found.size() > confirmed.size() ? readNew(known) : completedFuture(null);
+              boolean hasNewWriter = found.size() > confirmed.size();
+              return hasNewWriter ? readNew(known) : completedFuture(null);
             });
   }
 

@@ -30,6 +30,10 @@ import java.util.TreeMap;
  * TARGET_SNAPSHOT   sequence nr           timestamp
  * TARGET_PARTITION  highest sequence nr
  * </pre>
+ *
+ * <p>The first three facts are about the source. {@code IMPORTED} says that an import of this
+ * source owns the target's stream. A {@code FINGERPRINT} is an earlier run's record that both sides
+ * were equal. Its <em>state</em> is the deletion and the target's owner at that time.
  */
 final class ListedId {
   private record Values(long second, long third) {}
@@ -74,8 +78,9 @@ final class ListedId {
   }
 
   /**
-   * The sequence number of the source's latest snapshot; -1 for none. Snapshots are listed before
-   * partitions. So an event up to here that the partitions lack will never appear.
+   * The sequence number of the source's latest snapshot; -1 for none. A snapshot is saved after its
+   * events, and listed before the partitions. So an event up to here that the partitions lack will
+   * never appear.
    */
   long latestSnapshot() {
     return has(Fact.SNAPSHOT) ? entries(Fact.SNAPSHOT).lastKey() : -1;
@@ -123,7 +128,7 @@ final class ListedId {
     return entries(Fact.FINGERPRINT).lastEntry().getValue().third();
   }
 
-  /** See {@link Copy#owner}. Only for an imported id. */
+  /** A hash that changes when somebody takes the target's stream over. Only for an imported id. */
   long owner() {
     return entries(Fact.IMPORTED).lastKey();
   }

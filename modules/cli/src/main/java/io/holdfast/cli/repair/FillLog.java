@@ -31,7 +31,7 @@ record FillLog(List<Finding> findings) implements Mend {
     UUID writer = UUID.fromString(subject());
     Finding gap = findings.get(0);
     LogRow before =
-        node.change(() -> node.storage().readLog(writer, gap.first() - 1)).stream()
+        readLog(node, writer, gap.first() - 1).stream()
             .findFirst()
             // The rows before the gap were deleted, which happens only after all their
             // batches are known to be acknowledged or void.
@@ -46,16 +46,25 @@ record FillLog(List<Finding> findings) implements Mend {
       LogRow row = empty(position, before.settledTo(), before.deletableTo(), before.loggedAt());
       node.change(() -> node.storage().insertLogRow(writer, row));
     }
-    // Read the new rows back.
+    requireVisible(node, writer, gap);
+    return Optional.empty(); // Nothing has prevented the change.
+  }
+
+  /** Cassandra also acknowledges a row that a tombstone with a later write time hides. */
+  private static void requireVisible(WritingNode node, UUID writer, Finding gap) {
     long next = gap.first();
     while (next <= gap.last()) {
-      long from = next;
-      next += node.change(() -> node.storage().readLog(writer, from)).size();
-      if (next == from) {
-        throw new HiddenChangeException("row %s of the log is still missing".formatted(from));
+      int rowsRead = readLog(node, writer, next).size();
+      if (rowsRead == 0) {
+        throw new HiddenChangeException("row %s of the log is still missing".formatted(next));
       }
+      next += rowsRead;
     }
-    return Optional.empty();
+  }
+
+  /** Reads a page of rows. {@link WritingNode#change} paces and retries reads as well. */
+  private static List<LogRow> readLog(WritingNode node, UUID writer, long from) {
+    return node.change(() -> node.storage().readLog(writer, from));
   }
 
   private static LogRow empty(long position, long settledTo, long deletableTo, Instant loggedAt) {

@@ -59,34 +59,45 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
   @Override
   public Integer call() {
     List<Difference> found = SchemaDiff.read(connection().config(), connection().store());
-    boolean isPossible = found.stream().noneMatch(SchemaMigrateCommand::needsOperator);
-    List<Difference> missing = statements(found, Kind.MISSING);
-    // Apart from tunings, the only warning with a statement is that of an old schema version.
-    List<Difference> raise =
-        missing.isEmpty() || areNodesStopped ? statements(found, Kind.WARNING) : List.of();
-    List<Difference> tunings = found.stream().filter(Difference::tunes).toList();
-    boolean isStepDue = !(missing.isEmpty() && raise.isEmpty());
-    if (isPossible && (isStepDue || !tunings.isEmpty())) {
-      if (areNodesStopped && isStepDue) {
-        StoppedNodes.requireNone(
-            ExclusiveUse.findRecordedNodes(connection().config(), connection().store()),
-            "; or leave out --stopped");
-      }
-      found.forEach(this::tell);
-      confirm(!missing.isEmpty(), !tunings.isEmpty(), !raise.isEmpty());
-      if (!missing.isEmpty()) {
-        SchemaDiff.remove(connection().config(), connection().store(), missing);
-      }
-      if (!raise.isEmpty() && (haveEarlierBuildsEnded || findsNoEarlierBuild())) {
-        raiseVersion(raise);
-      }
-      if (!tunings.isEmpty()) {
-        SchemaDiff.remove(connection().config(), connection().store(), tunings);
-      }
+    if (found.stream().noneMatch(SchemaMigrateCommand::needsOperator)) {
+      migrate(found);
     }
     // Compares again, and prints the remaining differences as `schema diff` does.
     int code = super.call();
-    return code == ExitCode.FINE && (requiresLatest || areNodesStopped) ? requireLatest() : code;
+    boolean mustBeLatest = requiresLatest || areNodesStopped;
+    return code == ExitCode.FINE && mustBeLatest ? exitCodeOfVersion() : code;
+  }
+
+  private void migrate(List<Difference> found) {
+    List<Difference> missing = fixable(found, Kind.MISSING);
+    // Apart from tunings, the only warning with a statement is that of an old schema version.
+    List<Difference> raise =
+        missing.isEmpty() || areNodesStopped ? fixable(found, Kind.WARNING) : List.of();
+    List<Difference> tunings = found.stream().filter(Difference::tunes).toList();
+    boolean isStepDue = !(missing.isEmpty() && raise.isEmpty());
+    if (!isStepDue && tunings.isEmpty()) {
+      return;
+    }
+    if (areNodesStopped && isStepDue) {
+      StoppedNodes.requireNone(
+          ExclusiveUse.findRecordedNodes(connection().config(), connection().store()),
+          "; or leave out --stopped");
+    }
+    found.forEach(this::tell);
+    confirm(!missing.isEmpty(), !tunings.isEmpty(), !raise.isEmpty());
+    if (!missing.isEmpty()) {
+      runStatementsOf(missing);
+    }
+    if (!raise.isEmpty() && (haveEarlierBuildsEnded || findsNoEarlierBuild())) {
+      raiseVersion(raise);
+    }
+    if (!tunings.isEmpty()) {
+      runStatementsOf(tunings);
+    }
+  }
+
+  private void runStatementsOf(List<Difference> differences) {
+    SchemaDiff.remove(connection().config(), connection().store(), differences);
   }
 
   private void confirm(boolean adds, boolean tunes, boolean raises) {
@@ -115,10 +126,10 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     try (KeyspaceReader keyspace = connection().open()) {
       ExclusiveUse.of(keyspace).requireLatestVersion();
     }
-    SchemaDiff.remove(connection().config(), connection().store(), changes);
+    runStatementsOf(changes);
   }
 
-  private int requireLatest() {
+  private int exitCodeOfVersion() {
     try (KeyspaceReader keyspace = connection().open()) {
       int version = SchemaVersion.of(keyspace.settings()).number();
       return version == Schema.VERSION
@@ -158,7 +169,8 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
             && (statement == null || statement.startsWith("CREATE KEYSPACE")));
   }
 
-  private static List<Difference> statements(List<Difference> found, Kind kind) {
+  /** The differences of a kind that a statement removes, without the tunings. */
+  private static List<Difference> fixable(List<Difference> found, Kind kind) {
     return found.stream()
         .filter(one -> one.kind() == kind && one.statement() != null && !one.tunes())
         .toList();

@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * perhaps because of a write in flight. The scan also compares each batch with the {@link
  * Knowledge} of earlier passes: a writer log should list it, and an encrypted event should have its
  * key.
+ *
+ * <p>The Bloom filter {@code knowledge.stored()} has several kinds of entries. It already has the
+ * subjects with a key. The first pass adds the whole batches, and the streams that have rows. The
+ * second looks these streams up, and adds those that have a deletion.
  */
 final class EventPasses {
 
@@ -36,13 +40,13 @@ final class EventPasses {
 
   private final Reads reads;
   private final Knowledge knowledge;
-  private final StreamCheck check;
+  private final StreamCheck streamCheck;
   private final LogBegins begins;
 
-  EventPasses(Reads reads, StreamCheck check, LogBegins begins, Knowledge knowledge) {
+  EventPasses(Reads reads, StreamCheck streamCheck, LogBegins begins, Knowledge knowledge) {
     this.reads = reads;
     this.begins = begins;
-    this.check = check;
+    this.streamCheck = streamCheck;
     this.knowledge = knowledge;
   }
 
@@ -110,8 +114,9 @@ final class EventPasses {
       for (PartitionRows partition : ended) {
         Optional<StreamOwnership> owner =
             Optional.ofNullable(owners.get(partition.persistenceId()));
-        // One read of the owner serves as "before" and "after". The confirmation reads it twice.
-        if (!check.check(partition, owner, owner).isEmpty()) {
+        // To rule out a takeover or deletion, a check needs the owner from before and after the
+        // rows were read. One read is enough for a suspicion; the confirmation makes both.
+        if (!streamCheck.check(partition, /* before= */ owner, /* after= */ owner).isEmpty()) {
           suspects.add(Place.of(partition));
         }
       }
@@ -122,7 +127,7 @@ final class EventPasses {
     }
 
     private void confirm() {
-      knowledge.findings().addAll(check.confirm(suspects));
+      knowledge.findings().addAll(streamCheck.confirm(suspects));
       suspects.clear();
       knowledge.findings().addAll(reads.confirm(withoutKey, this::checkKey));
       withoutKey.clear();
@@ -198,13 +203,14 @@ final class EventPasses {
             if (owner.deletedTo() > 0) {
               knowledge.stored().add(KeyFilter.deletion(stream.persistenceId()));
             }
-            if (owner.head() > owner.deletedTo()
+            boolean mustHaveRows = owner.head() > owner.deletedTo();
+            if (mustHaveRows
                 && !knowledge.stored().mayHave(KeyFilter.stream(stream.persistenceId()))) {
               suspects.add(stream.persistenceId());
             }
           }
         });
-    knowledge.findings().addAll(reads.confirm(suspects, check::checkEmpty));
+    knowledge.findings().addAll(reads.confirm(suspects, streamCheck::checkEmpty));
     knowledge.streams().add(streams[0]);
   }
 }

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * The table {@code events}; {@link Partitions} places its rows. A row's write time is its owner's
- * <em>epoch</em>, which rises with each takeover. So a former owner's late row replaces nothing.
+ * The table {@code events}. A batch is in the {@linkplain Partitions partition} of its first row. A
+ * row's write time is its owner's epoch, so a former owner's late row replaces nothing.
  */
 public final class EventsTable {
   /**
@@ -51,14 +51,14 @@ public final class EventsTable {
 
   private static final String SELECT_ROWS = "SELECT " + COLUMNS + " FROM %s.events" + PARTITION;
 
-  /** The epoch of a row is the write time of one of these two columns. */
+  /** A row's epoch is the first of these write times; in schema version 1, it is the second. */
   private static final String SELECT_ROWS_WITH_EPOCHS =
       "SELECT "
           + COLUMNS
           + ", writetime(header), writetime(batch_first_seq_nr) FROM %s.events"
           + PARTITION;
 
-  /** Also shows whether somebody has changed a row. */
+  /** In a row without checksums, a column with another write time shows a later change. */
   private static final String SCAN =
       "SELECT "
           + COLUMNS
@@ -245,19 +245,14 @@ public final class EventsTable {
         new EventRows(statements.get(INSERT_ACTOR_EVENT), statements.get(INSERT_STREAM_EVENT));
   }
 
+  /** Writes a batch, with a filler for each number from {@code batchFirst} on that has no row. */
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
-    EventRows.Position position =
-        position(
-            batch.persistenceId(),
-            new EventHeader.Place(
-                batchFirst,
-                batch.lastSequenceNr(),
-                writer,
-                logPosition,
-                batch.transaction(),
-                batch.sizes()),
-            epoch);
+    long last = batch.lastSequenceNr();
+    EventHeader.Place place =
+        new EventHeader.Place(
+            batchFirst, last, writer, logPosition, batch.transaction(), batch.sizes());
+    EventRows.Position position = position(batch.persistenceId(), place, epoch);
     List<BoundStatement> bound = new ArrayList<>(batch.rows().size());
     long next = batchFirst;
     for (EventRow row : batch.rows()) {
@@ -265,7 +260,7 @@ public final class EventsTable {
       bound.add(rows.bind(position, row));
       next = row.sequenceNr() + 1;
     }
-    return write(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr(), bound);
+    return write(batch.persistenceId(), batch.firstSequenceNr(), last, bound);
   }
 
   public CompletionStage<Void> fill(
@@ -318,18 +313,15 @@ public final class EventsTable {
 
   private CompletionStage<Long> firstUndeleted(
       String persistenceId, long deletedTo, long partitionNr, long lowestFound) {
+    BoundStatement keys =
+        statements.get(SELECT_KEYS).bind(persistenceId, partitionNr, 1L, deletedTo);
     return requests
-        .send(
-            statements
-                .get(SELECT_KEYS)
-                .bind(persistenceId, partitionNr, 1L, deletedTo)
-                .setPageSize(KEYS_TO_A_PAGE),
-            "find deleted events of stream '%s'",
-            persistenceId)
+        .send(keys.setPageSize(KEYS_TO_A_PAGE), "find deleted events of stream '%s'", persistenceId)
         .thenCompose(
             page -> {
               Row row = page.one();
               long found = row == null ? lowestFound : row.getLong("seq_nr");
+              // Go down to the first empty partition, but try both that may have `deletedTo`.
               boolean mayGoOn = row != null || partitionNr > partitions.lowestOf(deletedTo);
               return partitionNr > 0 && mayGoOn
                   ? firstUndeleted(persistenceId, deletedTo, partitionNr - 1, found)
@@ -337,6 +329,7 @@ public final class EventsTable {
             });
   }
 
+  /** Deletes later rows up to this epoch, in the partition where the next batch would be. */
   public CompletionStage<Void> clearAfter(String persistenceId, long sequenceNr, long epoch) {
     BoundStatement delete =
         statements
@@ -358,7 +351,7 @@ public final class EventsTable {
     LongStream touched =
         LongStream.rangeClosed(
             partitions.lowestOf(deletedTo + 1), partitions.highestOf(toSequenceNr));
-    long writeTime = epoch + toSequenceNr;
+    long writeTime = epoch + toSequenceNr; // rises with each deletion
     return Stages.oneByOne(
         touched.boxed().toList(),
         partitionNr ->

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
 /**
- * Finds the last batch of a stream in a logarithmic number of reads. No partition between the head
- * and the end is empty, because a batch is never longer than a partition. So the search goes
- * forward in growing steps until it finds an empty partition, and then bisects. For example, if a
- * stream ends in partition 5, it reads 0, 1, 3, 7 and 5. It stops at a partition that is not full,
- * because the next batch would be there, too.
+ * Finds the last batch of a stream in a logarithmic number of reads. A batch is stored in the
+ * partition of its first row, and is never longer than a partition. So no partition between the
+ * head and the end is empty. The search doubles its step until it finds an empty partition, and
+ * then bisects. If a stream ends in partition 5, it reads 0, 1, 3, 7 and 5. It stops at a partition
+ * that is not full, because the next batch would be there, too.
  */
 final class TailSearch {
   private final Partitions partitions;
@@ -26,36 +26,33 @@ final class TailSearch {
 
   CompletionStage<Tail> find(long head, long deletedTo) {
     if (deletedTo <= head) {
-      return gallop(partitions.after(head), Tail.NONE, 0);
+      return gallop(partitions.after(head), Tail.NONE, /* step= */ 0);
     }
-    // The batch that holds the row after the deleted ones may begin in the partition before.
+    // The first remaining row is in one of two partitions, so try the second if the first is empty.
     // With partitions of 100, row 105 is in partition 0 if its batch began at 98.
     long low = Math.max(partitions.after(head), partitions.lowestOf(deletedTo + 1));
-    return gallop(low, Tail.NONE, 0)
+    return gallop(low, Tail.NONE, /* step= */ 0)
         .thenCompose(
             tail ->
-                tail.sequenceNr() == 0 && low < partitions.after(deletedTo)
-                    ? gallop(low + 1, Tail.NONE, 0)
+                isNone(tail) && low < partitions.after(deletedTo)
+                    ? gallop(low + 1, Tail.NONE, /* step= */ 0)
                     : completedFuture(tail));
   }
 
-  /**
-   * All partitions up to {@code partition - step} have rows, and {@code best} is the last batch of
-   * them.
-   */
+  /** Searches forward. {@code best} is the last batch of {@code partition - step}, if any. */
   private CompletionStage<Tail> gallop(long partition, Tail best, long step) {
     return lastOf
         .apply(partition)
         .thenCompose(
             tail -> {
-              if (tail.sequenceNr() == 0) {
+              if (isNone(tail)) {
                 return bisect(partition - step, partition, best);
               }
               if (hasRoom(partition, tail)) {
                 return completedFuture(tail);
               }
-              long next = step == 0 ? 1 : step * 2;
-              return gallop(partition + next, tail, next);
+              long nextStep = step == 0 ? 1 : step * 2;
+              return gallop(partition + nextStep, tail, nextStep);
             });
   }
 
@@ -69,11 +66,15 @@ final class TailSearch {
         .apply(middle)
         .thenCompose(
             tail -> {
-              if (tail.sequenceNr() == 0) {
+              if (isNone(tail)) {
                 return bisect(full, middle, best);
               }
               return hasRoom(middle, tail) ? completedFuture(tail) : bisect(middle, empty, tail);
             });
+  }
+
+  private static boolean isNone(Tail tail) {
+    return tail.sequenceNr() == 0;
   }
 
   /** Whether a batch after the last one of a partition would begin in that partition, too. */

@@ -29,7 +29,9 @@ public record Lanes(int bits) {
 
   /** The lanes that have any of these slices, both inclusive. */
   public static Lanes ofSlices(int min, int max) {
-    return new Lanes((int) ((2L << (max / SLICES_PER_LANE)) - (1L << (min / SLICES_PER_LANE))));
+    long upToLast = (2L << (max / SLICES_PER_LANE)) - 1;
+    long belowFirst = (1L << (min / SLICES_PER_LANE)) - 1;
+    return new Lanes((int) (upToLast - belowFirst));
   }
 
   static int of(String persistenceId) {
@@ -54,11 +56,11 @@ public record Lanes(int bits) {
     return ((bits >>> lane) & 1) != 0;
   }
 
-  /** Whether rows that may have been read in part have all their entries of these lanes. */
+  /** Whether these lanes of the rows were read. An entry of an unread lane is a placeholder. */
   public boolean areIn(List<LogRow> rows) {
     for (LogRow row : rows) {
       for (LogEntry entry : row.entries()) {
-        int lane = LaneEntries.unreadLane(entry);
+        int lane = LaneEntries.unreadLane(entry); // negative unless it is a placeholder
         if (lane >= 0 && has(lane)) {
           return false;
         }
@@ -73,7 +75,7 @@ public record Lanes(int bits) {
    * lanes 1, 2, 4, 9 in two ranges are 1–4 and 9–9.
    */
   Object[] values(int ranges, Object... others) {
-    // The first lane of each range, and the one after its last.
+    // The first lane of each range, and the one after its last: [1, 3, 4, 5, 9, 10] above.
     List<Integer> edges = new ArrayList<>();
     for (int lane = 0; lane <= COUNT; lane++) {
       boolean isRangeOpen = edges.size() % 2 == 1;
@@ -82,17 +84,20 @@ public record Lanes(int bits) {
       }
     }
     while (edges.size() > 2 * ranges) {
-      int gap = 1; // the smallest so far; a gap goes from an odd index to the next one
+      // Join the two ranges around the smallest gap. A gap goes from an odd index to the next one.
+      int smallest = 1;
       for (int i = 3; i < edges.size() - 1; i += 2) {
-        gap = edges.get(i + 1) - edges.get(i) < edges.get(gap + 1) - edges.get(gap) ? i : gap;
+        if (edges.get(i + 1) - edges.get(i) < edges.get(smallest + 1) - edges.get(smallest)) {
+          smallest = i;
+        }
       }
-      edges.subList(gap, gap + 2).clear();
+      edges.subList(smallest, smallest + 2).clear();
     }
     List<Object> values = new ArrayList<>();
     for (int i = 0; i < 2 * ranges; i += 2) {
-      // An unused range gets a negative key, which no cell has.
-      values.add(i < edges.size() ? key(edges.get(i), 0) : -1L - i);
-      values.add(i < edges.size() ? key(edges.get(i + 1) - 1, -1) : -1L - i);
+      long noKey = -1L - i; // for an unused range; no cell has a negative key
+      values.add(i < edges.size() ? key(edges.get(i), 0) : noKey);
+      values.add(i < edges.size() ? key(edges.get(i + 1) - 1, Long.MAX_VALUE) : noKey);
     }
     Collections.addAll(values, others);
     return values.toArray();

@@ -32,12 +32,12 @@ public final class GroupedWrites {
 
   /** The rows of one stream, all in one partition. */
   private record Write(
-      List<BoundStatement> rows, Supplier<String> operation, CompletableFuture<Void> answer) {}
+      List<BoundStatement> rows, Supplier<String> operation, CompletableFuture<Void> result) {}
 
   private final Requests requests;
   private final CassandraSettings settings;
   private final RequestGroups<Write> groups;
-  private final DiskPace pace;
+  private final DiskPace pace; // keeps groups small on a slow disk: each write costs a sync
 
   public GroupedWrites(Requests requests, CassandraSettings settings) {
     this.pace = new DiskPace(requests::waitsForDisk, System.nanoTime());
@@ -58,7 +58,7 @@ public final class GroupedWrites {
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation, new CompletableFuture<>());
     if (requests.waitsForDisk()) {
-      pace.began(write.answer);
+      pace.began(write.result);
     }
     Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
     if (replicas.isEmpty()) {
@@ -70,20 +70,20 @@ public final class GroupedWrites {
       }
       groups.add(replicas, write, bytes);
     }
-    return write.answer;
+    return write.result;
   }
 
-  private void send(List<Write> writes, Runnable answered) {
+  private void send(List<Write> writes, Runnable notifyGroups) {
     long sent = System.nanoTime();
-    BiConsumer<@Nullable Object, @Nullable Throwable> ended =
+    BiConsumer<@Nullable Object, @Nullable Throwable> onAnswer =
         (stored, failure) -> {
           if (failure == null) {
             pace.stored(writes.size(), sent, System.nanoTime());
           }
-          answered.run();
+          notifyGroups.run();
         };
     if (writes.size() == 1) {
-      sendAlone(writes.get(0)).whenComplete(ended);
+      sendAlone(writes.get(0)).whenComplete(onAnswer);
       return;
     }
     List<BoundStatement> rows = new ArrayList<>();
@@ -92,36 +92,35 @@ public final class GroupedWrites {
         .write(rows, /* partitions= */ true, () -> "write to %s streams".formatted(writes.size()))
         .whenComplete(
             (stored, failure) -> {
-              ended.accept(stored, failure);
-              DeferredActions.runAfter(() -> writes.forEach(write -> answer(write, failure)));
+              onAnswer.accept(stored, failure);
+              // The writes all finish first, so that they can share their next requests.
+              DeferredActions.runAfter(() -> writes.forEach(write -> finish(write, failure)));
             });
   }
 
   /** Completes a write, or sends it again alone if its group was refused. */
-  private void answer(Write write, @Nullable Throwable failure) {
+  private void finish(Write write, @Nullable Throwable failure) {
     if (failure != null && StorageException.hasNoEffect(failure)) {
       sendAlone(write);
     } else {
-      Stages.complete(write.answer, null, failure);
+      Stages.complete(write.result, null, failure);
     }
   }
 
   private CompletionStage<Void> sendAlone(Write write) {
     requests
         .write(write.rows, /* partitions= */ false, write.operation)
-        .whenComplete((stored, failure) -> Stages.complete(write.answer, null, failure));
-    return write.answer;
+        .whenComplete((stored, failure) -> Stages.complete(write.result, null, failure));
+    return write.result;
   }
 
-  /**
-   * An upper estimate of the row's size that Cassandra counts when it limits batches. The partition
-   * key of an event, which is the first two values, does not count. A write to {@code streams} has
-   * at most three values, which all count.
-   */
+  /** An upper estimate of the row's size that Cassandra counts when it limits batches. */
   private static int sizeInBytes(BoundStatement row) {
     int size = 0;
     List<ByteBuffer> values = row.getValues();
-    for (int i = values.size() > 3 ? 2 : 0; i < values.size(); i++) {
+    boolean isEvent = values.size() > 3; // A write to `streams` has at most three values.
+    int firstCounted = isEvent ? 2 : 0; // The two values of an event's partition key do not count.
+    for (int i = firstCounted; i < values.size(); i++) {
       ByteBuffer value = values.get(i);
       if (value != null && row.isSet(i)) {
         size += CELL_BYTES + value.remaining();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * call. It needs no setting of the session, so it also works on one of the application.
  *
  * <ul>
- *   <li>The driver chooses the first coordinator, unless there are {@link SilentNodes}.
+ *   <li>The driver chooses the first coordinator, unless nodes are <em>silent</em> to probes.
  *   <li>After a failure, the {@link RetryRule} decides. A coordinator that the request has not used
  *       gets it at once, and any other after a backoff.
  *   <li>After half the hedge delay, an unanswered request starts a search for silent nodes. After
@@ -91,9 +91,8 @@ public final class Attempts {
    */
   public CompletionStage<Answer> send(Statement<?> statement, Sent sent, RetryRule rule) {
     // The request for a further page names the node of the previous page.
-    return new Request(
-            statement.getNode() == null ? statement : statement.setNode(null), sent, rule)
-        .begin();
+    Statement<?> forAnyNode = statement.getNode() == null ? statement : statement.setNode(null);
+    return new Request(forAnyNode, sent, rule).begin();
   }
 
   /** The attempts of one request. */
@@ -108,6 +107,7 @@ public final class Attempts {
     @GuardedBy("this")
     private final List<Node> used = new ArrayList<>(0);
 
+    /** The coordinators that had no connection, or saw too few replicas. */
     private final List<Node> refusers = new ArrayList<>(0);
 
     /** The attempts that are in flight or wait for their backoff. */
@@ -131,7 +131,8 @@ public final class Attempts {
       attempt(silent.isEmpty() ? null : nextCoordinator().map(this::use).orElse(null));
       if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
         budget.countRequest();
-        watch(halfHedgeDelay, rule == RetryRule.SINGLE || sent.speculative() ? 0 : MAX_HEDGES);
+        boolean driverHedges = sent.speculative();
+        watch(halfHedgeDelay, rule == RetryRule.SINGLE || driverHedges ? 0 : MAX_HEDGES);
       }
       return result;
     }
@@ -163,7 +164,7 @@ public final class Attempts {
               (answer, failure) -> {
                 try {
                   if (failure == null) {
-                    result.complete(new Answer(answer, mayFollowOwnAttempt(answer)));
+                    result.complete(afterSuccess(answer));
                   } else {
                     afterFailure(coordinator, Stages.unwrap(failure)).run();
                   }
@@ -173,22 +174,22 @@ public final class Attempts {
               });
     }
 
-    private synchronized boolean mayFollowOwnAttempt(AsyncResultSet answer) {
+    private synchronized Answer afterSuccess(AsyncResultSet answer) {
       isAnswered = true;
-      return sent.conditional()
-          && (openAttempts > 1
-              || (failureToReport != null && !Failures.isClean(failureToReport, sent))
-              || Failures.mayBeOfEarlierAttempt(answer.getExecutionInfo()));
+      boolean mayFollowOwnAttempt =
+          sent.conditional()
+              && (openAttempts > 1
+                  || (failureToReport != null && !Failures.isClean(failureToReport, sent))
+                  || Failures.mayBeOfEarlierAttempt(answer.getExecutionInfo()));
+      return new Answer(answer, mayFollowOwnAttempt);
     }
 
-    /** Returns the next step, which must run without the lock. */
+    /** Notes a failure. Returns the retry or the end, which must run without the lock. */
     private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
       Failure failure = Failure.of(error);
       boolean isClean = Failures.isClean(error, sent);
-      Throwable reported =
-          failureToReport == null || !isClean || Failures.isClean(failureToReport, sent)
-              ? error
-              : failureToReport;
+      Throwable earlier = failureToReport == null ? error : failureToReport;
+      Throwable reported = isClean && !Failures.isClean(earlier, sent) ? earlier : error;
       failureToReport = reported;
       if (coordinator == null) {
         for (Map.Entry<Node, Throwable> each : Failures.byNode(error)) {
@@ -198,12 +199,9 @@ public final class Attempts {
         noteRefusal(coordinator, failure);
       }
       boolean hasTime = clocks.nanoTime().getAsLong() - beganNanos < retryTimeout.toNanos();
-      Optional<Node> next =
-          !result.isDone()
-                  && refusers.size() < RetryRule.MAX_REFUSALS
-                  && rule.retries(failure, isClean, hasTime)
-              ? nextCoordinator()
-              : Optional.empty();
+      boolean isOver = result.isDone() || refusers.size() >= RetryRule.MAX_REFUSALS;
+      boolean retries = !isOver && rule.retries(failure, isClean, hasTime);
+      Optional<Node> next = retries ? nextCoordinator() : Optional.empty();
       if (next.isEmpty()) {
         return --openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
       }
@@ -228,13 +226,13 @@ public final class Attempts {
           () -> {
             silent.probe(() -> driver.plan(statement));
             if (hedgesLeft > 0) {
-              clocks.onTimeout(
-                  result, halfDelay, () -> watch(halfDelay, hedge() ? hedgesLeft - 1 : hedgesLeft));
+              Runnable hedgeAndWatch = () -> watch(halfDelay, hedgesLeft - (tryHedge() ? 1 : 0));
+              clocks.onTimeout(result, halfDelay, hedgeAndWatch);
             }
           });
     }
 
-    private boolean hedge() {
+    private boolean tryHedge() {
       Optional<Node> coordinator = hedgeCoordinator();
       if (coordinator.isPresent()) {
         onHedge.run();

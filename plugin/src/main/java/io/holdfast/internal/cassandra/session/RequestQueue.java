@@ -10,18 +10,16 @@ import com.datastax.oss.driver.internal.core.adminrequest.AdminRequestHandler;
 import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimitingRequestThrottler;
 
 /**
- * Applies a {@link RequestLimit} to a session. Public because the driver creates it by name.
- * Thread-safe.
+ * Limits a session's requests in flight: each waits for a <em>turn</em> of the {@link
+ * RequestLimit}. Public because the driver creates it by name. Thread-safe.
  *
- * <p>A request that holds a turn must never wait for one that needs a turn. So the requests that
- * the driver makes by itself take none. Above all, it prepares a statement again if Cassandra has
- * forgotten it, as after {@code ALTER TABLE}. This PREPARE takes the place of the waiting request
- * on the connection.
+ * <p>It replaces the driver's throttler, which takes no lock since version 4.19. If a request
+ * begins to wait there just when the last one in flight ends, nobody starts it, and all later ones
+ * time out behind it. It is a subclass only for the driver's metric {@code throttling.queue-size}.
  *
- * <p>The driver's own throttler takes no lock since version 4.19. If a request begins to wait there
- * at the moment when the last one in flight ends, nobody starts it. All later requests then wait
- * behind it until they time out. This class extends a throttler of the driver only because the
- * driver's metric {@code throttling.queue-size} requires its type.
+ * <p>A request that holds a turn must never wait for one that needs a turn. So the driver's own
+ * requests take none, above all the PREPARE of a statement that Cassandra has forgotten, as after
+ * {@code ALTER TABLE}. That takes the place of the waiting request on the connection.
  */
 public final class RequestQueue extends ConcurrencyLimitingRequestThrottler {
   /** The path of the settings that limit this queue, for messages. */
@@ -42,7 +40,7 @@ public final class RequestQueue extends ConcurrencyLimitingRequestThrottler {
   @Override
   public void register(Throttled request) {
     if (request instanceof AdminRequestHandler) {
-      request.onThrottleReady(false);
+      request.onThrottleReady(/* wasDelayed= */ false);
     } else {
       turns.register(request);
     }

@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * decider's state. The <em>parts</em> of an object are its fields, followed by its {@link
  * JdkParts}. A <em>value</em>, such as a string, is immutable and never taken apart. A copy is made
  * with {@link #blank} and {@link #fill}, or with {@link #construct} if it is a record or read-only.
- * The packages of the decider and its events tell which classes are the application's.
+ * The packages of the decider and its events tell which classes are the application's. It also
+ * warns once about each class that a decider changes in place, or that cannot be copied.
  */
 @SuppressWarnings("ReferenceEquality")
 record Parts(Class<?> decider, Class<?> eventType) {
@@ -45,7 +46,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
   private static final Logger LOG = LoggerFactory.getLogger(StatePolicy.class);
   private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-  private static final List<Class<?>> VALUES =
+  private static final List<Class<?>> SCALARS =
       List.of(
           String.class,
           Boolean.class,
@@ -96,13 +97,11 @@ record Parts(Class<?> decider, Class<?> eventType) {
               return canonical;
             }
             Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
+            Object instance = factory.getMethod("getReflectionFactory").invoke(null);
             return (Constructor<?>)
                 factory
                     .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                    .invoke(
-                        factory.getMethod("getReflectionFactory").invoke(null),
-                        type,
-                        Object.class.getConstructor());
+                    .invoke(instance, type, Object.class.getConstructor());
           } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the module jdk.unsupported is missing", e);
           }
@@ -114,10 +113,11 @@ record Parts(Class<?> decider, Class<?> eventType) {
 
   private static boolean isScalar(Class<?> type) {
     return type.isPrimitive()
-        || VALUES.stream().anyMatch(value -> value.isAssignableFrom(type))
+        || SCALARS.stream().anyMatch(scalar -> scalar.isAssignableFrom(type))
         || (!type.isArray() && type.getPackageName().equals("java.time"));
   }
 
+  /** A value is a scalar, a record of scalars, or a plain {@code Object}, which has no data. */
   static boolean isValue(Object object) {
     return IS_VALUE.get(object.getClass()) || object.getClass() == Object.class;
   }
@@ -128,14 +128,16 @@ record Parts(Class<?> decider, Class<?> eventType) {
     if (type.isArray() || ObjectFields.isJdk(type)) {
       return JdkParts.has(object);
     }
-    return (type.isRecord()
-            || object instanceof ContainerNode<?>
-            || isNear(type, decider)
-            || isNear(type, eventType))
-        && !(type.isHidden() || object instanceof AutoCloseable || object instanceof Executor)
-        && type.getModule().isOpen(type.getPackageName(), Parts.class.getModule())
-        && (ObjectFields.hasOnlyOwnFields(type)
-            || (JdkParts.has(object) && object instanceof Cloneable));
+    boolean isOfApplication = isNear(type, decider) || isNear(type, eventType);
+    boolean isData = isOfApplication || type.isRecord() || object instanceof ContainerNode<?>;
+    boolean isResource = object instanceof AutoCloseable || object instanceof Executor;
+    boolean isOpen = type.getModule().isOpen(type.getPackageName(), Parts.class.getModule());
+    if (!isData || isResource || type.isHidden() || !isOpen) {
+      return false;
+    }
+    // Data that is inherited from the JDK, as from ArrayList, can only be copied by a clone.
+    return ObjectFields.hasOnlyOwnFields(type)
+        || (JdkParts.has(object) && object instanceof Cloneable);
   }
 
   /** Whether two packages begin with the same two names, such as {@code com.example}. */
@@ -219,10 +221,9 @@ record Parts(Class<?> decider, Class<?> eventType) {
       JdkParts.fill(object, parts.subList(fields.size(), parts.size()));
     }
     for (int i = 0; i < fields.size(); i++) {
+      Object part = parts.get(i) instanceof Outer outer ? outer.object() : parts.get(i);
       try {
-        fields
-            .get(i)
-            .set(object, parts.get(i) instanceof Outer outer ? outer.object() : parts.get(i));
+        fields.get(i).set(object, part);
       } catch (IllegalAccessException e) {
         throw new IllegalStateException("the field was made accessible", e);
       }
@@ -238,7 +239,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
       return JdkParts.readOnly(collection);
     }
     Object record = CONSTRUCTORS.get(like.getClass()).newInstance(parts.toArray());
-    List<?> kept = of(record);
+    List<?> kept = of(record); // It is no copy if its constructor has changed a value.
     for (int i = 0; i < kept.size(); i++) {
       Object part = kept.get(i);
       if (part != null && isValue(part) && !part.equals(parts.get(i))) {

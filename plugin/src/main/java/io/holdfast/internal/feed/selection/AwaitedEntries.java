@@ -40,9 +40,10 @@ public final class AwaitedEntries {
     }
   }
 
+  /** With the latest finding on whether the entry's event is stored. */
   private record Known(Awaited awaited, Verdict verdict) {}
 
-  private final ReadingPositions positions;
+  private final ReadingPositions positions; // writes the awaited entries into offsets
   private final Map<EntryPlace, Known> entries = new LinkedHashMap<>();
 
   public AwaitedEntries(ReadingPositions positions) {
@@ -115,28 +116,28 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Returns the entries that must be delivered before a row. Suppose event 5 is awaited. If the row
-   * logs event 5 again, the row delivers it, and the wait ends. If the row logs event 6, event 5
-   * must be stored by now, and is due.
+   * Returns the entries that must be delivered before a row, and removes those that the row logs
+   * again, and so delivers itself. Suppose event 5 is awaited. If the row logs event 6, even in a
+   * void entry, event 5 must be stored by now, and is due.
    */
   List<Awaited> overtakenBy(Taken taken) {
+    LogRow row = taken.row();
     List<Awaited> due = new ArrayList<>();
     for (Awaited one : with(any -> true)) {
-      if (one.writer().equals(taken.writer()) && one.place().position() == taken.row().position()) {
-        continue;
+      if (one.writer().equals(taken.writer()) && one.place().position() == row.position()) {
+        continue; // An entry's own row does not overtake it.
       }
       long awaitedSequenceNr = one.entry().lastSequenceNr();
       Predicate<LogEntry> reaches =
           other ->
               other.lastSequenceNr() >= awaitedSequenceNr
                   && other.persistenceId().equals(one.entry().persistenceId());
-      if (taken.entries().values().stream()
-          .filter(reaches)
-          .anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
+      Stream<LogEntry> withoutVoid = taken.entries().values().stream().filter(reaches);
+      Stream<LogEntry> withVoid =
+          Stream.concat(row.entries().stream(), row.adopted().stream()).filter(reaches);
+      if (withoutVoid.anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
         remove(one);
-      } else if (Stream.concat(taken.row().entries().stream(), taken.row().adopted().stream())
-          .filter(reaches)
-          .anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
+      } else if (withVoid.anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
         due.add(one);
       }
     }

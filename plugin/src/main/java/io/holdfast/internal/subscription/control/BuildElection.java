@@ -50,7 +50,7 @@ public final class BuildElection {
   private final Duration heartbeat;
   private final Duration maxSilence;
 
-  /** The stored build when the node had begun to show its own. */
+  /** The subscription's row at the first read of {@link #start}. */
   private volatile @Nullable Subscription rowAtStart;
 
   private volatile Moment lastWriteAt;
@@ -58,7 +58,7 @@ public final class BuildElection {
   @GuardedBy("this")
   private @Nullable SignOfLife sign;
 
-  /** When instance 0 of another build was last seen to report; null while this build counts. */
+  /** When instance 0 of another build was last seen to report; null while this one may run. */
   @GuardedBy("this")
   private @Nullable Moment otherReportedAt;
 
@@ -82,31 +82,30 @@ public final class BuildElection {
   public CompletionStage<Void> start() {
     return local
         .read()
-        .thenCompose(
-            now -> {
-              Subscription before = Objects.requireNonNullElse(rowAtStart, now);
-              rowAtStart = before;
-              boolean isRenewed = !Objects.equals(now.build(), before.build());
-              return decide(
-                  now,
-                  evidence -> rule().atStart(local.storedBuild(now), isRenewed, evidence),
-                  Evidence.NONE);
-            })
+        .thenCompose(this::tryStart)
         .thenCompose(isDone -> isDone ? completedFuture(null) : start());
   }
 
-  /** Must be called after each poll. */
-  CompletionStage<Boolean> follow(Subscription now) {
-    if (local.build().countsIn(now)) {
+  private CompletionStage<Boolean> tryStart(Subscription row) {
+    Subscription first = Objects.requireNonNullElse(rowAtStart, row);
+    rowAtStart = first;
+    boolean hasNewToken = !Objects.equals(row.build(), first.build());
+    return decide(
+        row, known -> rule().atStart(local.storedBuild(row), hasNewToken, known), Evidence.NONE);
+  }
+
+  /** Must be called after each poll of the row. Returns false if the row has changed since. */
+  CompletionStage<Boolean> follow(Subscription row) {
+    if (local.build().countsIn(row)) {
       synchronized (this) {
         otherReportedAt = null;
       }
     }
-    boolean isDue = clocks.remaining(heartbeat, lastWriteAt).isZero();
-    Optional<Stored> row = local.storedBuild(now);
-    return row.isEmpty() || local.isNodeStopping()
+    boolean isHeartbeatDue = clocks.remaining(heartbeat, lastWriteAt).isZero();
+    Optional<Stored> stored = local.storedBuild(row);
+    return stored.isEmpty() || local.isNodeStopping()
         ? completedFuture(true)
-        : decide(now, evidence -> rule().atPoll(row.get(), isDue, evidence), Evidence.NONE);
+        : decide(row, known -> rule().atPoll(stored.get(), isHeartbeatDue, known), Evidence.NONE);
   }
 
   /** Records the stop of a build's last node. Members must no longer find the build here. */
@@ -114,42 +113,43 @@ public final class BuildElection {
     return local.read().thenCompose(this::recordStop);
   }
 
-  private CompletionStage<Boolean> recordStop(Subscription now) {
-    Optional<Stored> row = local.storedBuild(now);
-    return row.isEmpty()
+  private CompletionStage<Boolean> recordStop(Subscription row) {
+    Optional<Stored> stored = local.storedBuild(row);
+    return stored.isEmpty()
         ? completedFuture(true)
-        : decide(now, evidence -> rule().atStop(row.get(), evidence), Evidence.NONE);
+        : decide(row, known -> rule().atStop(stored.get(), known), Evidence.NONE);
   }
 
-  /** Returns false if the row has changed meanwhile. */
+  /** Gets the facts that a rule asks for, and then obeys it. False if the row has changed. */
   private CompletionStage<Boolean> decide(
-      Subscription now, Function<Evidence, Decision> rule, Evidence evidence) {
+      Subscription row, Function<Evidence, Decision> rule, Evidence evidence) {
     Decision decision = rule.apply(evidence);
     if (decision instanceof HostingRule.FindOut missing) {
-      return findOut(missing.fact(), local.storedBuild(now).orElseThrow(), evidence)
-          .thenCompose(more -> decide(now, rule, more));
+      return findOut(missing.fact(), local.storedBuild(row).orElseThrow(), evidence)
+          .thenCompose(more -> decide(row, rule, more));
     } else if (decision instanceof HostingRule.Store store) {
-      return store(now, store.phase());
+      return store(row, store.phase());
     } else if (decision instanceof HostingRule.GiveWay) {
-      return follow(now).handle((done, failure) -> true);
+      // The start is complete. Poll at once, in case the other build has no nodes any more.
+      return follow(row).handle((done, failure) -> true);
     } else if (decision instanceof HostingRule.Postpone postponed) {
       return failedFuture(new IllegalStateException(postponed.reason()));
     } else if (decision instanceof HostingRule.Refuse) {
-      return failedFuture(refusal(local.storedBuild(now).orElseThrow()));
+      return failedFuture(refusal(local.storedBuild(row).orElseThrow()));
     }
     return completedFuture(true);
   }
 
-  private CompletionStage<Evidence> findOut(HostingRule.Fact fact, Stored row, Evidence known) {
+  private CompletionStage<Evidence> findOut(HostingRule.Fact fact, Stored stored, Evidence known) {
     return switch (fact) {
       case LIFE ->
           local
               .report(0)
-              .thenApply(report -> Optional.of(life(row, report)))
+              .thenApply(report -> Optional.of(life(stored, report)))
               .thenApply(life -> new Evidence(life, known.hasBuild(), known.hasSubscription()));
       case BUILD_IN_CLUSTER ->
           members
-              .anyHas(row.build())
+              .anyHas(stored.build())
               .thenApply(
                   has -> new Evidence(known.life(), Optional.of(has), known.hasSubscription()));
       case SUBSCRIPTION_IN_CLUSTER ->
@@ -170,14 +170,15 @@ public final class BuildElection {
       return Life.NONE;
     }
     SignOfLife last = sign;
-    if (otherReportedAt == null || last == null || !last.report().equals(report)) {
+    boolean hasNewReport = last != null && !last.report().equals(report);
+    if (otherReportedAt == null || last == null || hasNewReport) {
       otherReportedAt = clocks.now();
     }
-    if (last != null && last.token().equals(other.token()) && last.report().equals(report)) {
+    if (last != null && last.token().equals(other.token()) && !hasNewReport) {
       return clocks.remaining(maxSilence, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
     }
     sign = new SignOfLife(other.token(), report, clocks.now());
-    return last == null || last.report().equals(report) ? Life.UNCERTAIN : Life.SEEN;
+    return hasNewReport ? Life.SEEN : Life.UNCERTAIN;
   }
 
   /** Cassandra could not be read, so the silence of other nodes says nothing. */
@@ -187,10 +188,8 @@ public final class BuildElection {
 
   /** How long the instances of another build have been overdue with their reports. */
   synchronized Duration unattended() {
-    return Duration.ofNanos(
-        otherReportedAt == null
-            ? 0
-            : Math.max(0, clocks.nanosSince(otherReportedAt) - maxSilence.toNanos()));
+    long silentNanos = otherReportedAt == null ? 0 : clocks.nanosSince(otherReportedAt);
+    return Duration.ofNanos(Math.max(0, silentNanos - maxSilence.toNanos()));
   }
 
   private RejectedException refusal(Stored other) {
@@ -204,17 +203,14 @@ public final class BuildElection {
   private CompletionStage<Boolean> store(Subscription before, Build.Phase phase) {
     Build own = local.build();
     lastWriteAt = clocks.now();
-    Stored next =
-        new Stored(
-            own,
-            members.view().self(),
-            phase,
-            local.node().ids().get(),
-            local
-                .storedBuild(before)
-                .map(last -> last.lineage().after(last.build(), own))
-                .orElseGet(() -> BuildHistory.beginningWith(own)),
-            local.progress().listsParked());
+    String self = members.view().self();
+    UUID token = local.node().ids().get();
+    BuildHistory history =
+        local
+            .storedBuild(before)
+            .map(last -> last.lineage().after(last.build(), own))
+            .orElseGet(() -> BuildHistory.beginningWith(own));
+    Stored next = new Stored(own, self, phase, token, history, local.progress().listsParked());
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())
@@ -224,7 +220,7 @@ public final class BuildElection {
                 LOG.info(
                     "Subscription '{}' moves to the nodes of this build: {}", local.name(), own);
               }
-              return local.read().thenApply(now -> isStored);
+              return local.read().thenApply(row -> isStored); // updates this node's copy
             });
   }
 }

@@ -11,8 +11,8 @@ import java.util.UUID;
 /**
  * Counts the failures of events that are <em>set aside</em>: stored like parked ones, so that other
  * streams go on, but still retried. They are counted in memory, because each new row would cost a
- * tombstone. Another node continues with the number in the row, where -3 means 3 failures. The key
- * is the row's id, its {@code generation}. Thread-safe.
+ * tombstone. A node begins with the count in the row, which is negated to mark the event as set
+ * aside. The key is the row's id, its {@code generation}. Thread-safe.
  */
 public final class Retries {
   private static final int MAX_EVENTS = 100_000;
@@ -30,7 +30,7 @@ public final class Retries {
 
   private synchronized Failure last(ParkedEvent row) {
     return failures.computeIfAbsent(
-        row.generation(), first -> new Failure(-row.attempts(), row.error(), node.clocks().now()));
+        row.generation(), id -> new Failure(-row.attempts(), row.error(), node.clocks().now()));
   }
 
   public int attempts(ParkedEvent row) {

@@ -24,10 +24,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Removes data that a handler without transactions has written after its subject's erasure. For
- * example, a call begins, the erasure's callback runs, and then the call writes. That can happen to
- * a replay, a former owner, or a call that was given up. So after each call, the callback runs
- * again for its erased subjects. Events that are not in clear count, too: a node may have died
- * after handling them in clear. Thread-safe.
+ * example, a call begins, {@code onErased} runs, and then the call writes. That can happen to a
+ * replay, a former owner, or a call that was given up. So each call ends with a <em>check</em>,
+ * which repeats {@code onErased} for its erased subjects. This includes events that arrive erased:
+ * another node may have handled them earlier, and died before its check. Thread-safe.
  */
 final class LateEffects {
   private final LocalSubscription local;
@@ -41,20 +41,15 @@ final class LateEffects {
     this.erasures = erasures;
   }
 
-  /** Like {@code EventHandling#handle}. The checks do not count towards the handler's timeout. */
+  /** Calls the handler, and then waits for the checks, which do not count towards its timeout. */
   CompletionStage<?> handle(Turn turn, List<FeedEvent> events) {
     Queue<CompletableFuture<?>> checks = new ConcurrentLinkedQueue<>();
     FeedBatchHandler checked =
         given -> {
           CompletableFuture<Object> call = new CompletableFuture<>();
           HandlerCalls.callHere(() -> local.handling().handler().handle(given), call);
-          return call.whenComplete(
-              (done, failure) ->
-                  given.stream()
-                      .map(event -> event.event().subject())
-                      .filter(Objects::nonNull)
-                      .distinct()
-                      .forEach(subject -> checks.add(check(subject).toCompletableFuture())));
+          // The checks begin when the call really ends, even if it was given up long before.
+          return call.whenComplete((done, failure) -> beginChecks(given, checks));
         };
     CompletionStage<?> handled = local.handling().handle(turn, events, checked);
     return handled
@@ -63,11 +58,19 @@ final class LateEffects {
         .thenCompose(done -> handled);
   }
 
+  private void beginChecks(List<FeedEvent> events, Queue<CompletableFuture<?>> checks) {
+    events.stream()
+        .map(event -> event.event().subject())
+        .filter(Objects::nonNull)
+        .distinct()
+        .forEach(subject -> checks.add(check(subject).toCompletableFuture()));
+  }
+
   private CompletionStage<Object> check(String subject) {
     return erasures
         .log()
         .isErased(subject)
-        .thenCompose(isErased -> isErased ? callBack(subject) : completedFuture(subject))
+        .thenCompose(isErased -> isErased ? callOnErased(subject) : completedFuture(subject))
         .exceptionally(
             failure -> {
               retryLater(subject);
@@ -76,7 +79,7 @@ final class LateEffects {
             });
   }
 
-  private CompletionStage<Object> callBack(String subject) {
+  private CompletionStage<Object> callOnErased(String subject) {
     return local.handling().erase(Turn.NONE, subject, Optional.empty());
   }
 

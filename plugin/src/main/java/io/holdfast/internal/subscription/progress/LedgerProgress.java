@@ -54,8 +54,8 @@ final class LedgerProgress implements ProgressStore {
   private final LedgerStore ledger;
   private final LocalSubscription local;
   private final HandlerCalls calls;
-  private final TransactionalProgress offsets;
-  private final ParkedCopies copies;
+  private final TransactionalProgress offsets; // for the rules that all stored offsets share
+  private final ParkedCopies copies; // Cassandra's rows of the ledger's parked events
 
   /** One read serves all instances and callers on the node. */
   private final SharedRead<Contents> reads;
@@ -98,7 +98,7 @@ final class LedgerProgress implements ProgressStore {
     return true;
   }
 
-  /** Needs no turn, because the database's locks keep the transactions apart. */
+  /** Waits for no other call ({@code Turn.NONE}): the database's locks keep transactions apart. */
   private CompletionStage<Object> write(Callable<CompletionStage<?>> transaction) {
     return calls.<Object>call(Turn.NONE, transaction);
   }
@@ -107,24 +107,24 @@ final class LedgerProgress implements ProgressStore {
     return Optional.ofNullable(contents.offsets().get(instance));
   }
 
-  private static Optional<FeedOffset> offset(Contents contents, Subscription in, int instance) {
-    return OffsetText.parse(text(contents, instance)).of(in, instance);
+  private static Optional<FeedOffset> offset(Contents contents, Subscription row, int instance) {
+    return OffsetText.parse(text(contents, instance)).of(row, instance);
   }
 
-  private static Position position(Contents contents, Subscription in, int instance) {
+  private static Position position(Contents contents, Subscription row, int instance) {
     Map<String, Set<Long>> own = new HashMap<>(contents.parked());
-    own.keySet().removeIf(stream -> InstanceSlices.instanceOf(stream, in.instances()) != instance);
+    own.keySet().removeIf(id -> InstanceSlices.instanceOf(id, row.instances()) != instance);
     return new Position(
-        offset(contents, in, instance).orElseGet(() -> in.beginningOf(instance)), own);
+        offset(contents, row, instance).orElseGet(() -> row.beginningOf(instance)), own);
   }
 
   /** Empty if a handover, not a restore, has left an offset for another number of instances. */
   private CompletionStage<Optional<Position>> positionIfValid(
-      Contents contents, Subscription in, int instance) {
-    Optional<Position> position = Optional.of(position(contents, in, instance));
-    return offset(contents, in, instance).isPresent()
+      Contents contents, Subscription row, int instance) {
+    Optional<Position> position = Optional.of(position(contents, row, instance));
+    return offset(contents, row, instance).isPresent()
         ? completedFuture(position)
-        : local.read().thenApply(now -> now.keepsInstancesOf(in) ? position : Optional.empty());
+        : local.read().thenApply(now -> now.keepsInstancesOf(row) ? position : Optional.empty());
   }
 
   @Override
@@ -162,9 +162,10 @@ final class LedgerProgress implements ProgressStore {
 
       @Override
       public CompletionStage<Optional<Position>> current(FeedOffset reported) {
+        // Only the session's last offset is valid, and those that it tries during the read.
         OffsetChain.Link before = chain.last();
         return chain
-            .discreet(reads.get())
+            .discreet(reads.get()) // withholds personal data from a failure
             .thenApply(
                 contents ->
                     before.leadsTo(text(contents, instance))
@@ -217,18 +218,19 @@ final class LedgerProgress implements ProgressStore {
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     int instances = local.definition().instances();
-    return write(
-            () ->
-                isRetry
-                    ? ledger.retry(instances, event.streamId(), event.version(), parts)
-                    : ledger.replay(event.streamId(), event.version(), parts))
+    String stream = event.streamId();
+    long version = event.version();
+    Callable<CompletionStage<?>> transaction =
+        isRetry
+            ? () -> ledger.retry(instances, stream, version, parts)
+            : () -> ledger.replay(stream, version, parts);
+    // A success removes any old mark that the event was discarded; see Discards#unmark.
+    return write(transaction)
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
             failure ->
                 failure.isEmpty()
-                    ? copies
-                        .unmark(event.streamId(), event.version())
-                        .thenApply(done -> new Commit.Committed())
+                    ? copies.unmark(stream, version).thenApply(done -> new Commit.Committed())
                     : replayIfUnblocked(
                         HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
@@ -255,6 +257,7 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
+    // A restored offset of other slices is replaced: frozen (NONE) at the beginning (empty).
     return offsets.freeze(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
   }
 
@@ -279,28 +282,30 @@ final class LedgerProgress implements ProgressStore {
   }
 
   /**
-   * The offsets of the next instances. If the ledger has neither the final offsets nor the divided
-   * ones, a restore has intervened, and all begin where the subscription began.
+   * Divides the {@code finals}, which {@link #freeze} has fixed, among the next instances. If the
+   * ledger has neither the final offsets nor the divided ones, a restore has intervened, and all
+   * begin where the subscription began.
    */
   private static Map<Integer, String> firstOffsets(
       Contents contents, Subscription old, List<FeedOffset> finals) {
     List<OffsetText> divided =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
-    divided.forEach(first -> firsts.put(firsts.size(), first.text()));
+    IntStream.range(0, divided.size()).forEach(i -> firsts.put(i, divided.get(i).text()));
     IntPredicate isFrozenAtFinal =
         instance -> {
           OffsetText found = OffsetText.parse(text(contents, instance));
-          return found.instances() == OffsetText.NONE
-              && found
-                  .offset()
-                  .orElseGet(() -> old.beginningOf(instance))
-                  .equals(finals.get(instance));
+          boolean isFrozen = found.instances() == OffsetText.NONE;
+          if (!isFrozen) {
+            return false;
+          }
+          FeedOffset offset = found.offset().orElseGet(() -> old.beginningOf(instance));
+          return offset.equals(finals.get(instance));
         };
     boolean isDivided = contents.offsets().entrySet().containsAll(firsts.entrySet());
     if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
-      firsts.replaceAll(
-          (instance, first) -> new OffsetText(divided.size(), Optional.empty()).text());
+      String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();
+      firsts.replaceAll((instance, first) -> atBeginning);
     }
     return firsts;
   }
