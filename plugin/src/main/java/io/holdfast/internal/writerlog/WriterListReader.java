@@ -30,8 +30,8 @@ public final class WriterListReader {
   /**
    * @param onEnded gets each writer whose log has ended
    * @param onReplaced is called when the stored list has been replaced
-   * @param onChanged is called after each change, also after one of these two. Only one read finds a
-   *     change, and its caller may fail before it acts on it
+   * @param onChanged is called after each change, also after one of these two. Only one read finds
+   *     a change, and its caller may fail before it acts on it
    */
   public WriterListReader(
       WriterStorage storage, Consumer<UUID> onEnded, Runnable onReplaced, Runnable onChanged) {
