@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets steps that run together on one thread share the work that they cause. For example, one
  * answer of Cassandra completes ten batches, and each joins a {@link GroupCommit}. The first would
- * begin a round alone. Within {@link #runAfter}, each only {@linkplain #defer defers} the begin,
- * which then runs once, for all ten.
+ * begin a round alone. Within {@link #runAfter}, each only {@linkplain #defer defers} the round,
+ * which then begins once, for all ten.
  */
 public final class DeferredActions {
   private static final ThreadLocal<@Nullable Deque<Runnable>> DEFERRED = new ThreadLocal<>();
@@ -22,17 +22,17 @@ public final class DeferredActions {
     getAndRun(
         () -> {
           steps.run();
-          return steps;
+          return steps; // Any result will do.
         });
   }
 
   /**
    * Takes the steps on the calling thread, and then runs the actions that they deferred, even after
-   * an exception. The latest action runs first, so it can still join an earlier one.
+   * an exception. The latest runs first, so its requests can still join an earlier deferred flush.
    */
   public static <T> T getAndRun(Supplier<T> steps) {
     if (areCollected()) {
-      return steps.get();
+      return steps.get(); // A nested call: the outermost one runs the actions.
     }
     Deque<Runnable> deferred = new ArrayDeque<>(4);
     DEFERRED.set(deferred);

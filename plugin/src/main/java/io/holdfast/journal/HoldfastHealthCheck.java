@@ -46,7 +46,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
   private final ActorSystem system;
   private final HealthCheckSettings settings;
   private final Measurements measurements;
-  private final AtomicBoolean ready = new AtomicBoolean(true);
+  private final AtomicBoolean wasReady = new AtomicBoolean(true);
 
   /** When Cassandra answered last; null before its first answer. */
   private volatile @Nullable Moment lastAnswer;
@@ -80,8 +80,8 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
 
   /**
    * The problems that this node has noticed in the last two minutes, whether or not it is ready.
-   * The keys are their names, such as {@code no-quorum}. {@code docs/monitoring.md} explains them.
-   * The values say more, for people.
+   * The keys are their names, such as {@code no-quorum}. {@code docs/operations/monitoring.md}
+   * explains them. The values say more, for people.
    */
   public Map<String, String> recentProblems() {
     return measurements.recentProblems();
@@ -100,7 +100,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
   }
 
   private Optional<String> noProblem() {
-    if (ready.compareAndSet(false, true)) {
+    if (wasReady.compareAndSet(false, true)) {
       LOG.info("Cassandra answers again; this node is ready");
     }
     return Optional.empty();
@@ -116,7 +116,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
             ? "Cassandra has not answered a read within %s ms"
                 .formatted(settings.timeout().toMillis())
             : String.valueOf(failure.getMessage());
-    if (ready.compareAndSet(true, false)) {
+    if (wasReady.compareAndSet(true, false)) {
       LOG.warn("This node is not ready: {}", problem);
     }
     return Optional.of(problem);

@@ -49,7 +49,7 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   }
 
   private static @Nullable Method accessor(Field field, Class<?> owner) {
-    String name = ObjectFields.plainName(field.getName());
+    String name = ObjectFields.plainName(field.getName()); // Lower case, without separators.
     return Stream.of(name, "get" + name, "is" + name)
         .flatMap(
             wanted ->
@@ -57,7 +57,7 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
                     .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
         .filter(
             method -> method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers()))
-        // Leaves out methods that return nothing or their object: validated() sets the field.
+        // A method that returns nothing or its object may set the field, such as validated().
         .filter(
             method ->
                 method.getReturnType() != void.class
@@ -74,20 +74,20 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   }
 
   /** Whether a copy from the JSON lacks the value, and its accessor does not compute it again. */
-  boolean isLost(Object owner, Object copy, Function<Class<?>, List<Field>> fieldsOf) {
+  boolean isLost(Object original, Object copy, Function<Class<?>, List<Field>> fieldsOf) {
     if (!SameValues.differ(
-        ObjectFields.get(field, owner), ObjectFields.get(field, copy), fieldsOf)) {
+        ObjectFields.get(field, original), ObjectFields.get(field, copy), fieldsOf)) {
       return false;
     }
     return accessor == null
-        || SameValues.differ(result(accessor, owner), result(accessor, copy), fieldsOf);
+        || SameValues.differ(result(accessor, original), result(accessor, copy), fieldsOf);
   }
 
-  private static @Nullable Object result(Method accessor, Object owner) {
+  private static @Nullable Object result(Method accessor, Object target) {
     try {
-      return accessor.invoke(owner);
+      return accessor.invoke(target);
     } catch (ReflectiveOperationException e) {
-      return Failed.CALL;
+      return Failed.CALL; // Equals only the result of another failed call.
     }
   }
 

@@ -118,19 +118,20 @@ public final class JsonEventSerializer implements EventSerializer {
   @Override
   public Map<String, Integer> knownTypes() {
     return classes.keySet().stream()
-        .collect(
-            Collectors.toUnmodifiableMap(
-                type -> type, type -> schemaVersions.getOrDefault(type, 1)));
+        .collect(Collectors.toUnmodifiableMap(type -> type, this::currentVersion));
+  }
+
+  private int currentVersion(String type) {
+    return schemaVersions.getOrDefault(type, 1);
   }
 
   @Override
   public boolean drops(String type, int schemaVersion) {
-    return upcasters.drop(
-        type,
-        schemaVersion,
-        name ->
-            classes.containsKey(name)
-                && !upcasters.take(name, schemaVersions.getOrDefault(name, 1)));
+    return upcasters.drop(type, schemaVersion, this::isReadAsItsClass);
+  }
+
+  private boolean isReadAsItsClass(String type) {
+    return classes.containsKey(type) && !upcasters.take(type, currentVersion(type));
   }
 
   @Override
@@ -161,34 +162,34 @@ public final class JsonEventSerializer implements EventSerializer {
    */
   @Override
   public SerializedPayload serialize(String type, Object payload) {
-    int schemaVersion = schemaVersions.getOrDefault(type, 1);
-    String name = names.get(classOf(payload));
-    if (name != null && refusals.containsKey(name)) {
-      throw SerializationException.withSummary(refusals.get(name));
+    int schemaVersion = currentVersion(type);
+    String registeredAs = names.get(classOf(payload));
+    if (registeredAs != null && refusals.containsKey(registeredAs)) {
+      throw SerializationException.withSummary(refusals.get(registeredAs));
     }
-    boolean isUpcast = upcasters.take(type, schemaVersion);
-    if (name != null && !name.equals(type) && !isUpcast) {
+    boolean hasUpcaster = upcasters.take(type, schemaVersion);
+    if (registeredAs != null && !registeredAs.equals(type) && !hasUpcaster) {
       throw SerializationException.withSummary(
           "the payload is a %s, which is registered as '%s', and the event has type '%s', under which it would not be read as one; leave the type out"
-              .formatted(payload.getClass().getName(), name, type));
+              .formatted(payload.getClass().getName(), registeredAs, type));
     }
-    boolean isBound = name != null || classes.containsKey(type); // Not read as a tree.
+    boolean isBound = registeredAs != null || classes.containsKey(type); // Read as an object.
     byte[] bytes = write(type, payload, isBound);
-    long shape = check(type, payload, bytes, isBound).hash();
+    long shapeHash = checkJson(type, payload, bytes, isBound).hash();
     SerializedPayload written =
         SerializedPayload.json(schemaVersion, ByteString.fromArrayUnsafe(bytes));
-    if (name == null) {
+    if (registeredAs == null) {
       if (isBound) {
         // Checks that another class, or a tree, can be read as the registered class.
         deserialize(type, written);
       }
-    } else if (isUpcast) {
+    } else if (hasUpcaster) {
       // An upcaster changes the payload on purpose, so it only has to be readable.
-      lossCheck.oncePerShape(type, shape, () -> deserialize(type, written));
+      lossCheck.oncePerShape(type, shapeHash, () -> deserialize(type, written));
     } else {
       Supplier<Object> read = () -> deserialize(type, written).get(0).payload();
       lossCheck.check(
-          new LossCheck.Written(type, payload, written.bytes(), shape, read),
+          new LossCheck.Written(type, payload, written.bytes(), shapeHash, read),
           objects.treeType(),
           copy -> write(type, copy, /* isBound= */ true));
     }
@@ -207,10 +208,10 @@ public final class JsonEventSerializer implements EventSerializer {
     }
   }
 
-  private StoredJson.Shape check(String type, Object payload, byte[] bytes, boolean hasClass) {
+  private StoredJson.Shape checkJson(String type, Object payload, byte[] bytes, boolean isBound) {
     try (JsonParser written = trees.parser(bytes)) {
       StoredJson.Shape shape = StoredJson.check(written);
-      if (hasClass && shape.levels() > MAX_OBJECT_NESTING) {
+      if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
         throw SerializationException.withSummary(
             "it is nested %s levels deep, above the limit of %s for objects; make it flatter, for example a list with references"
                 .formatted(shape.levels(), MAX_OBJECT_NESTING));
@@ -245,14 +246,13 @@ public final class JsonEventSerializer implements EventSerializer {
       return List.of(bind(type, schemaVersion, target -> objects.read(bytes, target)));
     }
     JsonNode tree = (JsonNode) read(type, JsonNode.class, target -> trees.read(bytes, target));
-    return upcasters.upcast(new JsonEvent(type, schemaVersion, tree)).stream()
-        .map(
-            event ->
-                bind(
-                    event.type(),
-                    event.schemaVersion(),
-                    target -> objects.convert(event.payload(), target)))
-        .toList();
+    List<JsonEvent> upcast = upcasters.upcast(new JsonEvent(type, schemaVersion, tree));
+    return upcast.stream().map(this::bindUpcast).toList();
+  }
+
+  private TypedPayload bindUpcast(JsonEvent event) {
+    JsonReader fromTree = target -> objects.convert(event.payload(), target);
+    return bind(event.type(), event.schemaVersion(), fromTree);
   }
 
   private TypedPayload bind(String type, int schemaVersion, JsonReader reader) {
@@ -260,7 +260,7 @@ public final class JsonEventSerializer implements EventSerializer {
     if (target == null) {
       return new TypedPayload(type, read(type, objects.treeType(), reader));
     }
-    int known = schemaVersions.getOrDefault(type, 1);
+    int known = currentVersion(type);
     if (schemaVersion > known) {
       throw SerializationException.withSummary(
           "event type '%s' has schema version %s, and version %s is registered: a newer program wrote it; update this one"
@@ -515,7 +515,7 @@ public final class JsonEventSerializer implements EventSerializer {
       schemaVersions.forEach(this::checkEarlierVersions);
       ForeignAnnotations foreign =
           new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
-      ObjectMapper complete = complete(foreign);
+      ObjectMapper complete = mapperWithModules(foreign);
       HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> openTypes = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
@@ -525,7 +525,7 @@ public final class JsonEventSerializer implements EventSerializer {
             RoundTripCheck check = new RoundTripCheck(complete);
             check.check(type, payloadClass);
             if (check.hasOpenTypes()) {
-              openTypes.add(type);
+              openTypes.add(type); // Each event is checked, even if its shape has passed before.
             }
             check.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
@@ -540,16 +540,13 @@ public final class JsonEventSerializer implements EventSerializer {
         Jackson2Binding trees, JsonBinding objects, Consumer<Class<?>> check) {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
-      return new JsonEventSerializer(
-          this,
-          trees,
-          objects,
-          new LossCheck(level, lossy, classes.keySet(), /* hiddenFields= */ null),
-          Map.of());
+      Set<String> openTypes = classes.keySet();
+      LossCheck lossCheck = new LossCheck(level, lossy, openTypes, /* hiddenFields= */ null);
+      return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }
 
     /** The application's modules come late, so that their serializers win. */
-    private ObjectMapper complete(ForeignAnnotations foreign) {
+    private ObjectMapper mapperWithModules(ForeignAnnotations foreign) {
       ObjectMapper complete = SortedContents.in(mapper);
       boolean hasDetectedKotlin = false;
       if (detectsModules) {

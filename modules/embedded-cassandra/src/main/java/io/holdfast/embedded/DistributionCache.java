@@ -29,6 +29,9 @@ final class DistributionCache {
 
   static final String PROPERTY = "holdfast.cassandra.cache";
 
+  /** How often a damaged folder is moved out of the way before the unpacking fails. */
+  private static final int MAX_REPLACEMENTS = 3;
+
   private static final Logger log = LoggerFactory.getLogger(DistributionCache.class);
 
   private final Path root;
@@ -94,7 +97,7 @@ final class DistributionCache {
         if (isComplete(folder)) {
           return; // Another JVM was faster.
         }
-        if (attempt == 3) {
+        if (attempt == MAX_REPLACEMENTS) {
           throw occupied;
         }
         setAside(folder);

@@ -14,7 +14,8 @@ import java.util.Optional;
  * <ul>
  *   <li>{@code holdfast_offsets}: where each instance continues in the feed.
  *   <li>{@code holdfast_streams}: the last applied version of each stream, because the feed may
- *       repeat an event. Also the stamp of the {@link RestoreRule}.
+ *       repeat an event. Also the <em>stamp</em> that identifies this creation of the tables, by
+ *       which the {@link RestoreRule} notices a restore.
  *   <li>{@code holdfast_batches}: the same for recent transactions, packed into one row each, which
  *       is cheaper to write.
  *   <li>{@code holdfast_parked}: the events that are parked.
@@ -35,6 +36,7 @@ final class LedgerSchema {
           + " (id INT PRIMARY KEY, server_hash BIGINT NOT NULL, created_at BIGINT NOT NULL) ENGINE = InnoDB";
 
   // One script serves all databases: only MariaDB and MySQL run the comments that begin with "!".
+  // Without a length, their TEXT has only 64 KiB, which is less than MIN_TEXT_LENGTH.
   // The key of holdfast_streams begins with the stream. If it began with the read model, a planner
   // without statistics would scan all rows of that read model.
   static final List<String> STATEMENTS =
@@ -115,12 +117,14 @@ final class LedgerSchema {
     }
   }
 
+  /** Repairs unfit tables, but only if an earlier release has created them with these faults. */
   static void upgrade(Ledger ledger) throws SQLException {
     for (String sql : ledger.dialect().upgrades()) {
       ledger.dialect().execute(sql);
     }
   }
 
+  /** Throws if a table is missing or may not be read. The query returns no row. */
   static void requireReadable(Ledger ledger) throws SQLException {
     ledger
         .dialect()
@@ -154,7 +158,8 @@ final class LedgerSchema {
    * this after a statement on {@code holdfast_offsets}, whose lock keeps a restore from beginning.
    */
   static void requireRestored(Ledger ledger) throws SQLException {
-    ledger.dialect().facts.restores.require(new RestoreEvidence(ledger));
+    RestoreRule rule = ledger.dialect().facts.restores;
+    rule.require(new RestoreEvidence(ledger));
   }
 
   static OutageException restoring() {

@@ -35,7 +35,8 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
   /** For transactions without the application's code. */
   static WaitLimits ofBookkeeping(Optional<Duration> handlerTimeout) {
     WaitLimits batch = ofBatch(handlerTimeout);
-    return new WaitLimits(batch.lock, Duration.ofSeconds(30), batch.silence, true);
+    return new WaitLimits(
+        batch.lock, Duration.ofSeconds(30), batch.silence, /* readsCommitted= */ true);
   }
 
   /** A lock fails before the handler's timeout, so that the status names the lock. */
@@ -53,20 +54,25 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
   /** For a transaction that locks all offsets, and so waits for the batches in flight. */
   static WaitLimits ofExclusive(Optional<Duration> handlerTimeout) {
     WaitLimits batch = ofBatch(handlerTimeout);
-    return new WaitLimits(batch.silence.multipliedBy(2), batch.answer, batch.silence, true);
+    return new WaitLimits(
+        batch.silence.multipliedBy(2), batch.answer, batch.silence, /* readsCommitted= */ true);
   }
 
   /** A retry waits like an exclusive transaction, but at the isolation level of its session. */
   static WaitLimits ofRetry(Optional<Duration> handlerTimeout) {
     WaitLimits exclusive = ofExclusive(handlerTimeout);
-    return new WaitLimits(exclusive.lock, exclusive.answer, exclusive.silence, false);
+    return new WaitLimits(
+        exclusive.lock, exclusive.answer, exclusive.silence, /* readsCommitted= */ false);
   }
 
   /** A rebuild's statements empty whole tables, so their answers may take long. */
   static WaitLimits ofRebuild(Optional<Duration> handlerTimeout) {
     WaitLimits exclusive = ofExclusive(handlerTimeout);
     return new WaitLimits(
-        exclusive.lock, longer(Duration.ofHours(1), handlerTimeout), exclusive.silence, true);
+        exclusive.lock,
+        longer(Duration.ofHours(1), handlerTimeout),
+        exclusive.silence,
+        /* readsCommitted= */ true);
   }
 
   WaitLimits withAnswerOfAtLeast(Duration limit) {

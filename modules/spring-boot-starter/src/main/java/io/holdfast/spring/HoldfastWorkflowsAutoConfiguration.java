@@ -33,13 +33,19 @@ import org.springframework.context.annotation.Lazy;
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnClass(ProcessManager.class)
 public final class HoldfastWorkflowsAutoConfiguration {
-  /** Unique keys need the store, so their beans cannot be created yet. */
+  /**
+   * The types that the store's serializer must know. A {@link UniqueKeys} bean needs that store, so
+   * this only looks for its name, without creating it.
+   */
   @Bean
   StoredTypes holdfastWorkflowTypes(
       ListableBeanFactory beans, ObjectProvider<ProcessManager<?, ?>> managers) {
     Set<Class<?>> types = new LinkedHashSet<>();
     managers.forEach(manager -> types.addAll(manager.storedTypes()));
-    if (beans.getBeanNamesForType(UniqueKeys.class, true, false).length > 0) {
+    String[] uniqueKeys =
+        beans.getBeanNamesForType(
+            UniqueKeys.class, /* includeNonSingletons= */ true, /* allowEagerInit= */ false);
+    if (uniqueKeys.length > 0) {
       types.add(WorkflowEvent.class);
     }
     return new StoredTypes(types);
@@ -59,23 +65,26 @@ public final class HoldfastWorkflowsAutoConfiguration {
     Workflows.Builder workflows = Workflows.builder(system, store);
     clock.ifUnique(workflows::clock);
     managers.forEach(workflows::run);
+    // A manager stores each command that it sends, so its stored types show the services it needs.
     List<Class<?>> stored =
         managers.stream().<Class<?>>flatMap(manager -> manager.storedTypes().stream()).toList();
     for (String name : beans.getBeanNamesForType(CommandService.class)) {
-      Class<?> commands =
+      // The C of CommandService<C, ?, ?>; null if no definition of the bean names it.
+      Class<?> commandType =
           beans.containsBeanDefinition(name)
               ? beans.getMergedBeanDefinition(name).getResolvableType().resolveGeneric(0)
               : null;
-      if (commands != null && stored.stream().anyMatch(commands::isAssignableFrom)) {
-        addService(workflows, commands, beans.getBean(name));
+      if (commandType != null && stored.stream().anyMatch(commandType::isAssignableFrom)) {
+        addService(workflows, commandType, beans.getBean(name));
       }
     }
     return workflows.start();
   }
 
   @SuppressWarnings("unchecked") // The bean's definition names this type.
-  private static <C> void addService(Workflows.Builder workflows, Class<C> commands, Object bean) {
-    workflows.service(commands, (CommandService<C, ?, ?>) bean);
+  private static <C> void addService(
+      Workflows.Builder workflows, Class<C> commandType, Object bean) {
+    workflows.service(commandType, (CommandService<C, ?, ?>) bean);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -48,8 +48,11 @@ public final class Workflows {
   private final ActorSystem<?> system;
   private final Map<String, Running> running = new LinkedHashMap<>();
 
-  /** Counts ended calls. Each may cause more work, so {@link #awaitIdle} waits for a standstill. */
-  private final AtomicLong calls = new AtomicLong();
+  /**
+   * Counts the ended calls that take an input, store deadlines or deliver a message. Each may cause
+   * more work, so {@link #awaitIdle} waits until the count stands still.
+   */
+  private final AtomicLong endedCalls = new AtomicLong();
 
   private volatile boolean isStopped;
 
@@ -129,6 +132,7 @@ public final class Workflows {
     public Workflows start() {
       Requirements.knowsWorkflowEvents(store);
       Targets targets = new Targets(services);
+      // ProcessStreams checks its manager's commands, so create all before any manager starts.
       Map<ProcessManager<?, ?>, ProcessStreams> checked = new LinkedHashMap<>();
       for (ProcessManager<?, ?> manager : managers.values()) {
         checked.put(manager, new ProcessStreams(manager, store, targets, clock));
@@ -140,6 +144,7 @@ public final class Workflows {
         var unused = workflows.stop();
         throw e;
       }
+      // The subscriptions stop by themselves with the actor system; the deadlines do not.
       CoordinatedShutdown.get(system)
           .addTask(
               CoordinatedShutdown.PhaseServiceStop(),
@@ -148,11 +153,13 @@ public final class Workflows {
                 workflows.stopDeadlines();
                 return completedFuture(Done.getInstance());
               });
+      // For an actor system that ends without a coordinated shutdown.
       system.classicSystem().registerOnTermination((Runnable) workflows::stopDeadlines);
       return workflows;
     }
   }
 
+  /** Starts a manager's subscription, and the thread that delivers its due deadlines. */
   private void start(ProcessManager<?, ?> manager, ProcessStreams processes, InstantSource clock) {
     EventStore store = processes.streams().store();
     DeadlineThread deadlines =
@@ -175,10 +182,13 @@ public final class Workflows {
   }
 
   private CompletionStage<Object> counted(Supplier<CompletionStage<?>> call) {
-    return StageFailures.caught(call).whenComplete((result, failure) -> calls.incrementAndGet());
+    return StageFailures.caught(call).whenComplete((done, failure) -> endedCalls.incrementAndGet());
   }
 
-  /** Retries through outages, which the subscription would blame on the event, and park it. */
+  /**
+   * Retries a call for as long as an outage lasts. If the subscription saw such a failure, it would
+   * blame the event, and park it. It gets all other failures, and parks invalid input at once.
+   */
   private CompletionStage<Object> throughOutages(Supplier<CompletionStage<?>> call) {
     CompletableFuture<Object> result = new CompletableFuture<>();
     attempt(call, result);
@@ -249,8 +259,9 @@ public final class Workflows {
     return idle.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  /** Waits for each manager in turn, and begins another round if a call has ended meanwhile. */
   private void awaitRound(Duration timeout, CompletableFuture<Void> idle) {
-    long before = calls.get();
+    long before = endedCalls.get();
     CompletionStage<Void> round = completedFuture(null);
     for (Running one : running.values()) {
       round =
@@ -262,7 +273,7 @@ public final class Workflows {
         (done, failure) -> {
           if (failure != null) {
             idle.completeExceptionally(StageFailures.unwrap(failure));
-          } else if (calls.get() == before) {
+          } else if (endedCalls.get() == before) {
             idle.complete(null);
           } else if (!idle.isDone()) {
             awaitRound(timeout, idle);

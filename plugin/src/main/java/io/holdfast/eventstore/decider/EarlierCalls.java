@@ -27,14 +27,15 @@ record EarlierCalls(EventStore store, String streamId) {
   /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
   CompletionStage<CommandIds> allIds(FoldedState<?> state) {
     CommandIds known = state.commandIds();
-    long from = Math.max(Math.max(1, state.firstVersion()), state.version() - CommandIds.WINDOW);
+    long oldestRemembered = state.version() - CommandIds.WINDOW;
+    long from = Math.max(Math.max(1, state.firstVersion()), oldestRemembered);
     return known.from() <= from
         ? completedFuture(known)
         : fold(from, known.from() - 1, new CommandIds(from, List.of()), CommandIds::after)
             .thenApply(older -> older.followedBy(known));
   }
 
-  /** The events with a command's tag. */
+  /** The events with a command's tag. Reads from the first to the last version with its hash. */
   CompletionStage<List<StreamDomainEvent<?>>> find(CommandIds ids, String tag) {
     LongSummaryStatistics versions = ids.candidates(tag);
     if (versions.getCount() == 0) {
@@ -53,7 +54,7 @@ record EarlierCalls(EventStore store, String streamId) {
   /**
    * The result for a retry: the events of its first call, without erased ones.
    *
-   * @throws ConcurrencyException if they are those of a command to other streams
+   * @throws ConcurrencyException if a command to other streams has used the same id
    */
   static AppendBatchResult result(
       List<StreamDomainEvent<?>> events, String tag, Set<String> streamIds) {

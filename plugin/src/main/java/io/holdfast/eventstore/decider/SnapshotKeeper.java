@@ -33,9 +33,7 @@ final class SnapshotKeeper<S> {
 
   private final StateSnapshots<S> options;
   private final Function<S, DecisionModel<S>> modelFromState;
-
   private final Set<String> streamsBeingSaved = ConcurrentHashMap.newKeySet();
-
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   SnapshotKeeper(StateSnapshots<S> options, Function<S, DecisionModel<S>> modelFromState) {
@@ -52,16 +50,17 @@ final class SnapshotKeeper<S> {
                 mayHaveOne(stream)
                     ? store
                         .readSnapshot(stream, options.name(), options.schemaVersion())
-                        .thenApply(found -> found.flatMap(this::state))
+                        .thenApply(found -> found.flatMap(this::stateOf))
                     : completedFuture(Optional.empty()));
   }
 
+  /** A short stream has no snapshot, nor has one with a {@code maxCount} or {@code maxAge}. */
   private boolean mayHaveOne(StreamInfo stream) {
     return stream.version() - stream.firstVersion() + 1 >= options.interval()
         && stream.metadata().equals(StreamMetadata.none());
   }
 
-  private Optional<FoldedState<S>> state(StreamSnapshot<?> snapshot) {
+  private Optional<FoldedState<S>> stateOf(StreamSnapshot<?> snapshot) {
     return options.stateType().isInstance(snapshot.state())
         ? Optional.of(
             new FoldedState<>(
@@ -87,7 +86,7 @@ final class SnapshotKeeper<S> {
   /**
    * Saves a state if a snapshot is due. If it has data of a subject, it is encrypted with the
    * subject's key. A state with data of several subjects is not saved. Nor is one that refuses all
-   * commands, because a snapshot would hide the erased event.
+   * commands for lack of an erased event, because a snapshot would hide that lack.
    *
    * @param eventsBefore a snapshot is due if a multiple of the interval was passed since this count
    * @return whether the state is being saved
@@ -101,7 +100,7 @@ final class SnapshotKeeper<S> {
         || !streamsBeingSaved.add(streamId)) {
       return false;
     }
-    // In the stage, because the events are stored: no failure may reach their caller.
+    // The command's events are stored, so its caller must get no exception. The stage catches all.
     var unused =
         CompletableFuture.completedFuture(state)
             .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again

@@ -74,11 +74,7 @@ public final class StoreShutdown {
     return changes.pass(change);
   }
 
-  /**
-   * Adds the end of a writer's log to the shutdown.
-   *
-   * @return removes it again
-   */
+  /** Adds the end of a writer's log to the shutdown. The result removes it again. */
   public Runnable addLogEnd(Supplier<CompletionStage<Void>> end) {
     logEnds.add(end);
     return () -> logEnds.remove(end);
@@ -91,15 +87,17 @@ public final class StoreShutdown {
   }
 
   private CompletionStage<Done> run() {
-    CompletableFuture<Void> ended = changes.close();
-    CompletionStage<Void> over = isConnected.getAsBoolean() ? finish(ended) : completedFuture(null);
-    return over.thenCompose(done -> close.get()).thenApply(closed -> Done.getInstance());
+    CompletableFuture<Void> drained = changes.close();
+    CompletionStage<Void> mayClose =
+        isConnected.getAsBoolean() ? endLogsAndAwaitAnswers(drained) : completedFuture(null);
+    return mayClose.thenCompose(done -> close.get()).thenApply(closed -> Done.getInstance());
   }
 
-  private CompletionStage<Void> finish(CompletableFuture<Void> ended) {
+  /** Step 2. If no change is in flight, it does not wait for answers. */
+  private CompletionStage<Void> endLogsAndAwaitAnswers(CompletableFuture<Void> drained) {
     CompletionStage<Void> answered =
-        ended.isDone() ? ended : ended.thenCompose(done -> awaitLastAnswers());
-    return ended.thenCompose(done -> endLogs()).thenCombine(answered, (logs, answers) -> null);
+        drained.isDone() ? drained : drained.thenCompose(done -> awaitLastAnswers());
+    return drained.thenCompose(done -> endLogs()).thenCombine(answered, (logs, answers) -> null);
   }
 
   private CompletionStage<Void> awaitLastAnswers() {
@@ -119,7 +117,7 @@ public final class StoreShutdown {
 
   /** Admits operations until it is closed, and tells when the last one has ended. Thread-safe. */
   static final class OperationGate {
-    private final CompletableFuture<Void> empty = new CompletableFuture<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
     @GuardedBy("this")
     private long inFlight;
@@ -148,8 +146,8 @@ public final class StoreShutdown {
       synchronized (this) {
         closed = true;
       }
-      completeIfEmpty();
-      return empty;
+      completeIfDrained();
+      return drained;
     }
 
     private synchronized boolean enter() {
@@ -163,16 +161,16 @@ public final class StoreShutdown {
       synchronized (this) {
         inFlight--;
       }
-      completeIfEmpty();
+      completeIfDrained();
     }
 
-    private void completeIfEmpty() {
+    private void completeIfDrained() {
       boolean isDrained;
       synchronized (this) {
         isDrained = closed && inFlight == 0;
       }
       if (isDrained) {
-        empty.complete(null);
+        drained.complete(null);
       }
     }
   }

@@ -45,7 +45,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of a cluster. It asks their entities, or else Cassandra. */
+/**
+ * The streams of a cluster, on the caller's node. Writes and queries go to their entities, through
+ * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra.
+ */
 public final class ShardedStreams implements Streams {
   /** The attempts of a query that share the read timeout. */
   private static final int QUERY_ATTEMPTS = 3;
@@ -53,7 +56,7 @@ public final class ShardedStreams implements Streams {
   /** See {@link TransactionAccess#maxSilence}. */
   private static final Duration LEAST_SILENCE = Duration.ofMillis(400);
 
-  private final StreamHost streams;
+  private final StreamHost host;
   private final Failover failover;
   private final StreamRequests requests;
   private final StreamAccess access;
@@ -65,19 +68,17 @@ public final class ShardedStreams implements Streams {
   private final Duration readTimeout;
 
   /**
-   * @param streams are hosted already
    * @param machineClock tells earlier releases when event ids were generated. The store's clock may
    *     stand still
    */
-  public ShardedStreams(
-      StreamHost streams, EventStoreSettings settings, InstantSource machineClock) {
-    this.streams = streams;
-    this.failover = streams.failover();
-    this.requests = streams.requests();
-    this.access = streams.access();
-    this.storage = CassandraStorage.of(streams.system(), settings.store());
-    this.reader = new StreamReader(streams.system(), settings.store(), access::untilEnd);
-    this.subjectKeys = new SubjectKeyStorage(streams.system(), settings.store());
+  public ShardedStreams(StreamHost host, EventStoreSettings settings, InstantSource machineClock) {
+    this.host = host;
+    this.failover = host.failover();
+    this.requests = host.requests();
+    this.access = host.access();
+    this.storage = CassandraStorage.of(host.system(), settings.store());
+    this.reader = new StreamReader(host.system(), settings.store(), access::untilEnd);
+    this.subjectKeys = new SubjectKeyStorage(host.system(), settings.store());
     this.machineClock = machineClock;
     this.attemptTimeout = settings.appendTryTimeout();
     this.readTimeout = settings.readTimeout();
@@ -90,14 +91,14 @@ public final class ShardedStreams implements Streams {
       ExpectedVersion expectedVersion,
       boolean freshIds,
       Call call) {
-    OptionalLong drawnAt = drawnNow(freshIds);
+    OptionalLong idsMadeAt = nowIfFresh(freshIds);
     return requests.attempt(
         streamId,
         StreamReply.ToAppend.class,
         replyTo ->
             events.size() == 1
-                ? new StreamCommand.Append(events.get(0), expectedVersion, drawnAt, replyTo)
-                : new StreamCommand.AppendBatch(events, expectedVersion, drawnAt, replyTo),
+                ? new StreamCommand.Append(events.get(0), expectedVersion, idsMadeAt, replyTo)
+                : new StreamCommand.AppendBatch(events, expectedVersion, idsMadeAt, replyTo),
         new StreamRequests.Write(
             call,
             events.size(),
@@ -105,18 +106,18 @@ public final class ShardedStreams implements Streams {
             PendingAppend.createsStream(events, expectedVersion)
                 ? AttemptSender.Wanted.ANY_OR_FIRST
                 : AttemptSender.Wanted.ANY,
-            ticket -> call.addUnanswered(streamId, ticket)),
+            /* mayAct= */ ticket -> call.addUnanswered(streamId, ticket)),
         attemptTimeout);
   }
 
-  private OptionalLong drawnNow(boolean freshIds) {
+  private OptionalLong nowIfFresh(boolean freshIds) {
     return freshIds ? OptionalLong.of(machineClock.millis()) : OptionalLong.empty();
   }
 
   @Override
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
-    TransactionAccess transactionAccess = new TransactionAccess(drawnNow(freshIds), call);
+    TransactionAccess transactionAccess = new TransactionAccess(nowIfFresh(freshIds), call);
     return afterStart()
         .thenCompose(
             done ->
@@ -129,10 +130,10 @@ public final class ShardedStreams implements Streams {
    * of its timeout, so it can spend the other two thirds here. Never fails.
    */
   private CompletionStage<Void> afterStart() {
+    Duration twoThirds = attemptTimeout.multipliedBy(2);
     return storage.unfinishedStart().isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : Stages.within(
-                attemptTimeout.multipliedBy(2), Stages.unwrapped(storage.connect()), late -> late)
+        : Stages.within(twoThirds, Stages.unwrapped(storage.connect()), timeout -> timeout)
             .handle((tables, failure) -> null);
   }
 
@@ -141,19 +142,19 @@ public final class ShardedStreams implements Streams {
 
   /** Reaches the streams of one transaction. */
   private final class TransactionAccess implements StreamTransaction.Access {
-    private final OptionalLong drawnAt;
+    private final OptionalLong idsMadeAt;
     private final Call call;
     private final long beganNanos = System.nanoTime();
 
-    /** By stream. A part has no effect unless this node tries to commit. */
+    /** By stream. The call notes them only at the commit: before it, no part can take effect. */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
     private final Map<ActorRef<StreamCommand>, Waiting> prepared = new ConcurrentHashMap<>();
     private volatile @Nullable ReroutedException rerouted;
 
-    TransactionAccess(OptionalLong drawnAt, Call call) {
+    TransactionAccess(OptionalLong idsMadeAt, Call call) {
       this.call = call;
-      this.drawnAt = drawnAt;
+      this.idsMadeAt = idsMadeAt;
     }
 
     @Override
@@ -166,20 +167,20 @@ public final class ShardedStreams implements Streams {
               StreamReply.ToPrepare.class,
               replyTo ->
                   new StreamCommand.Prepare(
-                      part.events(), part.expectedVersion(), drawnAt, transaction, replyTo),
+                      part.events(), part.expectedVersion(), idsMadeAt, transaction, replyTo),
               new StreamRequests.Write(
                   call,
                   part.events().size(),
                   /* writes= */ false,
                   AttemptSender.Wanted.ANY,
-                  ticket -> tickets.put(part.streamId(), ticket),
+                  /* mayAct= */ ticket -> tickets.put(part.streamId(), ticket),
                   maxSilence(),
-                  late -> transaction.ifPresent(id -> release(id, late))),
+                  lateReply -> transaction.ifPresent(id -> release(id, lateReply))),
               timeout);
       return answer.whenComplete(
           (reply, failure) -> {
             if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
-              prepared.put(waits.stream(), waiting);
+              prepared.put(waits.stream(), waiting); // The reply to a trial names no stream.
             } else if (failure != null && Stages.unwrap(failure) instanceof ReroutedException e) {
               rerouted = e;
             }
@@ -199,7 +200,7 @@ public final class ShardedStreams implements Streams {
     private void release(UUID transaction, Object reply) {
       if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
         ActorRef<StreamCommand> stream = waits.stream();
-        ActorRef<StreamReply.ToAppend> nobody = streams.system().ignoreRef();
+        ActorRef<StreamReply.ToAppend> nobody = host.system().ignoreRef();
         var unused =
             decide(transaction, /* commit= */ false)
                 .thenApply(
@@ -262,7 +263,7 @@ public final class ShardedStreams implements Streams {
             /* events= */ 0,
             /* writes= */ true,
             AttemptSender.Wanted.FRESH,
-            ticket -> call.addUnanswered(streamId, ticket)),
+            /* mayAct= */ ticket -> call.addUnanswered(streamId, ticket)),
         attemptTimeout);
   }
 
@@ -293,18 +294,17 @@ public final class ShardedStreams implements Streams {
     return requests
         .askOnce(
             streamId,
-            replyTo ->
-                new AdvisoryLock.Request(
-                    new StreamCommand.GetInfo(ReadConsistency.OWNER, replyTo.narrow()),
-                    owner,
-                    wanted),
+            replyTo -> {
+              var query = new StreamCommand.GetInfo(ReadConsistency.OWNER, replyTo.narrow());
+              return new AdvisoryLock.Request(query, owner, wanted);
+            },
             timeout)
         .handle((reply, failure) -> reply instanceof StreamReply.Info info ? info.version() : 0L);
   }
 
   @Override
   public CallQueue calls() {
-    return streams.calls();
+    return host.calls();
   }
 
   @Override
@@ -330,21 +330,20 @@ public final class ShardedStreams implements Streams {
   @Override
   public <T> CompletionStage<T> blocking(Callable<T> call) {
     CompletableFuture<T> result = new CompletableFuture<>();
+    Runnable task =
+        () -> {
+          try {
+            result.complete(call.call());
+          } catch (Throwable e) { // the caller gets it
+            result.completeExceptionally(e);
+          }
+        };
     try {
-      streams
-          .blocking()
-          .execute(
-              () -> {
-                try {
-                  result.complete(call.call());
-                } catch (Throwable e) { // the caller gets it
-                  result.completeExceptionally(e);
-                }
-              });
+      host.blocking().execute(task);
     } catch (RejectedExecutionException ended) {
       result.completeExceptionally(ended);
     }
-    return untilEnd(result);
+    return failAtSystemEnd(result);
   }
 
   @Override
@@ -360,7 +359,7 @@ public final class ShardedStreams implements Streams {
     return access
         .decided()
         .thenCompose(
-            decided ->
+            openOrRefused ->
                 access.isOpen()
                     ? fromStorage(storage.probe(readTimeout).<Void>thenApply(time -> null))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
@@ -395,10 +394,10 @@ public final class ShardedStreams implements Streams {
 
   /** Keeps the callbacks of applications off the driver's threads. */
   private <T> CompletableFuture<T> fromStorage(CompletionStage<T> stage) {
-    return untilEnd(Stages.on(streams.executor(), stage));
+    return failAtSystemEnd(Stages.on(host.executor(), stage));
   }
 
-  private <T> CompletableFuture<T> untilEnd(CompletionStage<T> stage) {
+  private <T> CompletableFuture<T> failAtSystemEnd(CompletionStage<T> stage) {
     return access.untilEnd(stage.toCompletableFuture());
   }
 }

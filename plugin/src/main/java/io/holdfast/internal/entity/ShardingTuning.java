@@ -18,14 +18,14 @@ final class ShardingTuning {
    */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-  /** Paces the shards that leave a stopping node. The allocation keeps the usual interval. */
+  /** Paces the shards that leave a stopping node. Ordinary rebalancing keeps its interval. */
   private static final Duration STEP_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * The coordinator's {@code down-removal-margin}, unless the application sets one. The shard
-   * coordinator runs on the oldest node. Suppose that A, the oldest, leaves, and B follows within
-   * this time. Pekko then still asks A for the hand-over, so there is a gap without a coordinator.
-   * A short margin risks a second coordinator, which the fence makes harmless.
+   * The shard coordinator's {@code down-removal-margin}, unless the application sets one. The
+   * coordinator runs on the oldest node. If that leaves, and the next oldest follows within the
+   * margin, Pekko still asks the first for the hand-over, and has no coordinator for a while. So
+   * the margin is short. That risks a second coordinator, which the fence makes harmless.
    */
   private static final Duration REMOVAL_MARGIN = Duration.ofMillis(500);
 
@@ -43,12 +43,12 @@ final class ShardingTuning {
             : limited.withIdleEntityPassivation(settings.passivateAfter());
     ClusterShardingSettings usual = ClusterShardingSettings.create(system);
     var tuning = usual.tuningParameters().withRebalanceInterval(STEP_INTERVAL);
-    boolean isSlow = tuning.retryInterval().toMillis() > RETRY_INTERVAL.toMillis();
+    boolean isRetrySlow = tuning.retryInterval().toMillis() > RETRY_INTERVAL.toMillis();
     var singleton = usual.coordinatorSingletonSettings();
     String margin = system.settings().config().getString("pekko.cluster.down-removal-margin");
     // Even if the application has its own entities remembered: a stream starts when it is needed.
     return usual
-        .withTuningParameters(isSlow ? tuning.withRetryInterval(RETRY_INTERVAL) : tuning)
+        .withTuningParameters(isRetrySlow ? tuning.withRetryInterval(RETRY_INTERVAL) : tuning)
         .withCoordinatorSingletonSettings(
             margin.equals("off") ? singleton.withRemovalMargin(REMOVAL_MARGIN) : singleton)
         .withRememberEntities(false)

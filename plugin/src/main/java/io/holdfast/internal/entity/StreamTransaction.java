@@ -2,6 +2,7 @@
 package io.holdfast.internal.entity;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamCommand;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -71,7 +71,7 @@ final class StreamTransaction {
   /**
    * @param id of no other transaction
    * @param prepareTimeout how long to wait for the first stream, and then for all others together.
-   *     The first one waits no longer for the decision
+   *     A prepared stream waits just as long for the decision
    */
   StreamTransaction(Access access, List<Part> parts, UUID id, Duration prepareTimeout) {
     this.access = access;
@@ -84,15 +84,14 @@ final class StreamTransaction {
   /** See {@link Streams#appendAll}. */
   CompletionStage<Map<String, StreamReply.ToAppend>> run() {
     return askAll()
+        .thenCompose(answers -> mayBeOutdated(answers) ? askAll() : completedFuture(answers))
         .thenCompose(
-            answers ->
-                mayBeOutdated(answers) ? askAll() : CompletableFuture.completedFuture(answers))
-        .thenCompose(
-            answers ->
-                PartAnswers.result(parts, answers)
-                    .<CompletionStage<Map<String, StreamReply.ToAppend>>>map(
-                        CompletableFuture::completedFuture)
-                    .orElseGet(() -> prepareFrom(0)));
+            answers -> {
+              var refusedOrStored = PartAnswers.result(parts, answers);
+              return refusedOrStored.isPresent()
+                  ? completedFuture(refusedOrStored.get())
+                  : prepareFrom(0);
+            });
   }
 
   /** Whether each part fits now. */
@@ -110,21 +109,21 @@ final class StreamTransaction {
    * they all report the events when they are asked again.
    */
   private boolean mayBeOutdated(Map<String, StreamReply.ToPrepare> answers) {
-    boolean isSuspected = false;
+    boolean mayBeDuplicate = false;
     boolean allStored = true;
     for (Part part : parts) {
       StreamReply.ToPrepare answer = requireNonNull(answers.get(part.streamId()));
-      isSuspected |= suggestsAnother(part, answer);
+      mayBeDuplicate |= suggestsDuplicate(part, answer);
       allStored &= part.events().isEmpty() || answer instanceof StreamReply.AlreadyAppended;
     }
-    return isSuspected && !allStored;
+    return mayBeDuplicate && !allStored;
   }
 
   /**
-   * Whether another transaction may have stored the same events. A stream without events does not
-   * know: perhaps it has changed after that transaction.
+   * Whether another transaction may have stored the same events. A part without events only checks
+   * a version, and its conflict may come from a change after that transaction.
    */
-  private static boolean suggestsAnother(Part part, StreamReply.ToPrepare answer) {
+  private static boolean suggestsDuplicate(Part part, StreamReply.ToPrepare answer) {
     return part.events().isEmpty()
         ? answer instanceof StreamReply.Conflict
         : answer instanceof StreamReply.AlreadyAppended;
@@ -145,7 +144,7 @@ final class StreamTransaction {
                 prepared.put(part, waits.stream());
                 return prepareFrom(next + 1);
               }
-              return abort().thenCompose(aborted -> refused(part, reply));
+              return abort().thenCompose(aborted -> resultAfterAbort(part, reply));
             });
   }
 
@@ -158,12 +157,12 @@ final class StreamTransaction {
   }
 
   /** The result if a stream could not be prepared, after the transaction was aborted. */
-  private CompletionStage<Map<String, StreamReply.ToAppend>> refused(
+  private CompletionStage<Map<String, StreamReply.ToAppend>> resultAfterAbort(
       Part part, StreamReply.ToPrepare reply) {
     Map<String, StreamReply.ToAppend> refused = Map.of(part.streamId(), refusal(reply));
-    return suggestsAnother(part, reply)
+    return suggestsDuplicate(part, reply)
         ? askAll().thenApply(answers -> PartAnswers.result(parts, answers).orElse(refused))
-        : CompletableFuture.completedFuture(refused);
+        : completedFuture(refused);
   }
 
   /** No answer means the same as a refusal: this transaction will not be committed. */
@@ -181,6 +180,10 @@ final class StreamTransaction {
             });
   }
 
+  /**
+   * The transaction is never committed, so a part whose write is unknown has no effect. But if a
+   * stream has its events already, the others may have theirs, too: the next try finds out.
+   */
   private static StreamReply.ToAppend refusal(StreamReply.ToPrepare reply) {
     if (reply instanceof StreamReply.Unknown unknown) {
       return new StreamReply.Unavailable(unknown.reason());
@@ -197,13 +200,13 @@ final class StreamTransaction {
    */
   private CompletionStage<Void> abort() {
     return prepared.isEmpty()
-        ? CompletableFuture.completedFuture(null)
+        ? completedFuture(null)
         : access
             .decide(id, /* commit= */ false)
             .handle(
                 (committed, failure) -> {
                   if (failure == null) {
-                    var unused = tell(/* committed= */ false);
+                    var unused = tellAll(/* committed= */ false);
                   }
                   return null;
                 });
@@ -237,10 +240,10 @@ final class StreamTransaction {
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> end(
       boolean committed, Supplier<String> whyAborted) {
-    CompletionStage<Map<String, StreamReply.ToAppend>> told = tell(committed);
+    CompletionStage<Map<String, StreamReply.ToAppend>> told = tellAll(committed);
     return committed
         ? told
-        : CompletableFuture.completedFuture(
+        : completedFuture(
             Map.of(
                 parts.get(0).streamId(),
                 new StreamReply.Unavailable(
@@ -256,7 +259,7 @@ final class StreamTransaction {
   }
 
   /** Tells all streams the decision. Waits only for those with events, which must log them. */
-  private CompletionStage<Map<String, StreamReply.ToAppend>> tell(boolean committed) {
+  private CompletionStage<Map<String, StreamReply.ToAppend>> tellAll(boolean committed) {
     Map<String, CompletionStage<StreamReply.ToAppend>> told = new LinkedHashMap<>();
     prepared.forEach(
         (part, stream) -> {
@@ -278,6 +281,6 @@ final class StreamTransaction {
   }
 
   private static <T> CompletionStage<Map<String, T>> all(Map<String, CompletionStage<T>> stages) {
-    return Stages.resultsByItem(stages.keySet(), id -> requireNonNull(stages.get(id)));
+    return Stages.resultsByItem(stages.keySet(), stream -> requireNonNull(stages.get(stream)));
   }
 }

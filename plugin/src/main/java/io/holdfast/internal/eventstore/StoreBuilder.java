@@ -28,23 +28,23 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Builds event stores over sharded streams or over the streams of a test kit. Not thread-safe. */
+/** Builds event stores over sharded streams, a test kit's, or actors' events. Not thread-safe. */
 public final class StoreBuilder implements EventStoreBuilder {
   /** The streams, and clocks whose wall clock sets their timestamps. */
   private record Hosted(Streams streams, Clocks clocks) {}
 
   @FunctionalInterface
-  private interface Start {
+  private interface Host {
     Hosted start(EventStoreSettings settings, @Nullable InstantSource clock);
   }
 
-  private final Function<String, EventStoreSettings> settings;
-  private final Start start;
+  private final Function<String, EventStoreSettings> settingsAt;
+  private final Host host;
 
   /** {@code null} for a store in memory. */
   private final @Nullable ActorSystem<?> system;
 
-  private String config = Section.DEFAULT_STORE;
+  private String configPath = Section.DEFAULT_STORE;
   private EventSerializer serializer = JsonEventSerializer.create();
   private IdGenerator idGenerator = IdGenerator.randomUuid();
   private @Nullable InstantSource clock;
@@ -54,9 +54,9 @@ public final class StoreBuilder implements EventStoreBuilder {
       (type, payload) -> Optional.empty();
 
   private StoreBuilder(
-      Function<String, EventStoreSettings> settings, Start start, @Nullable ActorSystem<?> system) {
-    this.settings = settings;
-    this.start = start;
+      Function<String, EventStoreSettings> settingsAt, Host host, @Nullable ActorSystem<?> system) {
+    this.settingsAt = settingsAt;
+    this.host = host;
     this.system = system;
   }
 
@@ -64,7 +64,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   public static StoreBuilder of(ActorSystem<?> system) {
     requireNonNull(system, "system");
     return new StoreBuilder(
-        config -> EventStoreSettings.of(system.settings().config(), config),
+        path -> EventStoreSettings.of(system.settings().config(), path),
         (settings, clock) -> sharded(system, settings, clock),
         system);
   }
@@ -83,12 +83,12 @@ public final class StoreBuilder implements EventStoreBuilder {
     requireNonNull(settings, "settings");
     requireNonNull(streams, "streams");
     return new StoreBuilder(
-        config -> settings,
+        path -> settings,
         (parsed, given) -> {
           InstantSource clock = given == null ? InstantSource.system() : given;
           return new Hosted(streams.apply(clock), Clocks.of(clock));
         },
-        null);
+        /* system= */ null);
   }
 
   /** See {@link io.holdfast.eventstore.ActorEvents}. */
@@ -100,7 +100,7 @@ public final class StoreBuilder implements EventStoreBuilder {
         new ActorStreams(system, config, adapter),
         new EventCodec(new ActorPayloads(), IdGenerator.randomUuid()),
         Clocks.of(InstantSource.system(), system.executionContext()),
-        null,
+        /* measurements= */ null,
         parsed);
   }
 
@@ -112,7 +112,7 @@ public final class StoreBuilder implements EventStoreBuilder {
           "config(\"%s\"): a store in memory has no keyspace; each that is started is another one"
               .formatted(path));
     }
-    this.config = path;
+    this.configPath = path;
     return this;
   }
 
@@ -168,10 +168,10 @@ public final class StoreBuilder implements EventStoreBuilder {
     if (clock != null) {
       check(clock);
     }
-    EventStoreSettings parsed = settings.apply(config);
-    Hosted hosted = start.start(parsed, clock);
+    EventStoreSettings parsed = settingsAt.apply(configPath);
+    Hosted hosted = host.start(parsed, clock);
     return new StreamEventStore(
-        system == null ? "" : config,
+        system == null ? "" : configPath,
         hosted.streams(),
         codec(hosted.streams(), parsed),
         hosted.clocks(),
@@ -183,14 +183,15 @@ public final class StoreBuilder implements EventStoreBuilder {
     if (masterKey == null) {
       return new EventCodec(serializer, idGenerator);
     }
-    WithholdingSerializer plain = new WithholdingSerializer(serializer, subjectOf);
+    // Keeps personal data out of the messages of the serializer's failures.
+    WithholdingSerializer withholding = new WithholdingSerializer(serializer, subjectOf);
     SubjectKeys keys = new SubjectKeys(streams, masterKey, parsed.keyCacheTime());
     return new EventCodec(
-        plain,
+        withholding,
         idGenerator,
         new SubjectEncryption(
-            plain,
-            plain::subjectOf,
+            withholding,
+            withholding::subjectOf,
             redaction == null ? (type, payload) -> Optional.empty() : redaction,
             keys,
             parsed.limits()));

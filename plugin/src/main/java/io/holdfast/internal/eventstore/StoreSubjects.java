@@ -19,28 +19,25 @@ public record StoreSubjects(SubjectEncryption encryption, StreamLimits limits, T
   @Override
   public CompletionStage<Boolean> erase(String subject) {
     requireNonNull(subject, "subject");
-    return time.limited(
-        ALL_STREAMS,
-        checked(
-            () -> {
-              reject(ALL_STREAMS, limits.checkSubject(subject));
-              return changed(
-                  encryption.keys().erase(subject),
-                  "subject '%s' is perhaps not erased".formatted(subject));
-            }),
-        UnknownOutcomeException::new);
+    var erased = checked(() -> eraseOrThrow(subject));
+    return time.limited(ALL_STREAMS, erased, UnknownOutcomeException::new);
+  }
+
+  /** Throws for an invalid subject. {@link Refusals#checked} turns that into a failed stage. */
+  private CompletionStage<Boolean> eraseOrThrow(String subject) {
+    reject(ALL_STREAMS, limits.checkSubject(subject));
+    String problem = "subject '%s' is perhaps not erased".formatted(subject);
+    return explained(encryption.keys().erase(subject), problem);
   }
 
   @Override
   public CompletionStage<Long> reencryptKeys() {
-    return checked(
-        () ->
-            changed(
-                encryption.keys().reencrypt(),
-                "some keys of subjects are perhaps not encrypted again"));
+    String problem = "some keys of subjects are perhaps not encrypted again";
+    return checked(() -> explained(encryption.keys().reencrypt(), problem));
   }
 
-  private static <T> CompletionStage<T> changed(CompletionStage<T> change, String problem) {
+  /** Turns a failure of storage into "unavailable" or "unknown", with the problem as its text. */
+  private static <T> CompletionStage<T> explained(CompletionStage<T> change, String problem) {
     return change.exceptionally(
         failure -> {
           throw notStored(ALL_STREAMS, problem, failure);

@@ -19,7 +19,8 @@ import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 /**
  * The routes of one event store on this node. A sender asks {@link #routeOf} before each request.
  * The route is Cluster Sharding, unless {@link FailoverActor} has <em>diverted</em> the stream's
- * shard because a member is unreachable. Then the request goes to {@link #diversion}. Thread-safe.
+ * shard because a member is unreachable. Then the request goes to {@link #diversion}. This class
+ * also holds the node's registers of running streams and of unanswered requests. Thread-safe.
  */
 public final class Failover {
   /** A request that does not go through Cluster Sharding. */
@@ -42,7 +43,7 @@ public final class Failover {
   private volatile Map<String, Route> routes = Map.of();
 
   private volatile boolean hasStrangers;
-  private volatile ActorRef actor;
+  private volatile ActorRef failoverActor;
   private volatile ActorRef standIns;
 
   public Failover(ActorSystem<?> system, FailoverSettings settings) {
@@ -51,8 +52,8 @@ public final class Failover {
     Config sharding = system.settings().config().getConfig("pekko.cluster.sharding");
     this.role = settings.role().isEmpty() ? sharding.getString("role") : settings.role();
     this.guardian = sharding.getString("guardian-name");
-    this.actor = Adapter.toClassic(system.ignoreRef());
-    this.standIns = actor;
+    this.failoverActor = Adapter.toClassic(system.ignoreRef());
+    this.standIns = failoverActor;
   }
 
   /** Takes part in failover, if it is on. {@code connect} completes when Cassandra is usable. */
@@ -67,7 +68,7 @@ public final class Failover {
               Props.create(StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
                   .withDispatcher(dispatcherPath),
               settings.standInsName());
-      actor =
+      failoverActor =
           system.systemActorOf(
               Props.create(FailoverActor.class, () -> new FailoverActor(this, region, connect))
                   // Callbacks of the application must not delay the reports.
@@ -113,7 +114,7 @@ public final class Failover {
     return routes;
   }
 
-  void route(Map<String, Route> diverted) {
-    routes = diverted;
+  void route(Map<String, Route> newRoutes) {
+    routes = newRoutes;
   }
 }

@@ -27,7 +27,7 @@ final class Membership {
   private final Pings pings;
   private final Map<String, Long> silentSince = new HashMap<>();
   private final Map<String, List<Long>> returns = new HashMap<>();
-  private final Set<String> leaving = new HashSet<>();
+  private final Set<String> seenLeaving = new HashSet<>();
   private List<Node> members = List.of();
   private Set<String> suspects = Set.of();
 
@@ -60,7 +60,7 @@ final class Membership {
     return members.stream().map(Node::id).filter(id -> !suspects.contains(id)).toList();
   }
 
-  /** Notes that a member is back for which others stood in. A slow member does so repeatedly. */
+  /** Notes that a member has returned after a failover. A slow member returns repeatedly. */
   void returned(String id, long now) {
     returns.computeIfAbsent(id, added -> new ArrayList<>()).add(now);
   }
@@ -77,28 +77,30 @@ final class Membership {
         Node node = new Node(idOf(member), statusOf(member), member.getRoles(), member.upNumber());
         found.add(node);
         if (member.status().equals(MemberStatus.leaving())) {
-          leaving.add(node.id());
+          seenLeaving.add(node.id());
         }
         if (cluster.failureDetector().isMonitoring(member.address())) {
           watched.add(node.id());
         }
-        if (isSuspected(node, isUnreachable(member, state) || pings.isSilent(node.id()), now)) {
+        boolean isSilent = isUnreachable(member, state) || pings.isSilent(node.id());
+        if (updateSuspicion(node, isSilent, now)) {
           suspected.add(node.id());
         }
       }
     }
     Set<String> present = new HashSet<>(found.stream().map(Node::id).toList());
-    Map<String, Boolean> gone = new HashMap<>();
+    Map<String, Boolean> leftInOrder = new HashMap<>();
     for (Node node : members) {
       if (!present.contains(node.id())) {
-        gone.put(node.id(), leaving.remove(node.id()) || node.status() == Node.Status.PASSING);
+        boolean wasJoiningOrExiting = node.status() == Node.Status.PASSING;
+        leftInOrder.put(node.id(), seenLeaving.remove(node.id()) || wasJoiningOrExiting);
       }
     }
     silentSince.keySet().retainAll(present);
     returns.keySet().retainAll(present);
     members = found;
     suspects = suspected;
-    return gone;
+    return leftInOrder;
   }
 
   /**
@@ -111,14 +113,15 @@ final class Membership {
         : state.unreachable().contains(member);
   }
 
-  private boolean isSuspected(Node node, boolean isSilent, long now) {
+  /** Notes since when a member is silent, and returns whether it is a suspect now. */
+  private boolean updateSuspicion(Node node, boolean isSilent, long now) {
     if (node.status() != Node.Status.UP || !isSilent) {
       silentSince.remove(node.id());
       return node.status() == Node.Status.DOWN;
     }
-    int repeatedReturns = returns.getOrDefault(node.id(), List.of()).size() - 1;
-    return now - silentSince.computeIfAbsent(node.id(), added -> now)
-        >= repeatedReturns * GRACE_NANOS;
+    int recentReturns = returns.getOrDefault(node.id(), List.of()).size();
+    long silentNanos = now - silentSince.computeIfAbsent(node.id(), added -> now);
+    return silentNanos >= (recentReturns - 1) * GRACE_NANOS;
   }
 
   private static Node.Status statusOf(Member member) {

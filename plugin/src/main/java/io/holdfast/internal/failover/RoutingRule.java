@@ -48,7 +48,7 @@ record RoutingRule(Resolver resolver, String role) {
     CUT_OFF
   }
 
-  /** Each shard goes to the reachable node that hosts it, or else to a stand-in. */
+  /** A shard goes to its node in {@code homes}, or else to a stand-in on one of the candidates. */
   record Divert(Map<String, String> homes, List<String> candidates) implements Decision {
     Route route(String shard) {
       String home = homes.get(shard);
@@ -59,12 +59,11 @@ record RoutingRule(Resolver resolver, String role) {
 
     /** Rendezvous hashing: a candidate that comes or goes moves only its own share. */
     private String standIn(String shard) {
-      return Collections.max(
-          candidates,
-          Comparator.comparingLong(
-              node ->
-                  new SplittableRandom(((long) node.hashCode() << 32) + shard.hashCode())
-                      .nextLong()));
+      return Collections.max(candidates, Comparator.comparingLong(node -> weight(node, shard)));
+    }
+
+    private static long weight(String node, String shard) {
+      return new SplittableRandom(((long) node.hashCode() << 32) + shard.hashCode()).nextLong();
     }
 
     Map<String, Route> routes(Collection<String> shards) {
@@ -75,26 +74,27 @@ record RoutingRule(Resolver resolver, String role) {
   }
 
   Decision decide(View view) {
-    // A host of an earlier release would neither give way nor recognize late attempts.
+    // A host of an earlier release would take its streams back, and not recognize late attempts.
     if (view.members().stream().anyMatch(node -> isHost(node) && !isPeer(view, node))) {
       return All.SHARDING;
     }
     if (view.suspects().isEmpty()) {
-      return divert(view);
+      return byReports(view); // After a suspicion, until Cluster Sharding delivers again.
     }
-    Set<String> side =
+    Set<String> ownSide =
         view.members().stream()
             .map(Node::id)
             .filter(id -> !view.suspects().contains(id))
             .collect(toSet());
-    if (resolver.keeps(view.members(), side)) {
-      return divert(view);
+    if (resolver.keeps(view.members(), ownSide)) {
+      return byReports(view);
     }
     return resolver.keeps(view.members(), view.suspects()) ? All.CUT_OFF : All.SHARDING;
   }
 
   private boolean isHost(Node node) {
-    return node.status() != Node.Status.PASSING && node.hasRole(role);
+    boolean isJoiningOrExiting = node.status() == Node.Status.PASSING;
+    return !isJoiningOrExiting && node.hasRole(role);
   }
 
   private static boolean isPeer(View view, Node node) {
@@ -110,7 +110,7 @@ record RoutingRule(Resolver resolver, String role) {
         .toList();
   }
 
-  private static Decision divert(View view) {
+  private static Decision byReports(View view) {
     Map<String, String> homes = new HashMap<>();
     List<String> candidates = new ArrayList<>();
     for (String voter : voters(view)) {

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes a stream that the writer owns in other ways than by appending: deletes events and
- * replaces the stream's properties. The change is recorded in the stream's row first, in one step.
- * Only then are the events deleted from storage. The stream is in doubt until the change is
- * recorded.
+ * The owner's conditional writes to a stream's row. A <em>change</em> deletes events, skips
+ * sequence numbers or replaces the properties; a <em>check</em> names a transaction that relies on
+ * the stream's version. The stream is in doubt until the row is written. Only then are deleted
+ * events <em>purged</em>: removed from storage.
  *
  * <p>A change or a check keeps the epoch, which is its only condition. Suppose "deleted to 5" times
  * out, its retry succeeds, and "deleted to 9" follows. The first attempt could still arrive, and
@@ -61,29 +61,27 @@ final class RowChange {
    * Makes a change. If there is nothing to change, a fence read confirms that: another writer may
    * have taken the stream and added events.
    *
-   * @param deleteTo at most the highest sequence number counts
+   * @param deleteTo is lowered to the stream's highest sequence number
    * @param properties empty to leave them unchanged
    */
   CompletionStage<CachedStream> run(
       CachedStream stream, long deleteTo, Optional<String> properties, Moment askedAt) {
     long to = Math.max(stream.deletedTo(), Math.min(deleteTo, stream.highestSequenceNr()));
-    CompletionStage<CachedStream> recorded =
-        to == stream.deletedTo() && properties.isEmpty()
-            ? confirmOwnership(stream, askedAt)
-            : removeCopies(stream, to)
-                .thenCompose(
-                    removed ->
-                        record(
-                            stream,
-                            stream.highestSequenceNr(),
-                            to,
-                            properties.orElse(stream.content().properties())));
-    return recorded.thenCompose(this::purgeAfterChange);
+    if (to == stream.deletedTo() && properties.isEmpty()) {
+      return confirmOwnership(stream, askedAt).thenCompose(this::purgeAfterChange);
+    }
+    return removeCopies(stream, to)
+        .thenCompose(
+            removed -> {
+              String newProperties = properties.orElse(stream.content().properties());
+              return record(stream, stream.highestSequenceNr(), to, newProperties);
+            })
+        .thenCompose(this::purgeAfterChange);
   }
 
   /**
-   * Readers of copies do not look at the stream's row, so the copies go before the first deletion
-   * is recorded. If that fails, the stream is unchanged.
+   * The feed reads {@code event_copies} without looking at the stream's row, so the copies go
+   * before the first deletion is recorded. If that fails, the stream is unchanged.
    */
   private CompletionStage<Void> removeCopies(CachedStream stream, long deleteTo) {
     return stream.deletedTo() == 0 && deleteTo > 0
@@ -93,7 +91,8 @@ final class RowChange {
   }
 
   private CompletionStage<CachedStream> confirmOwnership(CachedStream stream, Moment askedAt) {
-    return stream.epoch() == 0
+    boolean wasNeverOwned = stream.epoch() == 0;
+    return wasNeverOwned
         ? completedFuture(stream)
         : StorageException.withoutEffect(fence.pass(stream, stream.epoch(), askedAt))
             .thenApply(owned -> stream);
@@ -143,7 +142,7 @@ final class RowChange {
         .thenApply(ended -> null);
   }
 
-  /** Claims a stream that this writer owns by a bid, because conditions see only claims. */
+  /** Conditions cannot see bids, so an empty change first stores the winner as the owner. */
   private CompletionStage<CachedStream> claimIfWonByBid(CachedStream stream) {
     return stream.tenure().isClaimed()
         ? completedFuture(stream)
@@ -151,18 +150,20 @@ final class RowChange {
             stream, stream.highestSequenceNr(), stream.deletedTo(), stream.content().properties());
   }
 
-  /** Stores a change in the stream's row. A new stream is created first. */
+  /** Records a change in the stream's row, and then in memory. A new stream is created first. */
   private CompletionStage<CachedStream> record(
       CachedStream stream, long newHighest, long deleteTo, @Nullable String properties) {
     stream.beginWrite();
     StreamContent changed =
         new StreamContent(newHighest, deleteTo, stream.content().purgedTo(), properties);
-    return bidding.createIfNew(stream).thenCompose(tenure -> recordAs(tenure, stream, changed));
+    return bidding
+        .createIfNew(stream)
+        .thenCompose(tenure -> recordAsOwner(tenure, stream, changed));
   }
 
-  private CompletionStage<CachedStream> recordAs(
+  private CompletionStage<CachedStream> recordAsOwner(
       Tenure tenure, CachedStream stream, StreamContent changed) {
-    return store(stream.persistenceId, tenure, changed.deletedTo(), changed.properties())
+    return updateRow(stream.persistenceId, tenure, changed.deletedTo(), changed.properties())
         .thenCompose(
             update ->
                 update.wasApplied()
@@ -183,7 +184,7 @@ final class RowChange {
     if (!update.wasRepeated()) {
       return completedFuture(stream);
     }
-    stream.putInDoubt();
+    stream.putInDoubt(); // Another attempt of the write may still arrive.
     RecoveredStream known = stream.recovered();
     return StorageException.ofUnknownEffect(
         storage
@@ -194,25 +195,25 @@ final class RowChange {
                     row.claimedEpoch() == known.epoch()
                         ? claim.run(stream, row)
                         : StreamLoader.lost(stream, listener))
-            // The claim may have begun again, and taken the stream from another writer.
+            // Fails if the claim began again, and took a stream that another writer has changed.
             .thenCompose(claimed -> StreamLoader.unchanged(claimed, known, listener)));
   }
 
   /**
-   * Stores a change. The first change of a stream that this writer owns by a bid claims the stream,
-   * in the same epoch. No other attempt of that claim can meet its condition afterwards.
+   * If the writer owns the stream by a bid, this write also stores it as the owner, in the same
+   * epoch. No other attempt can meet its condition afterwards, so it never counts as repeated.
    */
-  private CompletionStage<RowUpdate> store(
+  private CompletionStage<RowUpdate> updateRow(
       String persistenceId, Tenure tenure, long deleteTo, @Nullable String properties) {
     long epoch = tenure.epoch();
-    StreamOwnership won = tenure.wonRow();
-    return won == null
+    StreamOwnership wonByBid = tenure.wonRow();
+    return wonByBid == null
         ? storage.recordChange(persistenceId, deleteTo, properties, epoch)
         : storage
             .takeOwnership(
                 persistenceId,
-                new StreamOwnership(writer, epoch, won.head(), deleteTo, properties),
-                won)
+                new StreamOwnership(writer, epoch, wonByBid.head(), deleteTo, properties),
+                wonByBid)
             .thenApply(RowUpdate::once);
   }
 

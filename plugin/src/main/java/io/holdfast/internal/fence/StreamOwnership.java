@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream is <em>claimed</em> if a conditional write has stored its present owner. Otherwise
  * its row has {@linkplain Bidding bids}: plain writes that take a stream without an owner, of which
- * at most one has won. For example, A creates the stream with a bid, its <em>birth</em>, in epoch
- * 10, and stops in order. B and C both bid for the <em>ended epoch</em> 10. A's bid is now
- * outdated, and B and C are the possible {@link #owners} until the next conditional write.
+ * at most one has won. Each bid names the <em>ended epoch</em>, that of the previous owner, and
+ * only the bids for the latest one count. For example, A creates the stream with a bid in epoch 10,
+ * and stops in order. B and C both bid for the ended epoch 10, and are now the possible {@link
+ * #owners} until the next conditional write.
  *
  * @param owner the writer that owns the stream; if there are several bids, that of the latest one
  * @param epoch the owner's epoch, in microseconds since 1970
@@ -64,25 +65,25 @@ public record StreamOwnership(
    * Interprets the stored cells. Empty if nobody has begun to create the stream.
    *
    * @param claimed the cells of conditional writes; {@code null} if there are none
-   * @param stored the births and other bids, including outdated ones
-   * @param contested the latest {@link #claimedEpoch} in which a full claim has begun
+   * @param allBids the births and other bids, including outdated ones
+   * @param contestedIn the latest {@link #claimedEpoch} in which a full claim has begun
    */
   public static Optional<StreamOwnership> of(
-      @Nullable StreamOwnership claimed, Collection<Bid> stored, long contested) {
+      @Nullable StreamOwnership claimed, Collection<Bid> allBids, long contestedIn) {
     long claimedEpoch = claimed == null ? 0 : claimed.epoch;
-    long ended = claimedEpoch;
-    for (Bid bid : stored) {
-      ended = Math.max(ended, bid.endedEpoch());
+    long latestEnded = claimedEpoch;
+    for (Bid bid : allBids) {
+      latestEnded = Math.max(latestEnded, bid.endedEpoch());
     }
-    List<Bid> bids = new ArrayList<>(stored.size());
-    for (Bid bid : stored) {
-      if (bid.endedEpoch() == ended && !bids.contains(bid)) {
+    List<Bid> bids = new ArrayList<>(allBids.size());
+    for (Bid bid : allBids) {
+      if (bid.endedEpoch() == latestEnded && !bids.contains(bid)) {
         bids.add(bid);
       }
     }
     bids.sort(ORDER);
     StreamOwnership row = bids.isEmpty() ? claimed : afterBids(claimed, bids);
-    return Optional.ofNullable(row).map(found -> found.withContest(contested >= claimedEpoch));
+    return Optional.ofNullable(row).map(found -> found.withContest(contestedIn >= claimedEpoch));
   }
 
   /** The row of a stream that one writer has created. */
@@ -98,20 +99,14 @@ public record StreamOwnership(
    */
   static StreamOwnership afterBids(@Nullable StreamOwnership before, List<Bid> bids) {
     Bid last = bids.get(bids.size() - 1);
-    UUID writer = last.owner().writer();
+    UUID owner = last.owner().writer();
     long epoch = last.owner().epoch();
-    return before == null
-        ? new StreamOwnership(writer, epoch, last.head(), 0, null, bids, null, 0, false)
-        : new StreamOwnership(
-            writer,
-            epoch,
-            last.head(),
-            before.deletedTo,
-            before.properties,
-            bids,
-            before.checkedBy,
-            before.claimedEpoch,
-            false);
+    long deletedTo = before == null ? 0 : before.deletedTo;
+    String properties = before == null ? null : before.properties;
+    UUID checkedBy = before == null ? null : before.checkedBy;
+    long claimedEpoch = before == null ? 0 : before.claimedEpoch;
+    return new StreamOwnership(
+        owner, epoch, last.head(), deletedTo, properties, bids, checkedBy, claimedEpoch, false);
   }
 
   /** The sequence number up to which this row alone shows the stream to be settled. */
@@ -140,6 +135,7 @@ public record StreamOwnership(
     return owner.equals(writer) && bids.size() <= 1;
   }
 
+  /** Whether that writer is among the possible {@link #owners}. */
   boolean names(UUID writer) {
     return owners().stream().anyMatch(one -> one.writer().equals(writer));
   }

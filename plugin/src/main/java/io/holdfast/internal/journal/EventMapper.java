@@ -32,7 +32,7 @@ public final class EventMapper {
   private final ObjectSerialization objects;
   private final InstantSource clock;
 
-  /** The clock gives the timestamp of events that have none */
+  /** The clock gives the timestamp of events that have none. */
   public EventMapper(ActorSystem system, InstantSource clock) {
     this.objects = new ObjectSerialization(system);
     this.clock = clock;

@@ -37,7 +37,7 @@ public interface LogStorage extends WriterStorage, LogReads {
   /** A writer's seal; empty if it is running, or has ended without one. */
   CompletionStage<Optional<Seal>> readSeal(UUID writer);
 
-  /** Where the last batch of that batch's epoch was adopted, if this is recorded. */
+  /** Where a claim has adopted the stream's last batch of the same epoch, if this is recorded. */
   default CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
     return completedFuture(Optional.empty());
   }

@@ -38,6 +38,7 @@ final class StreamCopy {
   /** The properties of a stream that has none any more: they can be replaced, and not removed. */
   private static final String NO_PROPERTIES = "{}";
 
+  /** The problem if the original is not {@code complete()}: its last batch is in doubt. */
   private static final String IN_DOUBT =
       "a node is taking the original over, or died while it did: copy again; if that does not help,"
           + " use the stream once";
@@ -46,7 +47,7 @@ final class StreamCopy {
    * The result for one stream.
    *
    * @param events how many events were written
-   * @param problem why the target does not have the whole stream; may be empty
+   * @param problem why the target does not have the whole stream; empty if it has
    */
   record Outcome(long events, String problem) {}
 
@@ -72,6 +73,7 @@ final class StreamCopy {
    */
   Outcome run(String id) {
     SettledStream original = source.settled(id);
+    // With feed.keep-deleted-events, only the properties record a deletion, and the rows stay.
     boolean keepsDeletedEventsForFeed =
         KeptDeletions.deletedTo(/* erasedTo= */ 0, original.properties()) > original.deletedTo();
     if (keepsDeletedEventsForFeed
@@ -80,30 +82,41 @@ final class StreamCopy {
           0,
           "it keeps deleted events: raise the target's schema version with 'holdfast schema migrate'");
     }
-    SettledStream found = target.node().settled(id);
+    SettledStream earlier = target.node().settled(id);
     long first = original.deletedTo() + 1;
     EventDigest originalDigest = new EventDigest();
-    // The target's events must be the beginning of the original.
-    if (found.sequenceNr() <= original.sequenceNr()) {
-      originals.forEachPage(
-          id, first, found.sequenceNr(), page -> page.forEach(originalDigest::add));
-    }
-    if (found.sequenceNr() > original.sequenceNr()
-        || found.deletedTo() > original.deletedTo()
-        || !copies.digest(id, first, found.sequenceNr()).equals(originalDigest.value())) {
-      return different(id, original, 0, "the target has other events in this stream");
+    if (!isBeginningOf(id, original, earlier, originalDigest)) {
+      return different(
+          id, original, /* written= */ 0, "the target has other events in this stream");
     }
     long written = 0;
     // A killed run may have stored the last batch without logging it. The takeover logs it.
-    if (!isComplete(original, found) || !target.isLogged(id, found)) {
-      written = write(id, original, found, originalDigest);
+    if (!isUpToDate(original, earlier) || !target.isLogged(id, earlier)) {
+      written = write(id, original, earlier, originalDigest);
       SettledStream copy = target.node().settled(id);
-      if (!isComplete(original, copy)
+      if (!isUpToDate(original, copy)
           || !copies.digest(id, first, copy.sequenceNr()).equals(originalDigest.value())) {
         return different(id, original, written, "the copy differs from the original");
       }
     }
     return new Outcome(written, original.complete() ? "" : IN_DOUBT);
+  }
+
+  /**
+   * Step 1: whether the earlier copy, which may be empty, is the beginning of the original.
+   *
+   * @param originalDigest gets the original's events up to the end of that copy
+   */
+  private boolean isBeginningOf(
+      String id, SettledStream original, SettledStream earlier, EventDigest originalDigest) {
+    if (earlier.sequenceNr() > original.sequenceNr()) {
+      return false;
+    }
+    long first = original.deletedTo() + 1;
+    originals.forEachPage(
+        id, first, earlier.sequenceNr(), page -> page.forEach(originalDigest::add));
+    return earlier.deletedTo() <= original.deletedTo()
+        && copies.digest(id, first, earlier.sequenceNr()).equals(originalDigest.value());
   }
 
   /** Reports a difference. Throws for a retry if a deletion in the source may have caused it. */
@@ -115,30 +128,36 @@ final class StreamCopy {
     return new Outcome(written, original.complete() ? problem : IN_DOUBT);
   }
 
-  private static boolean isComplete(SettledStream original, SettledStream copy) {
+  private static boolean isUpToDate(SettledStream original, SettledStream copy) {
     return copy.sequenceNr() == original.sequenceNr()
         && copy.deletedTo() == original.deletedTo()
         && Objects.equals(copy.properties(), properties(original, copy.properties()));
   }
 
+  /** The properties that the copy must get, if it has {@code copied} now. */
   private static @Nullable String properties(SettledStream original, @Nullable String copied) {
     return original.properties() == null && copied != null ? NO_PROPERTIES : original.properties();
   }
 
-  /** Writes what the target lacks, and returns the number of events. */
+  /**
+   * Step 2: writes the events that the target lacks, and then the deletion and the properties.
+   *
+   * @param originalDigest gets these events, so that it then covers the whole original
+   * @return the number of events
+   */
   private long write(
-      String id, SettledStream original, SettledStream found, EventDigest originalDigest) {
-    RecoveredStream begun = begin(id, original, found);
+      String id, SettledStream original, SettledStream earlier, EventDigest originalDigest) {
+    RecoveredStream owned = takeOver(id, original, earlier);
     int maxBatchSize = WritingNode.maxBatchSize(target.reads().keyspace());
     long[] written = new long[1];
-    long[] highest = {begun.highestSequenceNr()};
+    long[] highest = {owned.highestSequenceNr()};
     originals.forEachPage(
         id,
-        begun.highestSequenceNr() + 1,
+        owned.highestSequenceNr() + 1,
         original.sequenceNr(),
         page -> {
           page.forEach(originalDigest::add);
-          target.reads().count(page.size());
+          target.reads().count(page.size()); // Waits if the rate of rows is exceeded.
           List<Batch<EventRow>> batches = Batches.of(page, highest[0], maxBatchSize);
           batches.forEach(this::commit);
           Answers.get(target.writer().write(id, completedFuture(batches)));
@@ -150,9 +169,9 @@ final class StreamCopy {
       Batch<EventRow> rejected = Batch.ofFillers(id, highest[0] + 1, original.sequenceNr());
       Answers.get(target.writer().write(id, completedFuture(List.of(rejected))));
     }
-    String properties = properties(original, begun.properties());
-    if (begun.deletedTo() < original.deletedTo()
-        || !Objects.equals(begun.properties(), properties)) {
+    String properties = properties(original, owned.properties());
+    if (owned.deletedTo() < original.deletedTo()
+        || !Objects.equals(owned.properties(), properties)) {
       Answers.get(
           target.writer().change(id, original.deletedTo(), Optional.ofNullable(properties)));
     }
@@ -177,21 +196,22 @@ final class StreamCopy {
   }
 
   /** Makes the writer the owner of the target's stream, whose next event is the next to copy. */
-  private RecoveredStream begin(String id, SettledStream original, SettledStream found) {
-    RecoveredStream begun = new RecoveredStream(0, 0, null);
+  private RecoveredStream takeOver(String id, SettledStream original, SettledStream earlier) {
+    RecoveredStream owned =
+        new RecoveredStream(/* highestSequenceNr= */ 0, /* deletedTo= */ 0, /* properties= */ null);
     if (target.reads().owner(id).isPresent()) {
-      begun = Answers.get(target.writer().recover(id));
-      if (begun.highestSequenceNr() != found.sequenceNr()) {
+      owned = Answers.get(target.writer().recover(id));
+      if (owned.highestSequenceNr() != earlier.sequenceNr()) {
         throw new StorageException(
             "somebody else writes to stream '%s' of the target".formatted(id), Effect.NONE);
       }
     }
-    if (begun.highestSequenceNr() >= original.deletedTo()) {
-      return begun;
+    if (owned.highestSequenceNr() >= original.deletedTo()) {
+      return owned;
     }
     // The source has deleted beyond the copy's end. Empty the copy, and skip the missing numbers.
-    if (begun.highestSequenceNr() > begun.deletedTo()) {
-      Answers.get(target.writer().deleteTo(id, begun.highestSequenceNr()));
+    if (owned.highestSequenceNr() > owned.deletedTo()) {
+      Answers.get(target.writer().deleteTo(id, owned.highestSequenceNr()));
     }
     return Answers.get(target.writer().skipTo(id, original.deletedTo()));
   }

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the settings of the old plugin that need action. {@code docs/moving-in.md} has the same
- * table.
+ * Finds the settings of the old plugin that need action. {@code docs/guide/moving-in.md} has the
+ * same table.
  *
  * <p>The old plugin is pekko-persistence-cassandra, and a dry run of the import prints the advice.
  * A setting is found in two ways:
@@ -48,7 +48,10 @@ final class OldSettings {
   }
 
   private static final String MOVE = "move it to %s";
+
+  /** The keys that both a journal and a snapshot store have. */
   private static final String SHARED = "circuit-breaker|plugin-dispatcher";
+
   private static final List<Rule> RULES =
       List.of(
           new Rule("session-provider", "", OWN_SESSION),
@@ -129,22 +132,24 @@ final class OldSettings {
   }
 
   /**
-   * Leaves out a setting whose replacement the new configuration has.
+   * The advice for the settings of both configurations, sorted by path. Leaves out a setting whose
+   * replacement the new configuration has.
    *
-   * @param old the configuration of the source, which may be the new one
+   * @param source the configuration of the source, which may be the new one
    */
-  List<SettingAdvice> advice(Config old) {
+  List<SettingAdvice> advice(Config source) {
     Map<String, String> actions = new TreeMap<>();
-    List<String> sections = Stream.concat(sections(config), sections(old)).distinct().toList();
-    Stream.concat(explicitSettings(config), explicitSettings(old))
+    List<String> sections = Stream.concat(sections(config), sections(source)).distinct().toList();
+    Stream.concat(explicitSettings(config), explicitSettings(source))
         .forEach(setting -> adviseOnPath(setting.getKey(), sections, actions));
-    // Matches a class or a section of the old plugin. Group 1 is its part, such as "journal".
-    Pattern names =
+    // Matches a value that begins with the old plugin's package or one of its sections. Group 1 is
+    // the next word: "journal" in pekko.persistence.cassandra.journal.
+    Pattern oldNames =
         Pattern.compile(
             Stream.concat(Stream.of(PACKAGE), sections.stream())
                 .map(Pattern::quote)
                 .collect(Collectors.joining("|", "(?:", ")(?:\\.|$)([\\w-]*)[\\w.-]*")));
-    explicitSettings(config).forEach(setting -> adviseOnValue(setting, names, actions));
+    explicitSettings(config).forEach(setting -> adviseOnValue(setting, oldNames, actions));
     return actions.entrySet().stream()
         .map(one -> new SettingAdvice(one.getKey(), one.getValue()))
         .toList();
@@ -198,13 +203,14 @@ final class OldSettings {
 
   private void applyRules(String section, String path, Map<String, String> actions) {
     for (Rule rule : RULES) {
-      Matcher old = rule.old().matcher(path);
-      if (old.lookingAt()) {
-        String ours = store + "." + rule.old().matcher(old.group()).replaceFirst(rule.ours());
+      Matcher match = rule.old().matcher(path);
+      if (match.lookingAt()) {
+        // Fills in $1. Only the matched beginning of the path is translated, without the rest.
+        String ours = store + "." + rule.old().matcher(match.group()).replaceFirst(rule.ours());
         // A section has moved only if each of its settings has, such as event-adapters.orders.
-        String replacing = rule.action().equals(MOVE) ? ours + path.substring(old.end()) : ours;
+        String replacing = rule.action().equals(MOVE) ? ours + path.substring(match.end()) : ours;
         if (rule.ours().isEmpty() || !isSet(replacing)) {
-          actions.put(section + "." + old.group(), rule.action().replace("%s", ours));
+          actions.put(section + "." + match.group(), rule.action().replace("%s", ours));
         }
       }
     }

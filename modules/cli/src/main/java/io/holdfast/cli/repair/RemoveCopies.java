@@ -43,6 +43,7 @@ record RemoveCopies(List<Finding> findings) implements Mend {
             .filter(batch -> streams.contains(batch.persistenceId()))
             .toList();
     node.change(() -> node.storage().with(tables -> tables.copies().remove(batches)));
+    // Cassandra also acknowledges a deletion that has no effect, so read it back.
     for (LogEntry batch : batches) {
       if (node.reads().get(keyspace -> keyspace.hasCopy(batch))) {
         throw new HiddenChangeException(

@@ -22,6 +22,7 @@ class SchemaDiffCommand extends HoldfastCommand {
   public Integer call() {
     List<Difference> differences = SchemaDiff.read(connection().config(), connection().store());
     print(differences, out -> print(differences, out));
+    // UNKNOWN is a table or a column that this version does not use.
     boolean isFine =
         differences.stream()
             .allMatch(one -> one.kind() == Kind.WARNING || one.kind() == Kind.UNKNOWN);

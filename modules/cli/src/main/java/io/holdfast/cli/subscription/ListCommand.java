@@ -96,7 +96,8 @@ final class ListCommand extends KeyspaceCommand {
       return null;
     }
     String reported = state.toLowerCase(Locale.ROOT).replace('_', ' ');
-    if (instance.paused() == state.equals(PAUSED)) {
+    boolean hasNoticed = instance.paused() == state.equals(PAUSED);
+    if (hasNoticed) {
       return reported;
     }
     return reported + (instance.paused() ? ", to be paused" : ", to be resumed");

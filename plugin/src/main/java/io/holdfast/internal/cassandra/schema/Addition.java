@@ -36,31 +36,21 @@ public record Addition(String name, @Nullable String condition, String statement
       Optional<Replication> unrecorded) {
     String keyspace = settings.keyspace();
     List<Addition> missing = new ArrayList<>();
-    Schema.TABLES.forEach(table -> missing.addAll(missing(keyspace, table, existing)));
-    unrecorded.ifPresent(
-        live ->
-            missing.add(
-                new Addition(
-                    "the record of the replication",
-                    "if the replication was ever changed, `nodetool repair -full %s` must have run on every Cassandra node since"
-                        .formatted(keyspace),
-                    SettingsTable.recordReplication(keyspace, live))));
-    new Schema(settings)
-        .storedSettings()
-        .forEach(
-            (name, value) -> {
-              if (!stored.containsKey(name)) {
-                missing.add(
-                    new Addition(
-                        nameOfSetting(name),
-                        conditionOfSetting(settings, name, value),
-                        SettingsTable.insert(keyspace, name, value)));
-              }
-            });
+    Schema.TABLES.forEach(table -> missing.addAll(ofTable(keyspace, table, existing)));
+    unrecorded.ifPresent(live -> missing.add(ofReplication(keyspace, live)));
+    Map<String, String> needed = new Schema(settings).storedSettings();
+    needed.forEach(
+        (name, value) -> {
+          if (!stored.containsKey(name)) {
+            String condition = conditionOfSetting(settings, name, value);
+            String insert = SettingsTable.insert(keyspace, name, value);
+            missing.add(new Addition(nameOfSetting(name), condition, insert));
+          }
+        });
     String version = stored.get(Schema.SCHEMA_VERSION);
     if (version != null && Integer.parseInt(version) < Schema.CLAIMING_VERSION) {
       // This is the last step. From then on, a node cannot start if it does not know the new
-      // columns or would read incomplete rows.
+      // columns or would read incomplete rows. Only an operator raises the version further.
       String next = Integer.toString(Schema.CLAIMING_VERSION);
       missing.add(
           new Addition(
@@ -71,22 +61,30 @@ public record Addition(String name, @Nullable String condition, String statement
     return missing;
   }
 
-  private static List<Addition> missing(
+  private static Addition ofReplication(String keyspace, Replication live) {
+    return new Addition(
+        "the record of the replication",
+        "if the replication was ever changed, `nodetool repair -full %s` must have run on every Cassandra node since"
+            .formatted(keyspace),
+        SettingsTable.recordReplication(keyspace, live));
+  }
+
+  private static List<Addition> ofTable(
       String keyspace, TableDefinition table, Set<String> existing) {
     if (!existing.contains(table.name())) {
       return List.of(
           new Addition(table.name(), null, String.format(Locale.ROOT, table.create(), keyspace)));
     }
     return table.addedColumns().stream()
-        .map(
-            column ->
-                new Addition(
-                    table.name() + "." + column.substring(0, column.indexOf(' ')),
-                    null,
-                    "ALTER TABLE %s.%s ADD IF NOT EXISTS %s"
-                        .formatted(keyspace, table.name(), column)))
+        .map(nameAndType -> ofColumn(keyspace, table.name(), nameAndType))
         .filter(column -> !existing.contains(column.name()))
         .toList();
+  }
+
+  private static Addition ofColumn(String keyspace, String table, String nameAndType) {
+    String column = nameAndType.substring(0, nameAndType.indexOf(' '));
+    String alter = "ALTER TABLE %s.%s ADD IF NOT EXISTS %s".formatted(keyspace, table, nameAndType);
+    return new Addition(table + "." + column, /* condition= */ null, alter);
   }
 
   public static String nameOfSetting(String name) {
@@ -95,9 +93,9 @@ public record Addition(String name, @Nullable String condition, String statement
 
   private static @Nullable String conditionOfSetting(
       CassandraSettings settings, String name, String value) {
-    String key = Schema.CONFIGURED.get(name);
-    if (key != null) {
-      return "all nodes must have %s = %s".formatted(settings.path(key), value);
+    String configKey = Schema.CONFIGURED.get(name);
+    if (configKey != null) {
+      return "all nodes must have %s = %s".formatted(settings.path(configKey), value);
     }
     return name.equals(Schema.SCHEMA_VERSION) ? "no node of an earlier build may run" : null;
   }

@@ -31,8 +31,8 @@ import java.util.StringJoiner;
 import java.util.stream.IntStream;
 
 /**
- * The CQL that creates the keyspace and its tables. Each table's class defines its table. {@code
- * docs/internals/storage-format.md} explains each column.
+ * The CQL that creates the keyspace, its tables and its stored settings, and the range of schema
+ * versions. {@code docs/internals/storage-format.md} explains each column.
  */
 public final class Schema {
   /** All tables, in the order in which they are created. */
@@ -166,13 +166,11 @@ public final class Schema {
     List<String> statements = new ArrayList<>();
     statements.add(createKeyspace());
     Map<String, String> tables = createTables();
-    newReplication()
-        .map(SettingsTable::comment)
-        .ifPresent(
-            comment ->
-                tables.computeIfPresent(
-                    SettingsTable.DEFINITION.name(),
-                    (name, statement) -> "%s\nAND %s".formatted(statement, comment)));
+    // The comment of the table "settings" records the replication.
+    String table = SettingsTable.DEFINITION.name();
+    Optional<String> comment = newReplication().map(SettingsTable::comment);
+    comment.ifPresent(
+        text -> tables.computeIfPresent(table, (key, cql) -> "%s\nAND %s".formatted(cql, text)));
     statements.addAll(tables.values());
     statements.addAll(insertSettings());
     return String.join(";\n\n", statements) + ";\n";

@@ -47,6 +47,8 @@ public final class StoreLockTable implements NodeAdmission.Storage {
 
   public static final TableStatement SELECT_STATE =
       DEFINITION.statement("SELECT " + COLUMNS + " FROM %s.store_lock WHERE node_id = " + STATE);
+
+  // Only the tool sends these two. Nodes prepare no statement that is added as a scan.
   public static final TableStatement SCAN =
       DEFINITION.scan("SELECT " + COLUMNS + " FROM %s.store_lock");
   public static final TableStatement REPLACE_STATE =

@@ -61,34 +61,36 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
 
   private static CompletionStage<FeedSnapshot> atPresent(
       LogReads storage, LogCache logs, KnownWriters writers) {
-    long last = writers.last();
-    List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, last + 1);
-    CompletionStage<Map<UUID, Long>> firstEnds = ends(logs, living);
+    long lastWriter = writers.last();
+    List<RegisteredWriter> living = writers.living(RegisteredWriter.FIRST_NUMBER, lastWriter + 1);
+    CompletionStage<Map<UUID, Long>> firstEnds = readEnds(logs, living);
     return firstEnds
         .thenCompose(read -> logs.readWriters())
         .thenCompose(
             now -> {
-              if (now != writers || now.last() > last) {
+              boolean isListReplaced = now != writers; // New writers join the same object.
+              if (isListReplaced || now.last() > lastWriter) {
                 return atPresent(storage, logs, now);
               }
               return firstEnds
                   .thenCombine(
-                      ends(logs, living),
-                      (first, second) -> new EndsWithDependencies(writers, last, first, second))
+                      readEnds(logs, living),
+                      (first, second) -> new MovingEnds(writers, lastWriter, first, second))
                   .thenCompose(ends -> addDependencies(storage, ends))
-                  .thenCompose(complete -> snapshot(storage, logs, complete));
+                  .thenCompose(complete -> finishOrRetry(storage, logs, complete));
             });
   }
 
-  private static CompletionStage<FeedSnapshot> snapshot(
-      LogReads storage, LogCache logs, EndsWithDependencies complete) {
+  /** Before a retry, {@link LogCache#find} makes sure that the list has the missed writer. */
+  private static CompletionStage<FeedSnapshot> finishOrRetry(
+      LogReads storage, LogCache logs, MovingEnds complete) {
     UUID retryCause = complete.retryBecauseOf;
     return retryCause == null
-        ? completedFuture(new FeedSnapshot(complete.writers, complete.last, complete.ends))
+        ? completedFuture(new FeedSnapshot(complete.writers, complete.lastWriter, complete.ends))
         : logs.find(retryCause).thenCompose(writers -> atPresent(storage, logs, writers));
   }
 
-  private static CompletionStage<Map<UUID, Long>> ends(
+  private static CompletionStage<Map<UUID, Long>> readEnds(
       LogCache logs, List<RegisteredWriter> writers) {
     return Stages.resultsByItem(writers, logs::readEnd)
         .thenApply(
@@ -106,9 +108,9 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
    * The ends of the logs at the second read, moved on until no row before them depends on a row
    * after them.
    */
-  private static final class EndsWithDependencies {
+  private static final class MovingEnds {
     final KnownWriters writers;
-    final long last;
+    final long lastWriter;
     final Map<UUID, Long> ends;
 
     /**
@@ -119,10 +121,10 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
 
     final Deque<Unread> unread = new ArrayDeque<>();
 
-    EndsWithDependencies(
-        KnownWriters writers, long last, Map<UUID, Long> first, Map<UUID, Long> second) {
+    MovingEnds(
+        KnownWriters writers, long lastWriter, Map<UUID, Long> first, Map<UUID, Long> second) {
       this.writers = writers;
-      this.last = last;
+      this.lastWriter = lastWriter;
       ends = new HashMap<>(second);
       second.forEach(
           (writer, end) -> {
@@ -133,25 +135,23 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
           });
     }
 
-    void add(LogRow row) {
-      row.after()
-          .forEach(
-              (writer, position) -> {
-                Long end = ends.get(writer);
-                if (end != null && position > end) {
-                  unread.add(new Unread(writer, end, position));
-                  ends.put(writer, position);
-                } else if (end == null
-                    && position > LogRow.FIRST_POSITION
-                    && writers.numberOf(writer).orElse(Long.MAX_VALUE) > last) {
-                  retryBecauseOf = writer;
-                }
-              });
+    /** A row depends on all rows of that writer before the position. */
+    private void include(UUID writer, long position) {
+      Long end = ends.get(writer);
+      if (end != null && position > end) {
+        unread.add(new Unread(writer, end, position));
+        ends.put(writer, position);
+      } else if (end == null && position > LogRow.FIRST_POSITION && wasNotListed(writer)) {
+        retryBecauseOf = writer;
+      }
+    }
+
+    private boolean wasNotListed(UUID writer) {
+      return writers.numberOf(writer).orElse(Long.MAX_VALUE) > lastWriter;
     }
   }
 
-  private static CompletionStage<EndsWithDependencies> addDependencies(
-      LogReads storage, EndsWithDependencies ends) {
+  private static CompletionStage<MovingEnds> addDependencies(LogReads storage, MovingEnds ends) {
     Unread next = ends.unread.poll();
     if (next == null) {
       return completedFuture(ends);
@@ -162,7 +162,7 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
             rows -> {
               List<LogRow> wanted = new ArrayList<>(rows);
               wanted.removeIf(row -> row.position() >= next.to());
-              wanted.forEach(ends::add);
+              wanted.forEach(row -> row.after().forEach(ends::include));
               long reached = next.from() + wanted.size();
               if (rows.isEmpty()) {
                 return passMissing(storage, ends, next);
@@ -174,9 +174,9 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
             });
   }
 
-  /** Rows are missing because they were deleted meanwhile, or because the log is damaged. */
-  private static CompletionStage<EndsWithDependencies> passMissing(
-      LogReads storage, EndsWithDependencies ends, Unread missing) {
+  /** Rows that were deleted meanwhile cause a retry. Those that a damaged log lacks are passed. */
+  private static CompletionStage<MovingEnds> passMissing(
+      LogReads storage, MovingEnds ends, Unread missing) {
     return storage
         .readLogBegin(missing.writer())
         .thenCompose(

@@ -21,6 +21,7 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -31,16 +32,22 @@ public record StatusReader(LocalSubscription local) {
   private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
   /** The part of an instance's status that needs no counting. */
-  private record Place(FeedOffset offset, State state, int attempts, Optional<String> error) {}
+  private record Summary(FeedOffset offset, State state, int attempts, Optional<String> error) {
+    private InstanceStatus withCounts(
+        int instance, RangeReads reads, OptionalLong parked, Lag lag) {
+      return new InstanceStatus(
+          instance, reads.slices(), state, offset, attempts, error, parked, lag);
+    }
+  }
 
   public CompletionStage<SubscriptionStatus> read() {
     return local
         .read()
         .thenCompose(
-            now ->
-                Stages.results(now.instances(), instance -> readInstance(instance, now))
-                    .thenCompose(all -> withBlindSpot(all, now))
-                    .thenApply(all -> new SubscriptionStatus(local.name(), now.paused(), all)));
+            row ->
+                Stages.results(row.instances(), instance -> readInstance(instance, row))
+                    .thenCompose(all -> withBlindSpot(all, row))
+                    .thenApply(all -> new SubscriptionStatus(local.name(), row.paused(), all)));
   }
 
   /**
@@ -48,11 +55,11 @@ public record StatusReader(LocalSubscription local) {
    * events it never gets. The explanation then appears as the error of each instance.
    */
   private CompletionStage<List<InstanceStatus>> withBlindSpot(
-      List<InstanceStatus> all, Subscription now) {
+      List<InstanceStatus> all, Subscription row) {
     if (all.stream().anyMatch(one -> one.error().isPresent() || one.lag().events() > 0)) {
       return completedFuture(all);
     }
-    CompletableFuture<Optional<String>> found = Stages.unwrapped(local.selection(now).blindSpot());
+    CompletableFuture<Optional<String>> found = Stages.unwrapped(local.selection(row).blindSpot());
     local.clocks().onTimeout(found, STORE_TIMEOUT, () -> found.complete(Optional.empty()));
     return found.handle(
         (spot, failure) ->
@@ -68,36 +75,28 @@ public record StatusReader(LocalSubscription local) {
     RangeReads reads = local.reads(subscription, instance);
     return local
         .report(instance)
-        .thenCompose(reported -> place(instance, subscription, reported))
+        .thenCompose(reported -> summarize(instance, subscription, reported))
         .thenCompose(
-            place ->
-                EventsAhead.read(reads, place.offset())
+            summary ->
+                EventsAhead.read(reads, summary.offset())
                     .thenApply(EventsAhead::lag)
-                    .exceptionallyCompose(failure -> uncounted(place, failure))
+                    .exceptionallyCompose(failure -> uncounted(summary, failure))
                     .thenCombine(
                         local.parked(subscription).count(instance),
-                        (lag, parked) ->
-                            new InstanceStatus(
-                                instance,
-                                reads.slices(),
-                                place.state(),
-                                place.offset(),
-                                place.attempts(),
-                                place.error(),
-                                parked,
-                                lag)));
+                        (lag, parked) -> summary.withCounts(instance, reads, parked, lag)));
   }
 
   /**
    * Prefers the offset in the handler's store to the copy in the report. But that read may wait
-   * behind a call of the handler that hangs. Then the copy is used, so that there is a status.
+   * behind a call of the handler that hangs. If the handler is busy after one poll interval, or at
+   * the timeout, the copy is used. Otherwise the timeout shows as the instance's error.
    */
-  private CompletionStage<Place> place(
+  private CompletionStage<Summary> summarize(
       int instance, Subscription subscription, Optional<Progress> reported) {
     State state = reported.map(this::state).orElse(State.UNKNOWN);
     Optional<Progress> failing = reported.filter(any -> state == State.RETRYING);
-    Place copy =
-        new Place(
+    Summary copy =
+        new Summary(
             subscription.offsetOf(instance, reported),
             state,
             failing.map(Progress::attempts).orElse(0),
@@ -118,26 +117,23 @@ public record StatusReader(LocalSubscription local) {
     local.clocks().onTimeout(stored, local.settings().pollInterval(), copyIfHandling);
     local.clocks().onTimeout(stored, STORE_TIMEOUT, giveUp);
     return stored.handle(
-        (position, failure) ->
-            failure == null
-                ? new Place(
-                    position.map(Position::offset).orElse(copy.offset()),
-                    state,
-                    copy.attempts(),
-                    copy.error())
-                : new Place(
-                    copy.offset(),
-                    State.RETRYING,
-                    Math.max(1, copy.attempts()),
-                    Optional.of("its offset cannot be read: " + FailureText.of(failure))));
+        (position, failure) -> {
+          if (failure == null) {
+            FeedOffset offset = position.map(Position::offset).orElse(copy.offset());
+            return new Summary(offset, state, copy.attempts(), copy.error());
+          }
+          String error = "its offset cannot be read: " + FailureText.of(failure);
+          int attempts = Math.max(1, copy.attempts());
+          return new Summary(copy.offset(), State.RETRYING, attempts, Optional.of(error));
+        });
   }
 
   /**
-   * Reports "at least one event" if the feed cannot be read. For a running instance it fails
-   * instead, unless data is damaged: that instance will soon report the cause itself.
+   * The lag if the feed cannot be read: "at least one event" if the instance is not running, or if
+   * data is damaged. Otherwise the call fails. A running instance soon reports the cause itself.
    */
-  private static CompletionStage<Lag> uncounted(Place place, Throwable failure) {
-    return place.state() != State.RUNNING || DamageException.in(failure).isPresent()
+  private static CompletionStage<Lag> uncounted(Summary summary, Throwable failure) {
+    return summary.state() != State.RUNNING || DamageException.in(failure).isPresent()
         ? completedFuture(new Lag(1, /* atLeast= */ true, Duration.ZERO))
         : failedFuture(failure);
   }

@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class WaitingCalls {
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** Sends queries to instances. */
   interface Sender {
     /** Asks an instance, if its node is known. The answer comes to {@link #answered}. */
-    void ask(int instance, long number, AwaitedEvents events, Duration waitTime);
+    void ask(int instance, long callId, AwaitedEvents events, Duration waitTime);
   }
 
   /** Its result completes when the events are handled, or fails with a NotHandledException. */
@@ -40,7 +39,7 @@ final class WaitingCalls {
   private static final class Waiting {
     final Call call;
     EventLoop.Timer deadline = () -> {};
-    EventLoop.Timer next = () -> {};
+    EventLoop.Timer nextQuery = () -> {};
     HandledAnswer.@Nullable Behind lastReport;
 
     Waiting(Call call) {
@@ -53,7 +52,7 @@ final class WaitingCalls {
   private final Sender sender;
   private final Map<Long, Waiting> calls = new HashMap<>();
   private int instances;
-  private long lastNumber;
+  private long lastCallId;
 
   WaitingCalls(String subscription, int instances, EventLoop loop, Sender sender) {
     this.subscription = subscription;
@@ -63,49 +62,48 @@ final class WaitingCalls {
   }
 
   void add(Call call) {
-    long number = ++lastNumber;
+    long callId = ++lastCallId;
     Waiting added = new Waiting(call);
-    calls.put(number, added);
+    calls.put(callId, added);
     // A timer of its own: the pauses between queries are all a little late, and that adds up.
-    added.deadline =
-        loop.after(
-            call.timeout(),
-            () -> {
-              remove(number, added);
-              call.result().completeExceptionally(timedOut(added));
-            });
-    ask(number, added);
+    added.deadline = loop.after(call.timeout(), () -> expire(callId, added));
+    ask(callId, added);
   }
 
-  private void ask(long number, Waiting waiting) {
+  private void expire(long callId, Waiting waiting) {
+    remove(callId, waiting);
+    waiting.call.result().completeExceptionally(timedOut(waiting));
+  }
+
+  private void ask(long callId, Waiting waiting) {
     Call call = waiting.call;
     Duration waitTime = call.timeout().compareTo(INTERVAL) < 0 ? call.timeout() : INTERVAL;
-    sender.ask(instanceOf(waiting), number, call.events(), waitTime);
-    waiting.next = loop.after(INTERVAL, () -> ask(number, waiting));
+    sender.ask(instanceOf(waiting), callId, call.events(), waitTime);
+    waiting.nextQuery = loop.after(INTERVAL, () -> ask(callId, waiting));
   }
 
-  private void remove(long number, Waiting waiting) {
-    calls.remove(number);
+  private void remove(long callId, Waiting waiting) {
+    calls.remove(callId);
     waiting.deadline.cancel();
-    waiting.next.cancel();
+    waiting.nextQuery.cancel();
   }
 
   /** An instance runs on another node now. */
   void moved(int instance) {
     calls.forEach(
-        (number, waiting) -> {
+        (callId, waiting) -> {
           if (instanceOf(waiting) == instance) {
-            sender.ask(instance, number, waiting.call.events(), INTERVAL);
+            sender.ask(instance, callId, waiting.call.events(), INTERVAL);
           }
         });
   }
 
   /** Other instances have the streams now. */
-  void rescaled(int next) {
-    instances = next;
+  void rescaled(int newInstances) {
+    instances = newInstances;
     calls.forEach(
-        (number, waiting) ->
-            sender.ask(instanceOf(waiting), number, waiting.call.events(), INTERVAL));
+        (callId, waiting) ->
+            sender.ask(instanceOf(waiting), callId, waiting.call.events(), INTERVAL));
   }
 
   private int instanceOf(Waiting waiting) {
@@ -113,8 +111,8 @@ final class WaitingCalls {
   }
 
   /** An instance has answered a query, perhaps one that nobody asks any more. */
-  void answered(long number, HandledAnswer answer) {
-    Waiting waiting = calls.get(number);
+  void answered(long callId, HandledAnswer answer) {
+    Waiting waiting = calls.get(callId);
     if (waiting == null) {
       return;
     }
@@ -122,7 +120,7 @@ final class WaitingCalls {
       waiting.lastReport = report;
       return;
     }
-    remove(number, waiting);
+    remove(callId, waiting);
     if (answer instanceof HandledAnswer.Parked parked) {
       waiting.call.result().completeExceptionally(parked(waiting.call.events(), parked));
     } else {

@@ -68,6 +68,7 @@ final class HandlerTransactions {
     this.allowsOverlap = allowsOverlap;
   }
 
+  /** Makes a call wait for the instance's earlier ones, unless the handler allows an overlap. */
   private Turn turn(int instance) {
     return allowsOverlap ? Turn.NONE : new Turn(instance, /* awaitsReturn= */ true);
   }
@@ -75,12 +76,12 @@ final class HandlerTransactions {
   private CompletionStage<Optional<String>> readStored(int instance) {
     return calls
         .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
-        .thenApply(text -> remember(instance, text));
+        .thenApply(stored -> remember(instance, stored));
   }
 
-  private Optional<String> remember(int instance, Optional<String> text) {
-    seen.put(instance, text);
-    return text;
+  private Optional<String> remember(int instance, Optional<String> stored) {
+    seen.put(instance, stored);
+    return stored;
   }
 
   private CompletionStage<Void> call(
@@ -90,7 +91,7 @@ final class HandlerTransactions {
         .thenRun(() -> change.ifPresent(made -> remember(instance, Optional.of(made.after()))));
   }
 
-  /** Changes nothing. */
+  /** The offset. Unlike {@link #open}, it removes no rows. */
   CompletionStage<Optional<String>> offset(int instance) {
     return readStored(instance).thenApply(Receipt::without);
   }
@@ -98,36 +99,38 @@ final class HandlerTransactions {
   /** The offset, after the rows of its receipt are removed. */
   CompletionStage<Optional<String>> open(int instance) {
     return readStored(instance)
-        .thenCompose(text -> clearReceipt(instance, text))
+        .thenCompose(stored -> removeAppliedRows(instance, stored))
         .thenApply(Receipt::without);
   }
 
   /**
    * Removes the rows of the event that an offset's receipt names. Reads the rows, and then the
-   * offset again: if that has changed, a rebuild may have parked the event anew.
+   * offset again: if that has changed, a rebuild may have parked the event anew. Returns the offset
+   * that it has last seen, still with its receipt.
    */
-  private CompletionStage<Optional<String>> clearReceipt(int instance, Optional<String> text) {
-    Receipt receipt = Receipt.in(text).orElse(null);
+  private CompletionStage<Optional<String>> removeAppliedRows(
+      int instance, Optional<String> stored) {
+    Receipt receipt = Receipt.in(stored).orElse(null);
     if (receipt == null) {
-      return completedFuture(text);
+      return completedFuture(stored);
     }
     ParkedRows rows = local.parked(local.definition());
     List<ParkedEvent> found = new ArrayList<>();
     Predicate<ParkedEvent> isNamed =
-        row -> receipt.part().isEmpty() || row.part().equals(receipt.part());
+        event -> receipt.part().isEmpty() || event.part().equals(receipt.part());
     return rows.ofStream(receipt.stream(), receipt.version(), receipt.version())
         .thenApply(events -> events.stream().filter(isNamed).toList())
         .thenCompose(
-            named -> Stages.oneByOne(named, row -> rows.rowsOf(row).thenAccept(found::addAll)))
-        .thenCompose(read -> found.isEmpty() ? completedFuture(text) : readStored(instance))
+            named -> Stages.oneByOne(named, event -> rows.rowsOf(event).thenAccept(found::addAll)))
+        .thenCompose(read -> found.isEmpty() ? completedFuture(stored) : readStored(instance))
         .thenCompose(
             now ->
-                now.equals(text)
-                    ? rows.removeRows(found).thenApply(removed -> text)
-                    : clearReceipt(instance, now));
+                now.equals(stored)
+                    ? rows.removeRows(found).thenApply(removed -> stored)
+                    : removeAppliedRows(instance, now));
   }
 
-  private CompletionStage<Void> inTurn(int instance, Supplier<CompletionStage<Void>> change) {
+  private CompletionStage<Void> queued(int instance, Supplier<CompletionStage<Void>> change) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     CompletionStage<?> before = changes.put(instance, over);
     return (before == null ? completedFuture(true) : before)
@@ -143,14 +146,14 @@ final class HandlerTransactions {
 
   /** Replaces an offset in the transaction of the callback for an erasure. */
   CompletionStage<Void> erase(String subject, OffsetChange change) {
-    return replace(
-        change,
-        made ->
-            local
-                .handling()
-                .erase(turn(made.instance()), subject, Optional.of(made))
-                .thenRun(() -> remember(made.instance(), Optional.of(made.after()))),
-        Optional.empty());
+    return replace(change, made -> callForErasure(subject, made), /* receipt= */ Optional.empty());
+  }
+
+  private CompletionStage<Void> callForErasure(String subject, OffsetChange change) {
+    return local
+        .handling()
+        .erase(turn(change.instance()), subject, Optional.of(change))
+        .thenRun(() -> remember(change.instance(), Optional.of(change.after())));
   }
 
   private CompletionStage<Void> replace(
@@ -162,7 +165,7 @@ final class HandlerTransactions {
         receipt
             .map(note -> note.addTo(Optional.of(change.after()), local.definition().instances()))
             .orElse(change.after());
-    return inTurn(
+    return queued(
             instance,
             () -> {
               // The handler compares whole strings, so put back the receipt that the caller lacks.
@@ -171,7 +174,7 @@ final class HandlerTransactions {
                   Receipt.without(last).equals(change.before()) ? last : change.before();
               return tryCommit(change, transaction, before, after);
             })
-        .thenCompose(done -> clearReceipt(instance, Optional.of(after)))
+        .thenCompose(done -> removeAppliedRows(instance, Optional.of(after)))
         .thenAccept(cleared -> {});
   }
 
@@ -183,26 +186,30 @@ final class HandlerTransactions {
       String after) {
     int instance = change.instance();
     CompletionStage<Void> committed =
-        clearReceipt(instance, before)
+        removeAppliedRows(instance, before)
             .exceptionallyCompose(failure -> failedFuture(outage(failure)))
             .thenCompose(cleared -> transaction.apply(new OffsetChange(instance, before, after)));
     if (!handler.allowsOffsetsInReplays()) {
       // Only this instance writes receipts, and its caller reads the offset after a failure.
       return committed;
     }
+    Predicate<Optional<String>> hasOnlyAnotherReceipt =
+        now ->
+            !now.equals(before)
+                && !now.equals(Optional.of(after))
+                && Receipt.without(now).equals(change.before());
     return committed.exceptionallyCompose(
         failure ->
             readStored(instance)
                 .exceptionally(unread -> before)
                 .thenCompose(
                     now ->
-                        !now.equals(before)
-                                && !now.equals(Optional.of(after))
-                                && Receipt.without(now).equals(change.before())
+                        hasOnlyAnotherReceipt.test(now)
                             ? tryCommit(change, transaction, now, after)
                             : failedFuture(failure)));
   }
 
+  /** Marks a failure that is not the event's fault: the call is retried, and nothing is parked. */
   private static OutageException outage(Throwable failure) {
     return new OutageException(HandlerException.of(failure).toString(), failure);
   }
@@ -216,8 +223,8 @@ final class HandlerTransactions {
     Subscription definition = local.definition();
     int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
     return withOffset
-        ? inTurn(instance, () -> replayWithReceipt(definition, instance, event, parts, MAX_RACES))
-        : whileParked(instance, event, text -> call(instance, parts, Optional.empty()));
+        ? queued(instance, () -> replayWithReceipt(definition, instance, event, parts, MAX_RACES))
+        : ifStillParked(instance, event, stored -> call(instance, parts, Optional.empty()));
   }
 
   /** Applies the event and notes a receipt. Tries again if the offset has moved meanwhile. */
@@ -227,11 +234,11 @@ final class HandlerTransactions {
       ParkedEvent event,
       List<FeedEvent> parts,
       int racesLeft) {
-    return whileParked(
+    return ifStillParked(
         instance,
         event,
-        text -> {
-          if (racesLeft == 0 || OffsetText.parse(text).of(definition, instance).isEmpty()) {
+        stored -> {
+          if (racesLeft == 0 || isRescaled(stored, definition, instance)) {
             throw new OutageException(
                 "the offset of instance %s keeps changing; pause the subscription, and replay again"
                     .formatted(instance),
@@ -239,8 +246,8 @@ final class HandlerTransactions {
           }
           String after =
               new Receipt(event.streamId(), event.version(), event.part())
-                  .addTo(Receipt.without(text), definition.instances());
-          OffsetChange change = new OffsetChange(instance, text, after);
+                  .addTo(Receipt.without(stored), definition.instances());
+          OffsetChange change = new OffsetChange(instance, stored, after);
           return local
               .handling()
               .requireUnerased(parts)
@@ -251,28 +258,32 @@ final class HandlerTransactions {
                           .exceptionallyCompose(unread -> failedFuture(outage(unread)))
                           .thenCompose(
                               now ->
-                                  now.equals(text)
+                                  now.equals(stored)
                                       ? failedFuture(failure)
                                       : replayWithReceipt(
                                           definition, instance, event, parts, racesLeft - 1)));
         });
   }
 
+  private static boolean isRescaled(Optional<String> stored, Subscription known, int instance) {
+    return OffsetText.parse(stored).of(known, instance).isEmpty();
+  }
+
   /**
    * Reads the offset, and applies the event only if it then still has rows. In the other order, a
    * caller could apply the event and replace its receipt between the reads, and go unnoticed.
    */
-  private CompletionStage<Void> whileParked(
+  private CompletionStage<Void> ifStillParked(
       int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
     return readStored(instance)
-        .thenCompose(text -> clearReceipt(instance, text))
+        .thenCompose(stored -> removeAppliedRows(instance, stored))
         .thenCompose(
-            text ->
+            stored ->
                 local
                     .parked(local.definition())
                     .rowsOf(event)
-                    .thenApply(rows -> Optional.of(text).filter(any -> !rows.isEmpty())))
+                    .thenApply(rows -> Optional.of(stored).filter(any -> !rows.isEmpty())))
         .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-        .thenCompose(text -> text.map(apply).orElse(completedFuture(null)));
+        .thenCompose(offsetIfParked -> offsetIfParked.map(apply).orElse(completedFuture(null)));
   }
 }
