@@ -395,7 +395,7 @@ public final class HoldfastReadJournal
             .rows(filter, begin)
             .mapAsync(
                 PARALLEL_DECODINGS,
-                event -> ended(envelopes.<E>typed(event.row(), event.offset(), begin)))
+                event -> inOrder(envelopes.<E>typed(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 
@@ -407,19 +407,19 @@ public final class HoldfastReadJournal
             .rows(filter, begin)
             .mapAsync(
                 PARALLEL_DECODINGS,
-                event -> ended(envelopes.of(event.row(), event.offset(), begin)))
+                event -> inOrder(envelopes.of(event.row(), event.offset(), begin)))
             .mapConcat(Supplier::get));
   }
 
   /** Turns a failure into an element. A failed stage would overtake the events before it. */
-  private static <T> CompletableFuture<Supplier<T>> ended(CompletableFuture<T> stage) {
+  private static <T> CompletableFuture<Supplier<T>> inOrder(CompletableFuture<T> stage) {
     return stage.handle((result, failure) -> stage::join);
   }
 
   private static <T> Source<T, NotUsed> enveloped(
       Source<EventRow, NotUsed> rows, Function<EventRow, CompletableFuture<List<T>>> envelopes) {
     return translated(
-        rows.mapAsync(1, row -> ended(envelopes.apply(row))).mapConcat(Supplier::get));
+        rows.mapAsync(1, row -> inOrder(envelopes.apply(row))).mapConcat(Supplier::get));
   }
 
   private static <T> Source<T, NotUsed> translated(Source<T, NotUsed> source) {

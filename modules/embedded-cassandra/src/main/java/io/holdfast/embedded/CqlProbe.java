@@ -38,14 +38,15 @@ final class CqlProbe {
 
   /** Whether the node answers a query. Blocks for a few seconds if it does not. */
   boolean answers() {
-    return listens() && asks(ConsistencyLevel.ONE, "SELECT release_version FROM system.local");
+    return listens() && runs(ConsistencyLevel.ONE, "SELECT release_version FROM system.local");
   }
 
   /**
    * Whether the node reaches every node of its cluster, which means that all replicas answer it.
    */
   boolean reachesAllNodes() {
-    return asks(ConsistencyLevel.ALL, "SELECT * FROM system_distributed.view_build_status");
+    // This replicated table exists in every cluster. A scan of it needs all token ranges.
+    return runs(ConsistencyLevel.ALL, "SELECT * FROM system_distributed.view_build_status");
   }
 
   /**
@@ -60,7 +61,8 @@ final class CqlProbe {
     }
   }
 
-  private boolean asks(ConsistencyLevel consistency, String query) {
+  /** Whether this node, as the coordinator, runs the query or demands credentials. */
+  private boolean runs(ConsistencyLevel consistency, String query) {
     try (CqlSession session =
         CqlSession.builder()
             .withConfigLoader(DriverConfigLoader.fromMap(options()))

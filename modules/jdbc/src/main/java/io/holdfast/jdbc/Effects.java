@@ -46,11 +46,11 @@ record Effects(
 
   /** Unlists an event if it is its stream's first parked one. Fails if an earlier one is parked. */
   private void unparkIfFirst(String stream, long version) throws SQLException {
-    List<Long> parked = ledger().parked(stream, version);
-    if (parked.equals(List.of(version))) {
+    List<Long> parkedUpToIt = ledger().parked(stream, version);
+    if (parkedUpToIt.equals(List.of(version))) {
       ledger().unpark(stream, version);
-    } else if (!parked.isEmpty()) {
-      throw new EarlierEventParkedException(stream, parked.get(0));
+    } else if (!parkedUpToIt.isEmpty()) {
+      throw new EarlierEventParkedException(stream, parkedUpToIt.get(0));
     }
   }
 
@@ -69,11 +69,15 @@ record Effects(
     }
   }
 
-  /** Stores an empty row of versions, which {@link Versions#areCurrent} can look for. */
+  /**
+   * Stores an empty row of versions. Any other writer deletes that row, so the next transaction can
+   * tell from it whether the remembered versions {@linkplain Versions#areCurrent still hold}.
+   */
   void applyNothing() throws SQLException {
     versions.store(ledger(), Map.of());
   }
 
+  /** Lists an event as parked, unless the feed repeats one that is handled already. */
   void park(String stream, long version) throws SQLException {
     if (isNew(stream, version)) {
       ledger().park(stream, version);
@@ -81,25 +85,25 @@ record Effects(
   }
 
   private void applyNew(List<FeedEvent> events) throws Exception {
-    Map<String, Long> before =
+    Map<String, Long> stored =
         versions.read(ledger(), events.stream().map(given -> given.event().streamId()).toList());
-    Map<String, Long> after = new HashMap<>();
+    Map<String, Long> raised = new HashMap<>();
     List<StreamDomainEvent<?>> fresh = new ArrayList<>();
     for (FeedEvent given : events) {
       StreamDomainEvent<?> event = given.event();
       long handled =
-          after.getOrDefault(event.streamId(), before.getOrDefault(event.streamId(), 0L));
+          raised.getOrDefault(event.streamId(), stored.getOrDefault(event.streamId(), 0L));
       if (event.version() > handled) {
         fresh.add(event);
         // The parts of a split event share a version, so only the last one may raise it.
         if (given.last()) {
-          after.put(event.streamId(), event.version());
+          raised.put(event.streamId(), event.version());
         }
       }
     }
     if (!fresh.isEmpty()) {
       transaction.call(connection -> handler.handle(connection, fresh));
-      versions.store(ledger(), after);
+      versions.store(ledger(), raised);
     }
   }
 

@@ -19,15 +19,16 @@ import java.util.regex.Pattern;
  * say less.
  */
 final class SqlFailures {
-  /** The SQLSTATE of a handler's attempt to commit, which it makes at each event alike. */
+  /** The SQLSTATE of a handler's forbidden commit. It recurs at every event, so it is an outage. */
   static final String ENDS_THE_TRANSACTION = "2D000";
 
-  /** See {@link TransactionRunner#run}. */
+  /** A failure of optimistic locking, as a {@link TransactionRunner} reports it. */
   private static final String STALE_ROW = "40V01";
 
   /** A deadlock, a serialization failure, and the lock timeouts of PostgreSQL and H2. */
   private static final Pattern CONFLICT = Pattern.compile("40001|40P01|55P03|HYT00");
 
+  /** A serialization failure, a deadlock or a stale row. Unlike a conflict, no lock timeout. */
   private static final Pattern RACE = Pattern.compile("40001|40P01|" + STALE_ROW);
 
   /** The driver has prepared a statement in another session, or another client has in this one. */
@@ -35,21 +36,28 @@ final class SqlFailures {
 
   private static final Pattern MISSING_TABLE = Pattern.compile("42P01|42S0[234]|3[DF]000");
 
-  /**
-   * The connection, the login, resources, an operator, the server's files; a read-only server; and
-   * a column, right, function, type, key or schema that a migration or a restore has yet to add.
-   */
+  /** Causes outside the events. A migration or a restore may yet add a missing object. */
   private static final Pattern ENVIRONMENT =
       Pattern.compile(
-          "(08|28|53|57|58|70)...|XX00[12]|25006|2D000|40003|42703|42S22|42501|42883|42704|42P10|900(22|79|96|97)");
+          "(08|28|53|57|58|70)..." // the connection, the login, resources, an operator, files
+              + "|XX00[12]" // corrupted data or index
+              + "|25006" // a read-only server
+              + "|2D000" // see ENDS_THE_TRANSACTION
+              + "|40003" // a statement of unknown outcome
+              + "|42703|42S22" // a missing column
+              + "|42501|42883|42704|42P10" // a missing right, function, type or key
+              + "|900(22|79|96|97)"); // H2: a missing function, schema or right; read-only
 
   /**
-   * Full disks and tables, lack of memory, a read-only server; missing rights, routines or
-   * databases; and a table that was replaced.
+   * In this order: full disks and tables, and lack of memory (1021–1114); a read-only server (1290,
+   * 1836); missing rights (1044–1370), routines (1305) or databases (1049); and a table that was
+   * replaced (1412).
    */
   private static final Set<Integer> ENVIRONMENT_CODES =
       Set.of(1021, 1030, 1037, 1041, 1114, 1290, 1836, 1044, 1142, 1143, 1370, 1305, 1049, 1412);
 
+  private static final String QUERY_CANCELLED = "57014";
+  private static final String MARIADB_INTERRUPTED = "70100";
   private static final int LOCK_WAIT_TIMEOUT = 1205;
   private static final int LOCK_NOWAIT = 3572;
   private static final int QUERY_TIMEOUT = 3024;
@@ -71,7 +79,11 @@ final class SqlFailures {
                 || mariaDbCode(sql) == LOCK_NOWAIT);
   }
 
-  /** Whether another transaction was first. MySQL's driver gives a lock timeout the same state. */
+  /**
+   * Whether another transaction was first, so that a retry may succeed at once. That excludes a
+   * lock timeout, to which MySQL's driver gives the same state, and a failure for which the handler
+   * has asked to park the event.
+   */
   static boolean isLostRace(Throwable failure) {
     return any(failure, sql -> has(sql, RACE) && sql.getErrorCode() != LOCK_WAIT_TIMEOUT)
         && causes(failure).stream().noneMatch(ParkEventException.class::isInstance);
@@ -97,8 +109,8 @@ final class SqlFailures {
   }
 
   private static boolean isCancellation(SQLException failure) {
-    return "57014".equals(failure.getSQLState())
-        || ("70100".equals(failure.getSQLState())
+    return QUERY_CANCELLED.equals(failure.getSQLState())
+        || (MARIADB_INTERRUPTED.equals(failure.getSQLState())
             && INTERRUPTED_OR_TIMED_OUT.contains(failure.getErrorCode()))
         || mariaDbCode(failure) == QUERY_TIMEOUT
         // MySQL's driver gives these no state.

@@ -11,6 +11,10 @@ import java.util.stream.Stream;
  * Puts the configuration of the actor system together. Spring's environment comes first, then
  * {@code application.conf}, the starter's {@code defaults.conf} and the {@code reference.conf} of
  * each library.
+ *
+ * <p>{@code defaults.conf} has a section for each situation: {@code always}; {@code alone}, for a
+ * node that forms its own cluster; {@code patient}, the long timeouts of tests; and {@code memory}.
+ * The stores of tests put {@code alone} or {@code memory} before the application's settings.
  */
 final class ActorSystemConfig {
   /** An extension of Pekko Management that finds the other nodes, and starts by itself. */
@@ -25,16 +29,16 @@ final class ActorSystemConfig {
   static Config create(StoreType store, Config given, ClassLoader loader) {
     Config defaults = ConfigFactory.parseResources(ActorSystemConfig.class, "defaults.conf");
     Config reference = ConfigFactory.defaultReferenceUnresolved(loader);
-    Config chosen =
+    Config explicit =
         given
             .withFallback(ConfigFactory.defaultOverrides(loader))
             .withFallback(applicationConf(loader));
-    Config application = chosen.withFallback(defaults.getConfig("always"));
-    Config resolved = application.withFallback(reference).resolve();
+    Config withDefaults = explicit.withFallback(defaults.getConfig("always"));
+    Config resolved = withDefaults.withFallback(reference).resolve();
     return switch (store) {
       case CASSANDRA ->
           isAlone(resolved)
-              ? chosen
+              ? explicit
                   .withFallback(defaults.getConfig("alone"))
                   .withFallback(defaults.getConfig("always"))
                   .withFallback(reference)
@@ -42,15 +46,15 @@ final class ActorSystemConfig {
               : resolved;
       case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
       case TEST_CASSANDRA -> {
-        Config cassandra = TestStores.cassandra();
+        Config newTestKeyspace = TestStores.cassandra();
         Config patient =
-            application.withFallback(defaults.getConfig("patient")).withFallback(reference);
+            withDefaults.withFallback(defaults.getConfig("patient")).withFallback(reference);
         // The one Cassandra node of tests has no TLS, and may be too few for the schema settings.
         Config forOneNode =
             withoutBootstrap(patient.resolve())
                 .withoutPath("holdfast.cassandra.schema")
                 .withoutPath("datastax-java-driver.advanced.ssl-engine-factory");
-        yield cassandra
+        yield newTestKeyspace
             .withFallback(defaults.getConfig("alone"))
             .withFallback(forOneNode)
             .withFallback(ConfigFactory.defaultReference(loader));

@@ -42,7 +42,7 @@ public final class ActorStreams implements Streams {
   public ActorStreams(
       ActorSystem<?> system, String store, BiFunction<Object, String, List<?>> adapter) {
     this.reader = StreamReader.ofActors(system.classicSystem(), store, end, adapter);
-    end.await(system, () -> {});
+    end.await(system, () -> {}); // Does not block: it fails open reads when the system ends.
   }
 
   @Override
@@ -55,9 +55,15 @@ public final class ActorStreams implements Streams {
     return reader
         .storedRange(streamId)
         .thenApply(
-            range ->
-                new StreamReply.Info(
-                    range.toVersion(), range.fromVersion() - 1, false, StreamMetadata.none(), 0));
+            range -> {
+              long deletedTo = range.fromVersion() - 1;
+              return new StreamReply.Info(
+                  range.toVersion(),
+                  deletedTo,
+                  /* closed= */ false,
+                  StreamMetadata.none(),
+                  /* metadataRevision= */ 0);
+            });
   }
 
   @Override
@@ -107,7 +113,7 @@ public final class ActorStreams implements Streams {
 
   @Override
   public CompletionStage<Void> ready() {
-    return reader.find(FeedOffset.now()).thenAccept(offset -> {});
+    return reader.find(FeedOffset.now()).thenAccept(offset -> {}); // Shows that the feed answers.
   }
 
   @Override

@@ -28,7 +28,7 @@ public final class PartAnswers {
   public static Optional<Map<String, StreamReply.ToAppend>> result(
       List<Part> parts, Map<String, StreamReply.ToPrepare> answers) {
     Map<String, StreamReply.ToAppend> stored = new LinkedHashMap<>();
-    Map<String, StreamReply.ToAppend> partlyStored = new LinkedHashMap<>();
+    Map<String, StreamReply.ToAppend> storedAsConflicts = new LinkedHashMap<>();
     Map<String, StreamReply.ToAppend> refused = new LinkedHashMap<>();
     boolean allStored = true;
     boolean isAnyCertainlyMissing = false;
@@ -36,13 +36,14 @@ public final class PartAnswers {
       StreamReply.ToPrepare answer = requireNonNull(answers.get(part.streamId()));
       if (answer instanceof StreamReply.AlreadyAppended already) {
         stored.put(part.streamId(), already);
-        partlyStored.put(part.streamId(), partlyStored(part, already));
-      } else if (!part.events().isEmpty()) {
+        storedAsConflicts.put(part.streamId(), asConflict(part, already));
+        continue;
+      }
+      if (!part.events().isEmpty()) {
         allStored = false;
         isAnyCertainlyMissing |= !isTransient(answer);
       }
-      if (answer instanceof StreamReply.ToAppend refusal
-          && !(answer instanceof StreamReply.AlreadyAppended)) {
+      if (answer instanceof StreamReply.ToAppend refusal) { // A part that fits answers Prepared.
         refused.put(part.streamId(), refusal);
       }
     }
@@ -54,9 +55,9 @@ public final class PartAnswers {
     if (allStored && !stored.isEmpty()) {
       return Optional.of(stored);
     } else if (!refused.isEmpty()) {
-      return Optional.of(mostCertain(refused));
+      return Optional.of(mostFinal(refused));
     }
-    return stored.isEmpty() ? Optional.empty() : Optional.of(partlyStored);
+    return stored.isEmpty() ? Optional.empty() : Optional.of(storedAsConflicts);
   }
 
   /** Whether the answer says nothing about the events that the stream has. */
@@ -66,7 +67,7 @@ public final class PartAnswers {
         || answer instanceof StreamReply.Unknown;
   }
 
-  private static StreamReply.ToAppend partlyStored(Part part, StreamReply.AlreadyAppended already) {
+  private static StreamReply.ToAppend asConflict(Part part, StreamReply.AlreadyAppended already) {
     long version = already.events().get(already.events().size() - 1).version();
     return new StreamReply.Conflict(
         part.expectedVersion(),
@@ -76,7 +77,7 @@ public final class PartAnswers {
   }
 
   /** Keeps only the refusals of the most final kind, so that the caller knows if a retry helps. */
-  private static Map<String, StreamReply.ToAppend> mostCertain(
+  private static Map<String, StreamReply.ToAppend> mostFinal(
       Map<String, StreamReply.ToAppend> refused) {
     for (Class<?> kind :
         List.of(

@@ -207,7 +207,7 @@ public record StreamLimits(
 
   private static Optional<String> checkTagBytes(List<EventData> events) {
     if (canShareWrite(nameBytes(events))) {
-      return Optional.empty();
+      return Optional.empty(); // Even with types and repeats, they are within the limit.
     }
     Set<String> different = new HashSet<>();
     events.forEach(event -> different.addAll(event.tags()));

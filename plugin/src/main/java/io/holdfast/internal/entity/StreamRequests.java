@@ -56,9 +56,10 @@ final class StreamRequests {
   /**
    * One attempt of a call.
    *
+   * @param events how many it appends
    * @param writes whether it alone can change the stream. A part of a transaction cannot
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
-   * @param maxSilence see {@link Handoffs#regionFor}
+   * @param maxSilence how long its shard may answer no probe before it fails; null for no limit
    * @param late gets a reply that comes after the attempt was given up
    */
   record Write(
@@ -159,7 +160,7 @@ final class StreamRequests {
         });
   }
 
-  /** Sends a command to an actor that was reached on this route before. */
+  /** Asks an actor directly, without a ticket. It was reached on this route before. */
   <R extends StreamReply> CompletableFuture<R> tell(
       String streamId,
       Route route,
@@ -175,7 +176,7 @@ final class StreamRequests {
     return request.reply().thenApply(type::cast);
   }
 
-  /** Sends a command as an {@link Attempt}, and again whenever the stream returns it. */
+  /** Sends a command as an {@link Attempt}, and again whenever the stream offers a new ticket. */
   <R extends StreamReply> CompletableFuture<R> attempt(
       String streamId,
       Class<R> type,
@@ -191,18 +192,18 @@ final class StreamRequests {
         () ->
             write
                 .call()
-                .unlessEnded(() -> open(streamId, type, command, write, timeout))
+                .unlessEnded(() -> begin(streamId, type, command, write, timeout))
                 .orElseGet(() -> completedFuture(type.cast(Call.ENDED))));
   }
 
-  private <R extends StreamReply> CompletableFuture<R> open(
+  private <R extends StreamReply> CompletableFuture<R> begin(
       String streamId,
       Class<R> type,
       Function<ActorRef<R>, StreamCommand> command,
       Write write,
       Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    boolean mayReachEarlierRelease = failover.hasStrangers();
+    boolean mayReachEarlierRelease = failover.hasStrangers(); // Those may ignore tickets.
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
     BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
         (sent, stamp) -> {
@@ -217,6 +218,7 @@ final class StreamRequests {
     AttemptSender.Entry entry =
         attempts.open(streamId, earlier, write.ticket(), write.writes(), sendStamped);
     if (!entry.wasSent()) {
+      // It waits behind earlier attempts, so no ask has started a timer yet.
       clocks.onTimeout(request.reply(), timeout, () -> request.fail(new TimeoutException()));
     }
     if (write.writes()) {
@@ -238,6 +240,7 @@ final class StreamRequests {
             });
   }
 
+  /** The caller has its answer. An attempt that was sent goes on; any other is dropped. */
   private static void onCallEnd(Request request, AttemptSender.Entry entry) {
     entry.setOverdue();
     if (!entry.wasSent()) {
@@ -255,22 +258,22 @@ final class StreamRequests {
         StreamReply.ToAppend.class,
         replyTo ->
             new StreamCommand.AppendBatch(
-                List.of(), ExpectedVersion.any(), OptionalLong.of(0), replyTo),
+                List.of(), ExpectedVersion.any(), /* idsDrawnAt= */ OptionalLong.of(0), replyTo),
         new Write(
             new Call(),
             /* events= */ 0,
             /* writes= */ false,
             AttemptSender.Wanted.ANY,
-            ticket -> {}),
+            /* mayAct= */ ticket -> {}),
         timeout);
   }
 
   /** Ends a doubt in the background if there are many. Returns why there is no room now. */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
-    Optional<String> surplus = doubts.surplus(streamId);
-    if (surplus.isPresent() && endings.tryAcquire()) {
+    Optional<String> streamToEnd = doubts.surplus(streamId);
+    if (streamToEnd.isPresent() && endings.tryAcquire()) {
       var unused =
-          endDoubt(surplus.get(), timeout).whenComplete((reply, failure) -> endings.release());
+          endDoubt(streamToEnd.get(), timeout).whenComplete((reply, failure) -> endings.release());
     }
     return doubts.refusal(streamId);
   }
@@ -292,6 +295,7 @@ final class StreamRequests {
     }
   }
 
+  /** Waits while the node joins its cluster. Then it sends, or answers "unavailable". */
   private <R> CompletableFuture<R> whenReachable(
       Class<R> type, Supplier<CompletableFuture<R>> send) {
     return access.isOpen()

@@ -111,7 +111,7 @@ final class UpcastCondition {
                 return completedFuture(Optional.of(restated(conflict)));
               }
               long first = Math.max(checkedTo + 1, KeptEvents.firstVersion(info));
-              return search(first, last, /* count= */ 1, conflict.actualVersion())
+              return search(first, last, /* onlyLast= */ true, conflict.actualVersion())
                   .thenApply(
                       refusal -> {
                         checkedTo = last;
@@ -122,11 +122,11 @@ final class UpcastCondition {
 
   /** Reads backwards. The reported event mostly matches, so the first read asks only for that. */
   private CompletionStage<Optional<EventStoreException>> search(
-      long first, long last, int count, long version) {
+      long first, long last, boolean onlyLast, long streamVersion) {
     if (last < first) {
       return completedFuture(Optional.empty());
     }
-    long from = count == 1 ? last : first;
+    long from = onlyLast ? last : first;
     Range range =
         new Range(
             from,
@@ -137,19 +137,17 @@ final class UpcastCondition {
             SizeBound.NONE);
     return streams
         .stored()
-        .readPage(streamId, range, count, PAGE_BYTES)
+        .readPage(streamId, range, onlyLast ? 1 : PAGE_EVENTS, PAGE_BYTES)
         .thenCompose(
-            page ->
-                firstMatch(page.events())
-                    .thenCompose(
-                        match ->
-                            match.isPresent()
-                                ? completedFuture(Optional.of(conflict(match.get(), version)))
-                                : search(
-                                    first,
-                                    page.continueFrom().orElse(from - 1),
-                                    PAGE_EVENTS,
-                                    version)));
+            page -> {
+              long next = page.continueFrom().orElse(from - 1);
+              return firstMatch(page.events())
+                  .thenCompose(
+                      match ->
+                          match.isPresent()
+                              ? completedFuture(Optional.of(conflict(match.get(), streamVersion)))
+                              : search(first, next, /* onlyLast= */ false, streamVersion));
+            });
   }
 
   private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {
@@ -167,7 +165,7 @@ final class UpcastCondition {
     } else if (types.isDeclared(data)) {
       // Its upcaster declares a wanted type, so it also matches if it is erased or unreadable.
       return types.includes(decoder, streamId, event);
-    } else if (!types.decode(decoder, streamId, event, null).isEmpty()) {
+    } else if (!types.decode(decoder, streamId, event, /* offset= */ null).isEmpty()) {
       return true; // An upcaster that declares nothing has produced a wanted type.
     } else if (decoder.decode(streamId, event, null).stream()
         .anyMatch(part -> part.payload() instanceof ErasedPayload)) {
@@ -184,12 +182,12 @@ final class UpcastCondition {
     return false;
   }
 
-  private EventStoreException conflict(VersionedEvent event, long version) {
+  private EventStoreException conflict(VersionedEvent event, long streamVersion) {
     EventData data = event.event().data();
     return new ConcurrencyException(
         streamId,
         condition,
-        version,
+        streamVersion,
         new Reason.Matches(event.version(), data.type(), data.id()).encode());
   }
 }

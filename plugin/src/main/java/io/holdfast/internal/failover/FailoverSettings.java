@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.apache.pekko.cluster.sharding.typed.HashCodeMessageExtractor;
 
 /**
- * The settings of an event store that fail-over needs.
+ * The settings of an event store that fail-over needs, and the names and paths of its actors.
  *
  * @param role of the members that host streams; empty if the store names none
  * @param passivateAfter zero for never
@@ -33,7 +33,7 @@ public record FailoverSettings(
     return new HashCodeMessageExtractor<>(numberOfShards).shardId(streamId);
   }
 
-  /** For each shard, an entity id that is no stream's. A probe is sent to it. */
+  /** For each shard, an entity id that is no stream's. {@link Handoffs} sends probes to it. */
   Map<String, String> probeIds() {
     Map<String, String> ids = new HashMap<>();
     // Random, because consecutive numbers miss most shards if their count is a multiple of 31.
@@ -50,7 +50,7 @@ public record FailoverSettings(
     return tryTimeout.dividedBy(10);
   }
 
-  /** Releases without tickets use another name. So they are no peers, and get no early retries. */
+  /** Peers meet under this name. Releases without tickets use another, so get no early retries. */
   String actorName() {
     return "holdfast-routes-" + URLEncoder.encode(entityType, UTF_8);
   }
@@ -67,6 +67,7 @@ public record FailoverSettings(
     return "holdfast-handoffs-" + URLEncoder.encode(entityType, UTF_8);
   }
 
+  /** The guardian is Cluster Sharding's top actor, from its setting {@code guardian-name}. */
   String pathOfRegion(String guardian) {
     return "/system/" + guardian + "/" + URLEncoder.encode(entityType, UTF_8);
   }

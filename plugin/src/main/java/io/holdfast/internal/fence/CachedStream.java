@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * pass them on through the futures that order them.
  */
 final class CachedStream {
-  /** How far the tenure and the content can be trusted. */
+  /** How far the tenure (this writer's epoch) and the content (numbers, properties) hold. */
   private enum Status {
     /** They must be read from storage. */
     UNKNOWN,
@@ -52,7 +52,7 @@ final class CachedStream {
   private Tenure tenure = Tenure.NONE;
   private StreamContent content = StreamContent.EMPTY;
 
-  /** From the last batch that this writer has read or written. */
+  /** Bounds the rows' sizes, for paging. From the last batch that this writer read or wrote. */
   private SizeBound sizes = SizeBound.NONE;
 
   /** The end at which the stream was last found while another writer had it. */
@@ -95,6 +95,7 @@ final class CachedStream {
   /** Storage shows that this writer still owns the stream, which it had forgotten. */
   CachedStream foundOwned(Tenure found, StreamContent stored) {
     ONE_OWNER.require(!isInDoubt(), "no read ends a doubt", this);
+    // The stream's row does not show that a deletion has left rows, so that memory stays.
     return know(found, isPurged() ? stored : stored.withPurgedTo(content.purgedTo()));
   }
 
@@ -147,7 +148,7 @@ final class CachedStream {
     return this;
   }
 
-  /** Records that the rows of all deleted events are removed. */
+  /** Records that the stream is <em>purged</em>: the rows of all deleted events are removed. */
   CachedStream purged() {
     content = content.withPurgedTo(content.deletedTo());
     return this;
@@ -215,7 +216,7 @@ final class CachedStream {
   /** Empty if the stream is not in doubt, or if an operation on it waits or runs. */
   synchronized Optional<Doubt> doubt() {
     return lastOperation.isDone() && isInDoubt()
-        ? Optional.of(new Doubt(persistenceId, lastOperation))
+        ? Optional.of(new Doubt(persistenceId, lastOperation)) // tells it from a later doubt
         : Optional.empty();
   }
 
@@ -242,8 +243,8 @@ final class CachedStream {
   }
 
   /**
-   * Whether the latest takeover has found just that state. The content alone does not tell: an
-   * owner in between may have given answers without changing the stream.
+   * Whether the latest takeover directly follows {@code before}, with the same content. The content
+   * alone does not tell: an owner in between may have given answers without changing the stream.
    */
   boolean continues(RecoveredStream before) {
     return replacedEpoch == before.epoch() && recovered().hasContentOf(before);

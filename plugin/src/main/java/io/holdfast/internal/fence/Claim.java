@@ -37,16 +37,17 @@ import java.util.concurrent.CompletionStage;
  *       fails if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few
  *       replicas and was never acknowledged; step 5 clears it with everything else that follows the
  *       head. If the batch is a part of a transaction, the transaction is aborted unless it is
- *       decided; the part of an aborted transaction is cleared as well. The {@link LogProof} starts
- *       from the tail. The {@link CommitLog} remembers its result from before step 4 on, whatever
- *       the outcome of step 4 is.
+ *       decided; the part of an aborted transaction is cleared as well. Then the {@link LogProof}
+ *       finds the log rows that have the stream so far, and the <em>unproved</em> batches, which
+ *       may be in no log. The feed must take those rows before this writer's next one, so they are
+ *       noted as dependencies before step 4, whatever its outcome is.
  *   <li>Store the new owner, epoch and head, if the stream's row is unchanged and the revocation is
  *       not old; otherwise begin again. The whole row must be unchanged: events that the previous
  *       owner has deleted since the row was read are not in the tail, and only the row says up to
  *       which number they went. A transaction that has checked the stream meanwhile is in the row
  *       as well, and must be decided first.
  *   <li>Clear the writes that the previous owner may still have on the wire, complete a deletion
- *       that it recorded and did not complete, and adopt the batches that may be in no log.
+ *       that it recorded and did not complete, and adopt the unproved batches.
  * </ol>
  *
  * <p>The stream is in doubt from before step 4 until after step 5. A claim that stops in between is
@@ -66,17 +67,17 @@ final class Claim {
   private final ColdStreams cold;
   private final Bidding bidding;
   private final LogProof proof;
-  private final LogSearch logs;
+  private final LogSearch logSearch;
   private final LostBatches losses;
-  private final CommitLog log;
-  private final boolean logging;
+  private final CommitLog ownLog;
+  private final boolean hasFeed;
   private final WriterListener listener;
 
   Claim(
       FenceStorage<?> storage,
       UUID writer,
       Clocks clocks,
-      CommitLog log,
+      CommitLog ownLog,
       ColdStreams cold,
       Bidding bidding,
       WriterSettings settings,
@@ -89,10 +90,10 @@ final class Claim {
     this.cold = cold;
     this.bidding = bidding;
     this.proof = new LogProof(storage);
-    this.logs = new LogSearch(storage);
+    this.logSearch = new LogSearch(storage);
     this.losses = new LostBatches(storage);
-    this.log = log;
-    this.logging = settings.maxOpenLogRows() > 0;
+    this.ownLog = ownLog;
+    this.hasFeed = settings.maxOpenLogRows() > 0;
     this.listener = listener;
   }
 
@@ -107,7 +108,7 @@ final class Claim {
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
         mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
     return sealedEnd
-        .thenCompose(end -> end.isPresent() ? bid(stream, end.get()) : attempt(stream, previous, 1))
+        .thenCompose(end -> end.isPresent() ? bid(stream, end.get()) : contest(stream, previous, 1))
         .whenComplete(
             (claimed, failure) ->
                 listener.claimed(
@@ -119,7 +120,7 @@ final class Claim {
     StreamOwnership previous = end.row();
     long epoch = epochs.next(previous.epoch());
     stream.beginTakeover(previous, epoch, end.head());
-    log.addDependencies(end.after());
+    ownLog.addDependencies(end.after());
     return bidding
         .bid(stream, new Bid(new Owner(writer, epoch), previous.epoch(), end.head()), previous)
         .thenCompose(
@@ -128,10 +129,11 @@ final class Claim {
                     ? completedFuture(
                         stream.endTakeover(
                             outcome.won().get(), StreamContent.of(previous, end.head())))
-                    : attempt(stream, outcome.row().orElseThrow(), 1));
+                    : contest(stream, outcome.row().orElseThrow(), 1));
   }
 
-  private CompletionStage<CachedStream> attempt(
+  /** Begins a full claim. The mark holds only until another conditional write sets an epoch. */
+  private CompletionStage<CachedStream> contest(
       CachedStream stream, StreamOwnership found, int attempt) {
     return storage
         .contest(stream.persistenceId, found.claimedEpoch())
@@ -140,11 +142,11 @@ final class Claim {
         .thenCompose(
             row ->
                 row.claimedEpoch() == found.claimedEpoch()
-                    ? attemptFrom(stream, row, attempt)
+                    ? revokeAndTake(stream, row, attempt)
                     : retry(stream, attempt));
   }
 
-  private CompletionStage<CachedStream> attemptFrom(
+  private CompletionStage<CachedStream> revokeAndTake(
       CachedStream stream, StreamOwnership previous, int attempt) {
     String persistenceId = stream.persistenceId;
     Moment began = clocks.now();
@@ -180,15 +182,16 @@ final class Claim {
 
   /** Step 2. An owner that has won by a bid had nothing to clear. */
   private CompletionStage<Void> repeatClearing(String persistenceId, StreamOwnership previous) {
-    return previous.isClaimed()
-        ? storage
-            .epochAfter(persistenceId, previous.head())
-            .thenCompose(
-                epoch ->
-                    epoch == previous.epoch()
-                        ? completedFuture(null)
-                        : storage.clearAfter(persistenceId, previous.head(), previous.epoch() - 1))
-        : completedFuture(null);
+    if (!previous.isClaimed()) {
+      return completedFuture(null);
+    }
+    return storage
+        .epochAfter(persistenceId, previous.head())
+        .thenCompose(
+            epochOfNextRow ->
+                epochOfNextRow == previous.epoch()
+                    ? completedFuture(null)
+                    : storage.clearAfter(persistenceId, previous.head(), previous.epoch() - 1));
   }
 
   /** Step 3. */
@@ -199,9 +202,10 @@ final class Claim {
   }
 
   private CompletionStage<End> endOf(String persistenceId, StreamOwnership previous, Tail tail) {
-    long known = previous.settledTo();
+    long settled = previous.settledTo();
+    long headWithoutTail = Math.max(settled, tail.batchFirstSequenceNr() - 1);
     CompletionStage<Optional<StoredBatch>> whole =
-        tail.sequenceNr() <= known
+        tail.sequenceNr() <= settled
             ? completedFuture(Optional.empty())
             : storage.readWholeTail(persistenceId, tail, previous.deletedTo());
     return whole
@@ -215,8 +219,7 @@ final class Claim {
             batch ->
                 batch.isPresent()
                     ? completedFuture(new End(tail.sequenceNr(), batch))
-                    : endAt(
-                        persistenceId, previous, Math.max(known, tail.batchFirstSequenceNr() - 1)));
+                    : endAt(persistenceId, previous, headWithoutTail));
   }
 
   private static <T> CompletionStage<T> refuse(LogEntry lost) {
@@ -225,7 +228,7 @@ final class Claim {
 
   /**
    * Decides the transaction of which the last batch is a part. Nobody may guess the decision: the
-   * other streams go by what is stored. Empty if the batch is not history.
+   * other streams go by what is stored. Returns the batch, or nothing after an abort.
    */
   private CompletionStage<Optional<StoredBatch>> decided(Optional<StoredBatch> batch) {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
@@ -237,13 +240,13 @@ final class Claim {
   }
 
   private CompletionStage<End> endAt(String persistenceId, StreamOwnership previous, long head) {
-    return logging && head > previous.deletedTo()
+    return hasFeed && head > previous.deletedTo()
         ? storage.readBatch(persistenceId, head).thenApply(batch -> new End(head, batch))
         : completedFuture(new End(head, Optional.empty()));
   }
 
   private CompletionStage<LogProof.Result> prove(StreamOwnership previous, End end) {
-    return logging && end.head() > 0
+    return hasFeed && end.head() > 0
         ? proof
             .search(
                 new PreviousOwner(previous.owner(), previous.deletedTo(), previous.head()),
@@ -252,13 +255,14 @@ final class Claim {
         : completedFuture(LogProof.Result.NOTHING);
   }
 
-  /** Fails if the log shows a batch after the end, of which Cassandra has lost all rows. */
+  /** Fails if the previous owner has logged a batch after the end, and all its rows are lost. */
   private CompletionStage<LogProof.Result> requireNoLostSuccessor(
       StreamOwnership previous, End end, LogProof.Result proved) {
     if (proved.last().isEmpty() || end.head() == previous.head()) {
       return completedFuture(proved);
     }
-    return logs.findSuccessor(end.last().orElseThrow().writer(), proved.last().get())
+    return logSearch
+        .findSuccessor(end.last().orElseThrow().writer(), proved.last().get())
         .thenCompose(
             next ->
                 next.isEmpty()
@@ -278,26 +282,27 @@ final class Claim {
     String persistenceId = stream.persistenceId;
     long epoch = epochs.next(previous.epoch());
     stream.beginTakeover(previous, epoch, head);
-    log.addDependencies(proved.after());
+    ownLog.addDependencies(proved.after());
+    // If this writer dies before it adopts, others notice that only if it is on the list.
     CompletionStage<?> listed =
-        proved.unproved().isEmpty() ? completedFuture(null) : log.register();
+        proved.unproved().isEmpty() ? completedFuture(null) : ownLog.register();
     return listed
         .thenCompose(
             done ->
                 storage.takeOwnership(
                     persistenceId, previous.takenBy(writer, epoch, head), previous))
-        // The next attempt assumes nothing about this one.
+        // The row may have been stored and replaced since. The next attempt assumes nothing.
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof StreamTakenException
                     ? completedFuture(false)
                     : CompletableFuture.failedFuture(failure))
         .thenCompose(
-            taken -> taken ? clear(stream, previous, epoch, head, proved) : retry(stream, attempt));
+            won -> won ? finish(stream, previous, epoch, head, proved) : retry(stream, attempt));
   }
 
-  /** Step 5. */
-  private CompletionStage<CachedStream> clear(
+  /** Step 5. It clears all epochs before the new one, whose rows must stay. */
+  private CompletionStage<CachedStream> finish(
       CachedStream stream,
       StreamOwnership previous,
       long epoch,
@@ -306,7 +311,7 @@ final class Claim {
     return storage
         .clearAfter(stream.persistenceId, head, epoch - 1)
         .thenCompose(cleared -> endDeletion(stream.persistenceId, previous, epoch))
-        .thenCompose(purged -> log.adopt(proved.unproved()))
+        .thenCompose(purged -> ownLog.adopt(proved.unproved()))
         .thenApply(
             adopted -> stream.endTakeover(Tenure.byClaim(epoch), StreamContent.of(previous, head)));
   }
@@ -336,6 +341,6 @@ final class Claim {
     }
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(current -> attempt(stream, current.orElseThrow(), attempt + 1));
+        .thenCompose(current -> contest(stream, current.orElseThrow(), attempt + 1));
   }
 }

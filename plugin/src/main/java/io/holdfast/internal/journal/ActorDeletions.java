@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * such as "up to event 40, at noon" ({@link KeptDeletions}). The mark hides the events from the
  * actor. Later they are <em>erased</em>: their rows go, and then the mark.
  *
+ * @param own remembers this node's streams that have marks, for their later erasure
  * @param temporaryWriters creates writers that nobody else uses
  */
 public record ActorDeletions(
@@ -32,7 +33,7 @@ public record ActorDeletions(
     Clocks clocks,
     OwnDeletions own,
     Supplier<Writer<EventRow>> temporaryWriters) {
-  private static final long ERASE_NOTHING = 0;
+  private static final long ERASE_NOTHING = 0; // A Writer.Change removes rows up to this number.
 
   /** Deletes events, and erases them unless the feed keeps them. */
   public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
@@ -66,7 +67,7 @@ public record ActorDeletions(
 
   /**
    * Erases the events that were deleted by a time, in milliseconds since 1970. Their marks go last,
-   * so that an interrupted erasure is found again.
+   * so that an interrupted erasure is found again. A failure after the first step is "unknown".
    */
   public CompletionStage<Void> eraseDeleted(Writer<?> owner, String persistenceId, long millis) {
     return owner
@@ -107,17 +108,18 @@ public record ActorDeletions(
    */
   public CompletionStage<Void> takeOver(
       String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {
-    return storage
-        .shutdown()
-        .admit(
-            () -> {
-              Writer<EventRow> writer = temporaryWriters.get();
-              // After a failed claim the writer is not retired, so that a sweep inspects its
-              // stream.
-              return StorageException.withoutEffect(writer.recover(persistenceId))
-                  .thenCompose(owned -> change.apply(writer))
-                  .whenComplete((changed, failure) -> writer.close())
-                  .thenCompose(changed -> StorageException.ofUnknownEffect(writer.end()));
-            });
+    // A shutdown waits for an admitted change, and refuses later ones.
+    return storage.shutdown().admit(() -> claimAndChange(persistenceId, change));
+  }
+
+  private CompletionStage<Void> claimAndChange(
+      String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {
+    Writer<EventRow> writer = temporaryWriters.get();
+    // After a failure, the writer only stops retrying. It is not retired, so that a sweep inspects
+    // its stream.
+    return StorageException.withoutEffect(writer.recover(persistenceId))
+        .thenCompose(owned -> change.apply(writer))
+        .whenComplete((changed, failure) -> writer.close())
+        .thenCompose(changed -> StorageException.ofUnknownEffect(writer.end()));
   }
 }

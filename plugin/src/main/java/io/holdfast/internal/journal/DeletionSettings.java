@@ -12,11 +12,12 @@ import java.util.Optional;
  *
  * @param keeps whether the feed keeps the events that actors delete
  * @param time how long it keeps them; empty if they never expire
+ * @param path the full path of the setting, for messages
  */
 public record DeletionSettings(boolean keeps, Optional<Duration> time, String path) {
   private static final String KEY = "feed.keep-deleted-events";
   private static final Duration LONGEST_INTERVAL = Duration.ofHours(6);
-  private static final int STEPS = 24;
+  private static final int STEPS = 24; // Fewer than the marks that KeptDeletions can hold.
 
   public static DeletionSettings of(Section store) {
     String value = store.text(KEY);
@@ -31,13 +32,13 @@ public record DeletionSettings(boolean keeps, Optional<Duration> time, String pa
     }
   }
 
-  /** The precision with which the times of deletions are stored. */
+  /** The precision with which the times of deletions are stored. "Forever" counts as a year. */
   Duration step() {
     return Collections.max(
         List.of(Maintenance.INTERVAL, time.orElse(Duration.ofDays(365)).dividedBy(STEPS)));
   }
 
-  /** The pause after which an owner erases expired events again. */
+  /** The pause after which an owner removes the rows of expired events again. */
   Duration interval() {
     return Collections.min(List.of(step(), LONGEST_INTERVAL));
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FailedWriteAdoption {
   private final Clocks clocks;
-  private final Function<Predicate<UUID>, Adoption> adoptions;
+  private final Function<Predicate<UUID>, Adoption> adoptionFromWriters;
   private final boolean hasFeed;
 
   @GuardedBy("this")
@@ -50,9 +50,9 @@ public final class FailedWriteAdoption {
 
   /** Without the feed, writers keep no logs, and nothing is adopted. */
   public FailedWriteAdoption(
-      Clocks clocks, Function<Predicate<UUID>, Adoption> adoptions, boolean hasFeed) {
+      Clocks clocks, Function<Predicate<UUID>, Adoption> adoptionFromWriters, boolean hasFeed) {
     this.clocks = clocks;
-    this.adoptions = adoptions;
+    this.adoptionFromWriters = adoptionFromWriters;
     this.hasFeed = hasFeed;
   }
 
@@ -67,21 +67,22 @@ public final class FailedWriteAdoption {
     Moment now = clocks.now();
     List<Doubt> due = new ArrayList<>();
     for (Doubt doubt : doubts) {
-      if (!adopted.contains(doubt)
-          && clocks
-              .remaining(SilentWriters.TIMEOUT, firstSeen.computeIfAbsent(doubt, one -> now))
-              .isZero()) {
+      if (adopted.contains(doubt)) {
+        continue;
+      }
+      Moment since = firstSeen.computeIfAbsent(doubt, unseen -> now);
+      if (clocks.remaining(SilentWriters.TIMEOUT, since).isZero()) {
         due.add(doubt);
       }
     }
     isAdopting = true;
     return adopt(writer, due.stream().map(Doubt::persistenceId).toList())
-        .whenComplete((done, failure) -> ended(due, failure));
+        .whenComplete((done, failure) -> afterAdoption(due, failure));
   }
 
-  private synchronized void ended(List<Doubt> due, @Nullable Throwable failure) {
+  private synchronized void afterAdoption(List<Doubt> due, @Nullable Throwable failure) {
     isAdopting = false;
-    due.forEach(firstSeen::remove);
+    due.forEach(firstSeen::remove); // After a failure, they wait for the whole timeout again.
     if (failure == null) {
       adopted.addAll(due);
     }
@@ -101,7 +102,7 @@ public final class FailedWriteAdoption {
     if (!hasFeed || persistenceIds.isEmpty()) {
       return completedFuture(null);
     }
-    Adoption adoption = adoptions.apply(writer.id()::equals);
+    Adoption adoption = adoptionFromWriters.apply(writer.id()::equals);
     return adoption.inspectDoubts(persistenceIds).thenCompose(done -> adoption.finish());
   }
 }

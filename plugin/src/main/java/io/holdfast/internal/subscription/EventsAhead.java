@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
  * The events that an instance has not handled yet, up to a maximum number. The status shows them as
  * its lag, and {@code awaitHandled} and {@code awaitCaughtUp} learn from them what to wait for.
  *
- * @param events those of each stream that has any, by stream id. The time is that of the last one
+ * @param events by stream id: the range of unhandled versions, with the time of the last one
  */
 public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
   private static final int MAX_EVENTS = 10_000;
@@ -50,15 +50,16 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
    */
   public boolean isPassed(String streamId, long version) {
     AwaitedEvents ahead = events.get(streamId);
-    return ahead == null ? !lag.atLeast() : ahead.fromVersion() > version;
+    boolean areAllCounted = !lag.atLeast();
+    return ahead == null ? areAllCounted : ahead.fromVersion() > version;
   }
 
   private static final class Counter {
     private final long nowMillis;
     private final Map<String, AwaitedEvents> streams = new HashMap<>();
-    private int events;
+    private int count;
     private boolean isUnreadable;
-    private Duration time = Duration.ZERO;
+    private Duration firstAge = Duration.ZERO;
 
     Counter(long nowMillis) {
       this.nowMillis = nowMillis;
@@ -76,19 +77,20 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
           event.streamId(),
           new AwaitedEvents(event.streamId(), event.version(), event.version(), at),
           AwaitedEvents::to);
-      if (events == 0) {
-        time = Duration.ofMillis(Math.max(0, nowMillis - at));
+      if (count == 0) {
+        firstAge = Duration.ofMillis(Math.max(0, nowMillis - at));
       }
-      return ++events < MAX_EVENTS;
+      return ++count < MAX_EVENTS;
     }
 
     void addUnreadable() {
-      events++;
+      count++;
       isUnreadable = true;
     }
 
     EventsAhead result() {
-      return new EventsAhead(streams, new Lag(events, isUnreadable || events == MAX_EVENTS, time));
+      Lag counted = new Lag(count, isUnreadable || count == MAX_EVENTS, firstAge);
+      return new EventsAhead(streams, counted);
     }
   }
 }

@@ -45,12 +45,17 @@ public final class LogSearch {
   /**
    * An entry and its place.
    *
-   * @param page the rows that were read from the entry's page on, until its outcome was known
+   * @param page all rows of the entry's page, and of later pages up to that with its outcome
    */
   public record Found(
       LogEntry entry, long position, int index, Outcome outcome, List<LogRow> page) {
     public boolean isAcknowledged() {
       return outcome == Outcome.ACKNOWLEDGED;
+    }
+
+    private Found decidedBy(LogRow row) {
+      boolean isVoid = row.voided().getOrDefault(position, Set.of()).contains(index);
+      return new Found(entry, position, index, isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED, page);
     }
 
     private Found with(List<LogRow> more) {
@@ -62,7 +67,7 @@ public final class LogSearch {
   /**
    * One search.
    *
-   * @param issuedAt the log position of the wanted batch; the highest number if it is unknown
+   * @param issuedAt the log position of the wanted batch; {@code Long.MAX_VALUE} if unknown
    */
   private record Query(UUID writer, long from, long to, long issuedAt, Predicate<LogEntry> wanted) {
     int pageRows(long position) {
@@ -71,7 +76,7 @@ public final class LogSearch {
           : (int) Math.min(MAX_ROWS, Math.max(1, (position - from) / 2));
     }
 
-    /** Once a row says that the batch needs the log no more, no entry of it follows. */
+    /** A log is deletable beyond {@code issuedAt} only when no entry of the batch can follow. */
     boolean endsWith(LogRow last, @Nullable Found found) {
       if (last.position() + 1 >= to) {
         return true;
@@ -91,12 +96,11 @@ public final class LogSearch {
 
   public CompletionStage<Optional<Found>> find(StoredBatch batch) {
     long from = batch.logPosition();
-    return from == StoredBatch.UNLOGGED
-        ? completedFuture(Optional.empty())
-        : find(
-            new Query(batch.writer(), from, from + MAX_ROWS, from, batch.entry()::isSame),
-            from,
-            null);
+    if (from == StoredBatch.UNLOGGED) {
+      return completedFuture(Optional.empty());
+    }
+    Query query = new Query(batch.writer(), from, from + MAX_ROWS, from, batch.entry()::isSame);
+    return readOn(query, from, /* soFar= */ null);
   }
 
   /**
@@ -105,10 +109,11 @@ public final class LogSearch {
    */
   public CompletionStage<Optional<Found>> find(
       UUID writer, long from, long to, Predicate<LogEntry> wanted) {
-    return find(new Query(writer, from, to, Long.MAX_VALUE, wanted), from, null);
+    return readOn(new Query(writer, from, to, Long.MAX_VALUE, wanted), from, /* soFar= */ null);
   }
 
-  private CompletionStage<Optional<Found>> find(Query query, long position, @Nullable Found soFar) {
+  private CompletionStage<Optional<Found>> readOn(
+      Query query, long position, @Nullable Found soFar) {
     return storage
         .readLog(query.writer(), position, query.pageRows(position))
         .thenCompose(
@@ -116,7 +121,7 @@ public final class LogSearch {
               Found found = scan(rows, query.wanted(), soFar);
               return rows.isEmpty() || query.endsWith(rows.get(rows.size() - 1), found)
                   ? completedFuture(Optional.ofNullable(found))
-                  : find(query, position + rows.size(), found);
+                  : readOn(query, position + rows.size(), found);
             });
   }
 
@@ -162,16 +167,8 @@ public final class LogSearch {
     Found found = soFar != null && soFar.outcome() == Outcome.OPEN ? soFar.with(rows) : soFar;
     for (LogRow row : rows) {
       if (found != null && found.outcome() == Outcome.OPEN && row.settledTo() > found.position()) {
-        boolean isVoid =
-            row.voided().getOrDefault(found.position(), Set.of()).contains(found.index());
-        found =
-            new Found(
-                found.entry(),
-                found.position(),
-                found.index(),
-                isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED,
-                found.page());
-        if (!isVoid) {
+        found = found.decidedBy(row);
+        if (found.isAcknowledged()) {
           return found;
         }
       }
@@ -187,8 +184,8 @@ public final class LogSearch {
 
   /**
    * Whether the batch was acknowledged in rows that are {@linkplain LogDeletion deleted}. Ask after
-   * {@link #find}: a missing row is known to be deleted only after it was missed, and a failed
-   * batch is recorded before its row is deleted.
+   * {@link #find}, because rows may be deleted during that search. A failed batch is recorded as
+   * unlogged before its row is deleted, so any other one was acknowledged.
    *
    * @param batch no part of an aborted transaction
    */

@@ -19,7 +19,7 @@ final class Pending {
   final List<LogEntry> entries;
   final int bytes;
   final CompletableFuture<Void> answer = new CompletableFuture<>();
-  @Nullable BatchCopy copy;
+  @Nullable BatchCopy copy; // Its events, if they are also stored in the order of the log.
   @Nullable OpenRow row;
 
   /** Whether the entry was logged early, and its event's row is not stored yet. */
@@ -33,7 +33,7 @@ final class Pending {
     this.bytes = entries.stream().mapToInt(LogEntry::sizeInBytes).sum();
   }
 
-  /** True, only once, when the fence is passed and the log is stored up to the batch's row. */
+  /** True, only once, when the fence is passed and the row "stands": none up to it is missing. */
   boolean acknowledge() {
     if (decided || !fencePassed || row == null || !row.stands) {
       return false;
@@ -55,8 +55,9 @@ final class Pending {
     copy = null;
     if (row != null) {
       row.undecided--;
+      // The row of an adoption, or one that replaces a refused row, has no entry to void.
       if (!row.row.entries().isEmpty()) {
-        row.voided.add(row.waiting.indexOf(this));
+        row.voided.add(row.waiting.indexOf(this)); // The entries have the same order.
       }
     }
     return true;

@@ -13,7 +13,8 @@ import java.util.UUID;
  *     if it never did
  * @param end set once the writer is retired: the first position of its log that readers do not
  *     need. Only a log that others have ended may have rows from there on
- * @param idleAt the end of the log, if the writer has reported that the log rests there; else 0
+ * @param idleAt the end of the log, if the writer has reported that it is idle there; else 0
+ * @param closing whether other nodes can close the log, or have done so
  * @param isTrimmed whether the log has ended, and has no more rows that can be deleted
  */
 public record RegisteredWriter(
@@ -39,7 +40,7 @@ public record RegisteredWriter(
     return idleAt == position;
   }
 
-  /** Whether the entry has an end, and needs no sweep. */
+  /** Whether the log has ended for good. A {@code CLOSED} one still awaits its last sweep. */
   public boolean isFinished() {
     return end.isPresent() && closing != Closing.CLOSED;
   }

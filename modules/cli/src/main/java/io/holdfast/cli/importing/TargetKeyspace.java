@@ -17,7 +17,7 @@ record TargetKeyspace(String name, boolean isSetUp) {
    */
   static TargetKeyspace inspect(ConnectionOptions connection) {
     try (ToolSession session = ToolSession.connect(connection.config(), connection.store())) {
-      session.requireFitForStore();
+      session.requireFitForStore(); // Checks the server and the driver's settings, as a node does.
       String name = session.keyspace();
       Map<String, Set<String>> tables = session.columns(name);
       if (tables.values().stream()

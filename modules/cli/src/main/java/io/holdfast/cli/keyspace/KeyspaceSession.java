@@ -79,21 +79,21 @@ record KeyspaceSession(
 
   private static KeyspaceSession prepare(
       CqlSession session, Config config, CassandraSettings given) {
-    // Explains an unknown data centre, in which no request would find a node.
+    // Goes first to name an unknown data centre. A request would only fail to find a node.
     new DriverCheck(session, given).run();
     SetupRequests requests = new SetupRequests(session, given);
     Map<String, String> stored =
         new StoredSettings(requests, given).read().toCompletableFuture().join();
     Config agreed = agreeing(config, given.store(), stored);
     CassandraSettings settings = CassandraSettings.of(agreed, given.store());
-    new StoredSettings(requests, settings)
-        .checkFound(stored, new DriverCheck(session, settings).run());
-    return new KeyspaceSession(
-        session,
-        agreed,
-        settings,
-        stored,
-        Statements.prepare(session, settings, Schema.TABLES, true).toCompletableFuture().join());
+    StoredSettings comparison = new StoredSettings(requests, settings);
+    Optional<String> quorumDatacenter = new DriverCheck(session, settings).run();
+    comparison.checkFound(stored, quorumDatacenter);
+    Statements statements =
+        Statements.prepare(session, settings, Schema.TABLES, /* scans= */ true)
+            .toCompletableFuture()
+            .join();
+    return new KeyspaceSession(session, agreed, settings, stored, statements);
   }
 
   /** The configuration, with the stored settings in the place of its own. */
@@ -104,6 +104,10 @@ record KeyspaceSession(
     return ConfigFactory.parseMap(agreed).atPath(store).withFallback(config);
   }
 
+  /**
+   * Turns a wrong keyspace or setting into an {@link IllegalArgumentException}, and any other
+   * failure into a {@link StorageException}.
+   */
   static RuntimeException explained(CassandraSettings settings, Throwable failure) {
     if (failure instanceof InvalidQueryException) {
       return new IllegalArgumentException(
@@ -121,14 +125,14 @@ record KeyspaceSession(
   }
 
   /**
-   * The rows that Cassandra nodes have in a table of their own. It asks each node that a node of
-   * the store can be connected to: those of its data centre, or with {@code consistency = quorum}
-   * those of all.
+   * Queries a table that differs on each Cassandra server, and returns the rows of all. It asks the
+   * servers that the application can be connected to: those of its data centre, or all of them with
+   * {@code consistency = quorum}.
    *
    * @throws DriverException if one of them does not answer
    */
   List<NodeQuery.Cells> askEachServer(String query) {
-    Optional<String> datacenter = new DriverCheck(session(), settings()).run();
+    Optional<String> quorumDatacenter = new DriverCheck(session(), settings()).run();
     String profile = settings().driverProfile();
     SimpleStatement select = SimpleStatement.newInstance(query).setExecutionProfileName(profile);
     Duration timeout =
@@ -143,7 +147,7 @@ record KeyspaceSession(
     List<Node> servers = new ArrayList<>(session().getMetadata().getNodes().values());
     servers.sort(Comparator.comparing(Node::getDistance));
     for (Node server : servers) {
-      if (datacenter.isEmpty() || datacenter.get().equals(server.getDatacenter())) {
+      if (quorumDatacenter.isEmpty() || quorumDatacenter.get().equals(server.getDatacenter())) {
         try {
           rows.addAll(
               NodeQuery.ask(session(), server, select, timeout).toCompletableFuture().join());

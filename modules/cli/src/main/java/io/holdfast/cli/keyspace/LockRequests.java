@@ -73,7 +73,7 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
         next.generation(),
         next.holder(),
         nullIfZero(next.minSchemaVersion()),
-        // WHERE
+        // WHERE node_id, writer_id
         STATE,
         STATE,
         // IF
@@ -83,6 +83,7 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
     return readLock().equals(next);
   }
 
+  /** Null stands for "no minimum", so that the condition also holds before the row exists. */
   private static @Nullable Integer nullIfZero(int minSchemaVersion) {
     return minSchemaVersion == 0 ? null : minSchemaVersion;
   }
@@ -122,12 +123,16 @@ record LockRequests(CassandraSettings settings, Function<SimpleStatement, List<R
     return run(new TableStatement(same)).get(0).getBoolean("[applied]");
   }
 
+  /**
+   * False if this command uses the local quorum of another data centre than the one that the nodes
+   * have recorded. Only nodes with local quorums record theirs.
+   */
   private boolean usesSameQuorumAsNodes() {
     String nodesDatacenter = readSettings().get(Schema.LOCAL_DATACENTER);
-    TableStatement own = new TableStatement("SELECT data_center FROM system.local");
+    TableStatement ownDatacenter = new TableStatement("SELECT data_center FROM system.local");
     return settings.consistency() == Consistency.QUORUM
         || nodesDatacenter == null
-        || nodesDatacenter.equals(run(own).get(0).getString(0));
+        || nodesDatacenter.equals(run(ownDatacenter).get(0).getString(0));
   }
 
   /** Puts a notice into the writer's inbox. Without that table, its fence reads fail anyway. */

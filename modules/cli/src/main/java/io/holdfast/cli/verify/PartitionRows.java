@@ -27,7 +27,7 @@ final class PartitionRows {
 
   private final Partitions partitions;
   private final BatchEnds ends;
-  private final List<Finding> strange = new ArrayList<>();
+  private final List<Finding> suspicions = new ArrayList<>();
   private final StoredEvent first;
   private @Nullable StoredEvent last;
   private long lastEpoch;
@@ -60,33 +60,47 @@ final class PartitionRows {
     if (previous != null && !follows) {
       suspect(gap(previous, previous.sequenceNr() + 1, row));
     }
-    String change = row.change();
+    String signOfChange = row.change();
     if (!row.isComplete()) {
       suspect(incomplete(row));
-    } else if (change != null) {
-      suspect(finding(FindingKind.CHANGED_EVENTS, row, change));
+    } else if (signOfChange != null) {
+      suspect(finding(FindingKind.CHANGED_EVENTS, row, signOfChange));
     }
-    if (row.epoch() > 0) {
-      // All rows of a batch belong in the partition of its first row.
-      if (row.writer() != null
-          && partitions.after(row.batchFirstSequenceNr() - 1) != row.partitionNr()) {
-        suspect(finding(FindingKind.MISPLACED_EVENTS, row, "in partition " + row.partitionNr()));
-      }
-      if (row.epoch() < lastEpoch) {
-        suspect(outOfOrder(row));
-      }
-      if (row.epoch() != lastEpoch) {
-        lastEpoch = row.epoch();
-        lastEpochBegins = row.sequenceNr();
-      }
+    if (hasHeader(row)) {
+      checkPartition(row);
+      trackEpoch(row);
     }
     trackBatch(previous, row, follows);
     last = row;
   }
 
+  private static boolean hasHeader(StoredEvent row) {
+    return row.epoch() > 0;
+  }
+
+  /** All rows of a batch belong in the partition of its first row. */
+  private void checkPartition(StoredEvent row) {
+    boolean isHeaderReadable = row.writer() != null;
+    long endOfPreviousBatch = row.batchFirstSequenceNr() - 1;
+    if (isHeaderReadable && partitions.after(endOfPreviousBatch) != row.partitionNr()) {
+      suspect(finding(FindingKind.MISPLACED_EVENTS, row, "in partition " + row.partitionNr()));
+    }
+  }
+
+  private void trackEpoch(StoredEvent row) {
+    if (row.epoch() < lastEpoch) {
+      suspect(outOfOrder(row));
+    }
+    if (row.epoch() != lastEpoch) {
+      lastEpoch = row.epoch();
+      lastEpochBegins = row.sequenceNr();
+    }
+  }
+
   /** Notes where the row's batch begins, and tells {@link #ends} if the row completes it. */
   private void trackBatch(@Nullable StoredEvent previous, StoredEvent row, boolean follows) {
     boolean sameBatch = previous != null && isSameBatch(previous, row);
+    // A row without a header names itself as the first of its batch, so the lowest one counts.
     lastBatchBegins =
         sameBatch
             ? Math.min(lastBatchBegins, row.batchFirstSequenceNr())
@@ -112,8 +126,8 @@ final class PartitionRows {
   }
 
   private void suspect(Finding finding) {
-    if (strange.size() < MAX_FINDINGS) {
-      strange.add(finding);
+    if (suspicions.size() < MAX_FINDINGS) {
+      suspicions.add(finding);
     }
   }
 
@@ -186,6 +200,6 @@ final class PartitionRows {
 
   /** The suspicions that the rows raise by themselves. */
   List<Finding> strange() {
-    return strange;
+    return suspicions;
   }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeptDeletions {
   private static final String FIELD = "kept";
   private static final int MAX_MARKS = 32;
+  private static final long ANY_TIME = Long.MAX_VALUE;
   private static final JsonMapper JSON = new JsonMapper();
 
   /** The events up to a sequence number were deleted at this time, or earlier. */
@@ -44,7 +45,7 @@ public final class KeptDeletions {
     this.otherProperties = properties;
   }
 
-  /** Properties that are no JSON object have no deletions. The event store reports them. */
+  /** Finds no deletions in malformed properties; reporting those is left to the event store. */
   public static KeptDeletions in(@Nullable String properties) {
     try {
       return new KeptDeletions(
@@ -58,9 +59,7 @@ public final class KeptDeletions {
 
   /** The sequence number up to which events are deleted for everybody but the feed. */
   public static long deletedTo(long erasedTo, @Nullable String properties) {
-    return properties == null
-        ? erasedTo
-        : Math.max(erasedTo, in(properties).madeBy(Long.MAX_VALUE));
+    return properties == null ? erasedTo : Math.max(erasedTo, in(properties).madeBy(ANY_TIME));
   }
 
   /**
@@ -82,7 +81,7 @@ public final class KeptDeletions {
         stream.sizes());
   }
 
-  /** Whether the event store has stored properties. */
+  /** Whether the event store has stored properties: any text that is not just the marks. */
   public static boolean hasOtherProperties(@Nullable String properties) {
     KeptDeletions kept = in(properties);
     return properties != null
@@ -104,8 +103,8 @@ public final class KeptDeletions {
   }
 
   /**
-   * The properties after a deletion beyond all earlier ones. If the new mark replaces the last one,
-   * the events of that one are only erased later.
+   * The properties after a deletion beyond all earlier ones. To limit the marks, the new one may
+   * replace the last one. That can delay an erasure, but never makes it early.
    *
    * @param step deletions within one such period share a mark
    */
@@ -113,16 +112,15 @@ public final class KeptDeletions {
     List<Mark> next = new ArrayList<>(marks);
     Mark last = next.isEmpty() ? null : next.get(next.size() - 1);
     long time = last == null ? millis : Math.max(millis, last.millis());
-    if (last != null
-        && (next.size() >= MAX_MARKS
-            || last.millis() / step.toMillis() == time / step.toMillis())) {
+    boolean isSameStep = last != null && last.millis() / step.toMillis() == time / step.toMillis();
+    if (last != null && (isSameStep || next.size() >= MAX_MARKS)) {
       next.remove(last);
     }
     next.add(new Mark(sequenceNr, time));
     return json(next);
   }
 
-  /** The properties without the deletions whose events are erased; empty if there are none. */
+  /** The properties without the marks of erased events; empty if that changes nothing. */
   public Optional<String> without(long erasedTo) {
     List<Mark> left = marks.stream().filter(mark -> mark.sequenceNr() > erasedTo).toList();
     return left.size() == marks.size() ? Optional.empty() : Optional.of(json(left));

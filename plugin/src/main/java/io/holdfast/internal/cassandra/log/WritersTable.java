@@ -133,7 +133,7 @@ public final class WritersTable {
    * @param address the address of this actor system, for people
    * @param schemaVersion the latest one that this build supports
    * @param proposes whether rows may have only candidates. Nodes of schema version 2 cannot read
-   *     such a row. Without them, each writer enters itself
+   *     such a row. If false, each writer enters itself
    */
   public WritersTable(
       Requests requests,
@@ -148,6 +148,10 @@ public final class WritersTable {
     this.schemaVersion = schemaVersion;
   }
 
+  private static long bucketOf(long number) {
+    return number / BUCKET_SIZE;
+  }
+
   private static TableStatement change(String assignments) {
     return DEFINITION.statement(
         "UPDATE %s.writers USING TIMESTAMP ? SET "
@@ -159,25 +163,15 @@ public final class WritersTable {
     if (!proposes) {
       return completedFuture(null);
     }
-    return send(
-            "register writer " + writer,
-            PROPOSE,
-            writer,
-            now,
-            address,
-            schemaVersion,
-            number / BUCKET_SIZE,
-            number)
+    String operation = "register writer " + writer;
+    return send(operation, PROPOSE, writer, now, address, schemaVersion, bucketOf(number), number)
         .thenApply(stored -> null);
   }
 
   /** The candidates that wait for a number; an empty optional if a writer has it already. */
   public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
-    return send(
-            "read the candidates for number " + number,
-            SELECT_CANDIDATES,
-            number / BUCKET_SIZE,
-            number)
+    String operation = "read the candidates for number " + number;
+    return send(operation, SELECT_CANDIDATES, bucketOf(number), number)
         .thenApply(
             page -> {
               Row row = page.one();
@@ -201,13 +195,13 @@ public final class WritersTable {
     return candidates;
   }
 
-  /** Leaves out the candidates whose numbers would be in the next partition. */
+  /** Returns false if a number is taken. Leaves out candidates beyond the first partition. */
   public CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first) {
-    long bucket = first / BUCKET_SIZE;
+    long bucket = bucketOf(first);
     List<BoundStatement> entries = new ArrayList<>();
     for (Candidate next : candidates) {
       long number = first + entries.size();
-      if (number / BUCKET_SIZE == bucket) {
+      if (bucketOf(number) == bucket) {
         entries.add(
             statements
                 .get(INSERT)
@@ -233,16 +227,10 @@ public final class WritersTable {
         .thenApply(AsyncResultSet::wasApplied);
   }
 
+  /** Returns the writer that has the number afterwards: this one, or one that came first. */
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
-    return send(
-            "register writer " + writer,
-            INSERT,
-            writer,
-            address,
-            now,
-            schemaVersion,
-            number / BUCKET_SIZE,
-            number)
+    String operation = "register writer " + writer;
+    return send(operation, INSERT, writer, address, now, schemaVersion, bucketOf(number), number)
         .thenApply(
             result ->
                 result.wasApplied()
@@ -256,15 +244,11 @@ public final class WritersTable {
     return found.getColumnDefinitions().contains("writer_id") ? found.getUuid("writer_id") : null;
   }
 
+  /** Like the three changes below, it returns whether the writer's entry exists. */
   public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
+    Predicate<RegisteredWriter> hasNoEnd = entry -> entry.end().isEmpty();
     return update(
-        "write the heartbeat of",
-        writer,
-        number,
-        entry -> entry.end().isEmpty(),
-        UPDATE_HEARTBEAT,
-        now,
-        idleAt);
+        "write the heartbeat of", writer, number, hasNoEnd, UPDATE_HEARTBEAT, now, idleAt);
   }
 
   /** Ends a log. It is {@code closed} if others end it while the writer may still be alive. */
@@ -276,12 +260,9 @@ public final class WritersTable {
 
   /** Records the last sweep for a closed log. Does nothing for other logs. */
   public CompletionStage<Boolean> recordSwept(RegisteredWriter writer) {
+    Predicate<RegisteredWriter> awaitsSweep = entry -> entry.closing() == Closing.CLOSED;
     return update(
-        "record the last sweep for",
-        writer.id(),
-        writer.number(),
-        entry -> entry.closing() == Closing.CLOSED,
-        UPDATE_SWEPT);
+        "record the last sweep for", writer.id(), writer.number(), awaitsSweep, UPDATE_SWEPT);
   }
 
   /** See {@link RegisteredWriter#isTrimmed}. */
@@ -308,24 +289,25 @@ public final class WritersTable {
       TableStatement statement,
       Object... values) {
     String operation = verb + " writer " + number;
-    return send(operation, SELECT_ONE, number / BUCKET_SIZE, number)
+    return send(operation, SELECT_ONE, bucketOf(number), number)
         .thenCompose(
             page -> {
               Row row = page.one();
               if (row == null || !writer.equals(row.getUuid("writer_id"))) {
                 return completedFuture(false);
               }
-              if (!isNeeded.test(writer(row))) {
+              if (!isNeeded.test(toEntry(row))) {
                 return completedFuture(true);
               }
               List<Object> bound = new ArrayList<>();
               bound.add(nextWriteTime(row));
               bound.addAll(List.of(values));
-              bound.addAll(List.of(number / BUCKET_SIZE, number));
+              bound.addAll(List.of(bucketOf(number), number));
               return send(operation, statement, bound.toArray()).thenApply(stored -> true);
             });
   }
 
+  /** Cassandra's time, but after the write times of the writer's id and of its last heartbeat. */
   private static long nextWriteTime(Row row) {
     long nowMicros =
         1_000 * Uuids.unixTimestamp(requireNonNull(row.getUuid("cassandra_time"), "now()"));
@@ -333,7 +315,7 @@ public final class WritersTable {
         nowMicros, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
   }
 
-  /** In ascending order. A request names one partition, and at most a thousand numbers. */
+  /** In ascending order. A request names one partition, and keeps Cassandra's limit for IN. */
   public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
     return readEntries(new TreeSet<>(numbers), new ArrayList<>());
   }
@@ -343,19 +325,19 @@ public final class WritersTable {
     if (numbers.isEmpty()) {
       return completedFuture(found);
     }
-    long bucket = numbers.first() / BUCKET_SIZE;
-    List<Long> first =
+    long bucket = bucketOf(numbers.first());
+    List<Long> asked =
         numbers.stream()
-            .takeWhile(number -> number / BUCKET_SIZE == bucket)
+            .takeWhile(number -> bucketOf(number) == bucket)
             .limit(Math.min(MAX_NUMBERS_PER_QUERY, requests.inLimits().rows()))
             .toList();
     return requests
         .readAll(
-            statements.get(SELECT_SEVERAL).bind(bucket, first), () -> "read the list of writers")
+            statements.get(SELECT_SEVERAL).bind(bucket, asked), () -> "read the list of writers")
         .thenCompose(
             rows -> {
               rows.forEach(row -> entry(row).ifPresent(found::add));
-              return readEntries(numbers.tailSet(first.get(first.size() - 1), false), found);
+              return readEntries(numbers.tailSet(asked.get(asked.size() - 1), false), found);
             });
   }
 
@@ -387,7 +369,7 @@ public final class WritersTable {
 
   /** The entries of the first page from that number on, up to the first gap. */
   public CompletionStage<List<RegisteredWriter>> read(long from) {
-    return send("read the list of writers", SELECT_FROM, from / BUCKET_SIZE, from)
+    return send("read the list of writers", SELECT_FROM, bucketOf(from), from)
         .thenApply(
             page -> {
               List<RegisteredWriter> writers = new ArrayList<>();
@@ -395,23 +377,20 @@ public final class WritersTable {
                 if (row.getLong("number") != from + writers.size() || !isEntry(row)) {
                   break;
                 }
-                writers.add(writer(row));
+                writers.add(toEntry(row));
               }
               return writers;
             });
   }
 
   public CompletionStage<Optional<RegisteredWriter>> readOne(long number) {
-    return send(
-            "read entry " + number + " of the list of writers",
-            SELECT_ONE,
-            number / BUCKET_SIZE,
-            number)
+    String operation = "read entry " + number + " of the list of writers";
+    return send(operation, SELECT_ONE, bucketOf(number), number)
         .thenApply(page -> Optional.ofNullable(page.one()).flatMap(WritersTable::entry));
   }
 
   static Optional<RegisteredWriter> entry(Row row) {
-    return isEntry(row) ? Optional.of(writer(row)) : Optional.empty();
+    return isEntry(row) ? Optional.of(toEntry(row)) : Optional.empty();
   }
 
   /** The latest schema version that the writer's build supports; 0 if it records none. */
@@ -439,7 +418,7 @@ public final class WritersTable {
     return !row.isNull("writer_id");
   }
 
-  private static RegisteredWriter writer(Row row) {
+  private static RegisteredWriter toEntry(Row row) {
     Instant started = requireNonNull(row.getInstant("started_at"), "started_at");
     Instant heartbeat = row.getInstant("heartbeat");
     // An end that was written before the writer's id belongs to a deleted entry of this number.

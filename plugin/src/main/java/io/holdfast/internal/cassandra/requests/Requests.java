@@ -56,7 +56,7 @@ public final class Requests {
   /** The factor by which the number of rows is reduced after a page was too large. */
   private static final int PAGE_DIVISOR = 8;
 
-  private static final boolean ONE_PARTITION = false;
+  private static final boolean ONE_PARTITION = false; // for the parameter "partitions"
 
   private final CqlSession session;
   private final CassandraSettings settings;
@@ -65,10 +65,10 @@ public final class Requests {
   private final BooleanSupplier waitsForDisk;
   private final InLimits inLimits;
 
-  /** See {@link Sent#speculative}. */
+  /** Whether the driver itself may send further copies of a request: {@link Sent#speculative}. */
   private final boolean speculates;
 
-  /** The timeout of a request. A read that has taken this long is not divided. */
+  /** The timeout of a request. A read that has taken this long tries no smaller page. */
   private final Duration timeout;
 
   private final BiConsumer<Problem, String> problems;
@@ -86,11 +86,11 @@ public final class Requests {
         settings,
         inLimits,
         keyspaceCheck,
-        () -> CompletableFuture.completedFuture(null),
-        () -> false,
+        /* admission= */ () -> CompletableFuture.completedFuture(null),
+        /* waitsForDisk= */ () -> false,
         isShared,
         problems,
-        () -> {});
+        /* onHedge= */ () -> {});
   }
 
   /**
@@ -274,8 +274,8 @@ public final class Requests {
   }
 
   /**
-   * Turns exceptions of the driver into failures. After such an exception, nobody knows whether the
-   * request was sent. Passes over empty pages, which the protocol allows at any place.
+   * Makes the attempts, and passes over empty pages, which the protocol allows at any place. If the
+   * driver throws, the stage fails, and nobody knows whether the request was sent.
    */
   private CompletionStage<Answer> execute(Statement<?> statement, Sent sent, RetryRule rule) {
     try {
@@ -286,13 +286,13 @@ public final class Requests {
               && !isQuery(statement)
               && statement.getQueryTimestamp() == Statement.NO_DEFAULT_TIMESTAMP;
       long writeTime = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
-      boolean isSingle =
-          writeTime == Statement.NO_DEFAULT_TIMESTAMP || statement.getTimeout() != null;
+      boolean cassandraSetsTime = writeTime == Statement.NO_DEFAULT_TIMESTAMP;
+      boolean hasOwnTimeout = statement.getTimeout() != null; // such as a health check
       return attempts
           .send(
               lacksTime ? statement.setQueryTimestamp(writeTime) : statement,
               sent,
-              isSingle ? SINGLE : rule)
+              cassandraSetsTime || hasOwnTimeout ? SINGLE : rule)
           .thenCompose(
               answer ->
                   answer.result().remaining() == 0 && answer.result().hasMorePages()

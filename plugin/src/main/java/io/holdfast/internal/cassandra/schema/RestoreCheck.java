@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a start after an unfinished {@code holdfast prepare-restore}, and warns of tables that
- * were emptied by {@code TRUNCATE} instead. That leaves {@code system.paxos}, so an old conditional
- * write may be applied again, over a restored row. It is only a warning, because this happens only
- * if a replica had missed the write, which a node cannot see.
+ * were emptied by {@code TRUNCATE}. A truncation does not empty {@code system.paxos}, so an old
+ * conditional write may be applied again, over a restored row. It is only a warning, because this
+ * happens only if a replica had missed the write, which a node cannot see.
  */
 public final class RestoreCheck {
   /** The table that exists while a restore is prepared. */
@@ -38,7 +38,7 @@ public final class RestoreCheck {
   /** The tables in which a conditional write that is applied again may replace a restored row. */
   private static final Set<String> CONDITIONAL =
       Schema.TABLES.stream()
-          .filter(table -> table != SubjectKeysTable.DEFINITION)
+          .filter(table -> table != SubjectKeysTable.DEFINITION) // A restore keeps its rows.
           .filter(
               table ->
                   table == SettingsTable.DEFINITION
@@ -48,7 +48,7 @@ public final class RestoreCheck {
 
   private RestoreCheck() {}
 
-  /** Checks the keyspace's rows of {@code system_schema.tables}. */
+  /** Adds its findings to {@code check}. The tables are rows of {@code system_schema.tables}. */
   static CompletionStage<Void> run(SetupRequests requests, List<Row> tables, SchemaCheck check) {
     if (tables.stream().anyMatch(row -> PLAN.equals(name(row)))) {
       check.unfinishedPreparation();

@@ -113,7 +113,7 @@ public record CassandraSettings(
     if (!KEYSPACE.matcher(name).matches()) {
       throw section.refused(
           "keyspace", "'" + name + "'", "1 to 48 characters of a-z, 0-9 and _, the first a letter");
-    } else if (!CqlIdentifier.fromInternal(name).asCql(true).equals(name)) {
+    } else if (!CqlIdentifier.fromInternal(name).asCql(true).equals(name)) { // needs quotes
       throw section.refused(
           "keyspace", "'" + name + "'", "another word, because CQL reserves this one");
     }
@@ -132,8 +132,8 @@ public record CassandraSettings(
   }
 
   /**
-   * The default is here and not in {@code reference.conf}, because the application's settings would
-   * be merged with it there.
+   * The default comes from {@link Replication#completed}. In {@code reference.conf}, it would be
+   * merged with the application's options.
    */
   private static Map<String, String> replication(Section section, String store) {
     TreeMap<String, String> options = new TreeMap<>();
@@ -148,12 +148,14 @@ public record CassandraSettings(
         options.put(option.getKey(), option.getValue().unwrapped().toString());
       }
     }
-    if (isFormerForm(options, store)) {
+    // Any option besides the class and the factor names a data centre.
+    boolean hasFactorAndNames = options.containsKey(Replication.FACTOR) && options.size() > 2;
+    if (isFormerForm(options, hasFactorAndNames, store)) {
       options.putIfAbsent(Replication.FACTOR, "1");
       FormerSettings.warn(
           "%s = %s: replication_factor applies to each data centre that is not named. This form is deprecated; name all data centres instead, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }"
               .formatted(section.pathOf(REPLICATION), options));
-    } else if (options.containsKey(Replication.FACTOR) && options.size() > 2) {
+    } else if (hasFactorAndNames) {
       throw section.refused(
           REPLICATION,
           options.toString(),
@@ -172,12 +174,12 @@ public record CassandraSettings(
   }
 
   /**
-   * Whether the options are only a class, or a factor beside data centres. A second store may not
-   * have the latter, because it would inherit the factor unnoticed.
+   * Two deprecated forms are accepted: only the class, or a factor beside named data centres. Only
+   * the default store may have the second: a copy of its section would inherit a factor unnoticed.
    */
-  private static boolean isFormerForm(Map<String, String> options, String store) {
-    boolean hasBoth = options.containsKey(Replication.FACTOR) && options.size() > 2;
+  private static boolean isFormerForm(
+      Map<String, String> options, boolean hasFactorAndNames, String store) {
     return options.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
-        && (options.size() == 1 || (hasBoth && store.equals(Section.DEFAULT_STORE)));
+        && (options.size() == 1 || (hasFactorAndNames && store.equals(Section.DEFAULT_STORE)));
   }
 }

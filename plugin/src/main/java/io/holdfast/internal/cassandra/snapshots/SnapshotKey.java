@@ -23,6 +23,7 @@ public record SnapshotKey(long sequenceNr, UUID id, @Nullable Instant savedAt, i
         row.isNull("chunks") ? -1 : row.getInt("chunks"));
   }
 
+  /** Checks only the time. The query has selected the sequence numbers. */
   boolean matches(SnapshotCriteria criteria) {
     return !criteria.hasTimeBounds()
         || (savedAt != null && criteria.matchesTimestamp(savedAt.toEpochMilli()));

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Each save writes a row with a new id, and never overwrites a row. If several rows have the
  * same sequence number, the highest id counts. The chunks of a large snapshot are stored before its
- * row and deleted after it, so the row decides whether the snapshot exists.
+ * row and deleted after it, so the row decides whether the snapshot exists. Lists of found rows
+ * begin with the highest sequence number and id.
  *
  * <p>Snapshots are deleted in ranges, because row tombstones would add up until Cassandra refuses
  * reads. To delete those at 20 and 30 but keep that at 10, the range 11–29 is deleted, and 30 by
@@ -51,16 +52,16 @@ public final class SnapshotWrites {
     this.budget = budget;
   }
 
-  /** Saves a snapshot. Its bytes count like those of a snapshot that is loaded. */
+  /** Saves a snapshot. Like a load, it first waits for room in the memory for reads. */
   public CompletionStage<Void> save(SnapshotRow snapshot, int chunkSize, Duration roomTimeout) {
     return budget.with(
         Use.byNode(roomTimeout),
         "save a snapshot of '%s'".formatted(snapshot.persistenceId()),
         Need.of(snapshot.snapshot().bytes().size()),
-        room -> saveAll(snapshot, chunkSize));
+        room -> saveAsLatest(snapshot, chunkSize));
   }
 
-  private CompletionStage<Void> saveAll(SnapshotRow snapshot, int chunkSize) {
+  private CompletionStage<Void> saveAsLatest(SnapshotRow snapshot, int chunkSize) {
     int checksum = snapshot.checksum();
     SnapshotCriteria sameNumber = SnapshotCriteria.at(snapshot.sequenceNr());
     UUID id = ChecksumIds.snapshotId(Uuids.timeBased(), checksum);
@@ -74,14 +75,14 @@ public final class SnapshotWrites {
               }
               // The row is hidden by the deletion of a range. Or it is behind another row, which
               // was saved earlier by a clock that is ahead, or is being saved now.
-              UUID time = found.isEmpty() ? Uuids.timeBased() : idAfter(found.get(0).key().id());
-              UUID next = ChecksumIds.snapshotId(time, checksum);
+              UUID later = found.isEmpty() ? Uuids.timeBased() : idAfter(found.get(0).key().id());
+              UUID next = ChecksumIds.snapshotId(later, checksum);
               List<Found> former = new ArrayList<>(found);
               if (!isVisible) {
                 former.add(new Found(key(snapshot, id, chunkSize), FIRST_WRITE_TIME));
               }
-              return insert(
-                      snapshot, next, chunkSize, isVisible ? FIRST_WRITE_TIME : SECOND_WRITE_TIME)
+              long writeTime = isVisible ? FIRST_WRITE_TIME : SECOND_WRITE_TIME;
+              return insert(snapshot, next, chunkSize, writeTime)
                   .thenCompose(done -> deleteBefore(snapshot.persistenceId(), next, former));
             });
   }
@@ -124,37 +125,36 @@ public final class SnapshotWrites {
         .exceptionally(failure -> null);
   }
 
-  /** Deletes all snapshots that match. Neighbours are deleted together, as a range. */
+  /** Deletes all snapshots that match. A <em>run</em> of neighbours is deleted as one range. */
   public CompletionStage<Void> delete(String persistenceId, SnapshotCriteria criteria) {
-    return rows.find(
-            persistenceId,
-            SnapshotCriteria.between(criteria.minSequenceNr(), criteria.maxSequenceNr()),
-            Integer.MAX_VALUE)
-        .thenCompose(
-            all -> {
-              CompletionStage<Void> deleted = completedFuture(null);
-              List<Found> run = new ArrayList<>();
-              for (Found next : all) {
-                if (next.key().matches(criteria)) {
-                  run.add(next);
-                } else if (!run.isEmpty()) {
-                  List<Found> above = run;
-                  long kept = next.key().sequenceNr();
-                  deleted = deleted.thenCompose(done -> deleteRun(persistenceId, kept, above));
-                  run = new ArrayList<>();
-                }
-              }
-              List<Found> last = run;
-              return last.isEmpty()
-                  ? deleted
-                  : deleted
-                      .thenCompose(
-                          done -> nextLowerSnapshot(persistenceId, criteria.minSequenceNr()))
-                      .thenCompose(kept -> deleteRun(persistenceId, kept, last));
-            });
+    SnapshotCriteria atAnyTime =
+        SnapshotCriteria.between(criteria.minSequenceNr(), criteria.maxSequenceNr());
+    return rows.find(persistenceId, atAnyTime, Integer.MAX_VALUE)
+        .thenCompose(found -> deleteMatching(persistenceId, criteria, found));
   }
 
-  /** Deletes the chunks of a snapshot that has no row. */
+  private CompletionStage<Void> deleteMatching(
+      String persistenceId, SnapshotCriteria criteria, List<Found> descending) {
+    CompletionStage<Void> deleted = completedFuture(null);
+    List<Found> run = new ArrayList<>();
+    for (Found next : descending) {
+      if (next.key().matches(criteria)) {
+        run.add(next);
+      } else if (!run.isEmpty()) {
+        List<Found> endedRun = List.copyOf(run);
+        long kept = next.key().sequenceNr();
+        deleted = deleted.thenCompose(done -> deleteRun(persistenceId, kept, endedRun));
+        run.clear();
+      }
+    }
+    return run.isEmpty()
+        ? deleted
+        : deleted
+            .thenCompose(done -> nextLowerSnapshot(persistenceId, criteria.minSequenceNr()))
+            .thenCompose(kept -> deleteRun(persistenceId, kept, run));
+  }
+
+  /** Deletes the chunks of a snapshot that has no row. A failure names its id, not its actor. */
   public CompletionStage<Void> deleteChunks(UUID id) {
     return chunks.delete(id.toString(), id);
   }
@@ -180,18 +180,17 @@ public final class SnapshotWrites {
   }
 
   /**
-   * The write time for the deletion of a range. If two ranges cover the same rows, the larger range
-   * has the later write time. Otherwise Cassandra would keep the additional part of the larger
-   * range as a separate tombstone.
+   * The write time for deleting a range that ends at a sequence number, or at an id's time. Of two
+   * ranges that cover the same rows, the larger one gets the later write time. Otherwise Cassandra
+   * would keep its additional part as a separate tombstone.
    */
   private static long rangeWriteTime(long end) {
     return LOWEST_OF_RANGES + Math.min(end, SECOND_WRITE_TIME - LOWEST_OF_RANGES - 1);
   }
 
   /**
-   * Deletes by id the rows that the deletion of a range has left, and deletes the chunks of all
-   * snapshots. The deletion of the range covered all rows with the first write time between two
-   * sequence numbers, both exclusive.
+   * Deletes the chunks of all given snapshots, and by id the rows that a range has left: those that
+   * were saved a second time, or are not strictly between {@code after} and {@code before}.
    */
   private CompletionStage<Void> deleteRemains(
       String persistenceId, List<Found> all, long after, long before) {

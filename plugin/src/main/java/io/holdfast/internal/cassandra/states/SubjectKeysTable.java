@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code subject_keys}: the encrypted keys with which payloads are encrypted. Only
- * conditional statements write it, and no row is ever deleted.
+ * conditional statements write it, and no row is ever deleted. See {@code SubjectKeyStore}.
  *
  * <p>An erasure replaces the key by an empty value. A deleted value would come back if a replica
  * that was down for long had missed its deletion. A replaced value never does.
@@ -51,7 +51,7 @@ public final class SubjectKeysTable {
           "INSERT INTO %s.subject_keys (subject, encrypted_key, created_at) VALUES (?, ?, ?)"
               + " IF NOT EXISTS");
 
-  /** For the rows of the log of erasures. */
+  /** For {@code ErasureLog}, which keeps its entries here, as rows that look erased. */
   private static final TableStatement CREATE_ERASED =
       DEFINITION.statement(
           "INSERT INTO %s.subject_keys (subject, encrypted_key, erased_at) VALUES (?, ?, ?)"
@@ -94,39 +94,35 @@ public final class SubjectKeysTable {
         .thenApply(result -> Optional.ofNullable(result.one()).map(SubjectKeysTable::key));
   }
 
+  /** Returns the key that is stored afterwards: this one, or an earlier one. */
   public CompletionStage<StoredKey> create(StoredKey key) {
-    return write(
-            "store",
-            key.isErased() ? CREATE_ERASED : CREATE,
-            key.subject(),
-            key.subject(),
-            key.encrypted().asByteBuffer(),
-            key.isErased() ? key.erasedAt() : key.createdAt())
+    String subject = key.subject();
+    TableStatement insert = key.isErased() ? CREATE_ERASED : CREATE;
+    Instant time = key.isErased() ? key.erasedAt() : key.createdAt();
+    return write("store", subject, insert, subject, key.encrypted().asByteBuffer(), time)
         .thenApply(
             result ->
                 result.wasApplied() ? key : key(requireNonNull(result.one(), "the stored key")));
   }
 
-  /** Returns whether the subject ever had a key. */
+  /** Returns whether the subject ever had a key. If that read fails, the key is still erased. */
   public CompletionStage<Boolean> erase(String subject) {
-    return write("erase", ERASE, subject, Instant.now(), subject)
+    return write("erase", subject, ERASE, Instant.now(), subject)
         .thenCompose(
             first ->
                 first.wasApplied()
                     ? completedFuture(first)
-                    : write("erase", ERASE_AGAIN, subject, subject))
+                    : write("erase", subject, ERASE_AGAIN, subject))
         .thenCompose(erased -> StorageException.ofUnknownEffect(read(subject)))
         .thenApply(found -> found.isPresent() && found.get().createdAt() != null);
   }
 
+  /** Returns whether the new form is stored, perhaps by an earlier attempt of this write. */
   public CompletionStage<Boolean> replace(StoredKey former, ByteString encrypted) {
+    String subject = former.subject();
+    ByteString expected = former.encrypted();
     return write(
-            "replace",
-            REPLACE,
-            former.subject(),
-            encrypted.asByteBuffer(),
-            former.subject(),
-            former.encrypted().asByteBuffer())
+            "replace", subject, REPLACE, encrypted.asByteBuffer(), subject, expected.asByteBuffer())
         .thenApply(
             result -> result.wasApplied() || has(requireNonNull(result.one(), "row"), encrypted));
   }
@@ -140,7 +136,7 @@ public final class SubjectKeysTable {
   public TableScan<StoredKey> scan(TokenRange range) {
     return new TableScan<>(
         requests,
-        new LargestLately(),
+        /* largestRow= */ new LargestLately(),
         statements.get(SCAN).bind(range.after(), range.upTo()),
         "scan the keys of subjects",
         SubjectKeysTable::key);
@@ -156,7 +152,7 @@ public final class SubjectKeysTable {
 
   /** A row never returns to an earlier value, so a late attempt changes nothing. */
   private CompletionStage<AsyncResultSet> write(
-      String operation, TableStatement statement, String subject, @Nullable Object... values) {
+      String operation, String subject, TableStatement statement, @Nullable Object... values) {
     return requests
         .sendUntilCertain(
             statements.get(statement).bind(values),

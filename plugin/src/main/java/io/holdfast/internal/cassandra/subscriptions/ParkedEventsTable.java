@@ -73,11 +73,13 @@ public final class ParkedEventsTable {
     this.statements = statements;
   }
 
-  /** {@code commonOffset} is the event's offset in a form that all nodes can parse */
+  /**
+   * Stores {@code commonOffset}, which all nodes can parse, as {@code feed_offset}. Below schema
+   * version 8, it cannot name a part of a split event; {@code part_offset} then has the exact one.
+   */
   public CompletionStage<Void> insert(String name, ParkedRow event, String commonOffset) {
     return send(
             "park an event of",
-            name,
             INSERT,
             name,
             event.instance(),
@@ -106,7 +108,7 @@ public final class ParkedEventsTable {
 
   private CompletionStage<List<ParkedRow>> read(
       String name, int instance, TableStatement statement, Object... values) {
-    return send("read the parked events of", name, statement, values)
+    return send("read the parked events of", statement, values)
         .thenCompose(page -> readOn(name, instance, page, new ArrayList<>()))
         .exceptionallyCompose(
             failure ->
@@ -139,24 +141,23 @@ public final class ParkedEventsTable {
   }
 
   /**
-   * Whether the row is complete. A row that was stored at quorum is always read completely. For
-   * other rows, earlier builds counted rows without selecting columns, which may have left replicas
-   * with a part of the row.
+   * Only a row that never reached a quorum can lack columns: earlier builds counted rows without
+   * selecting columns, and their read repair may have spread a part of it.
    */
   private static boolean isWhole(Row row) {
     return !row.isNull("feed_offset") && !row.isNull("error") && !row.isNull("parked_at");
   }
 
   private static ParkedRow parked(int instance, Row row) {
-    String part = row.getString("part_offset");
+    String partOffset = row.getString("part_offset");
     return new ParkedRow(
         instance,
         requireNonNull(row.getString("stream_id"), "stream_id"),
         row.getLong("version"),
         requireNonNull(row.getUuid("generation"), "generation"),
-        part == null || part.isEmpty()
+        partOffset == null || partOffset.isEmpty()
             ? requireNonNull(row.getString("feed_offset"), "feed_offset")
-            : part,
+            : partOffset,
         row.getInt("attempts"),
         requireNonNull(row.getString("error"), "error"),
         requireNonNull(row.getInstant("parked_at"), "parked_at"));
@@ -165,7 +166,6 @@ public final class ParkedEventsTable {
   public CompletionStage<Void> delete(String name, ParkedRow event) {
     return send(
             "remove a parked event of",
-            name,
             DELETE,
             name,
             event.instance(),
@@ -176,7 +176,8 @@ public final class ParkedEventsTable {
   }
 
   private CompletionStage<AsyncResultSet> send(
-      String operation, String subscription, TableStatement statement, Object... values) {
+      String operation, TableStatement statement, Object... values) {
+    Object subscription = values[0]; // Each statement binds the name first.
     return requests.send(
         statements.get(statement).bind(values), "%s subscription '%s'", operation, subscription);
   }

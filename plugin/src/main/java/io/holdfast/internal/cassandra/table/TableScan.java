@@ -22,8 +22,8 @@ public final class TableScan<T> {
   private final String operation;
   private final Function<Row, T> reader;
 
-  /** The request for the next page; null at the end. */
-  private @Nullable BoundStatement next;
+  /** Null at the end. */
+  private @Nullable BoundStatement nextRequest;
 
   private boolean hasLongPages;
 
@@ -39,7 +39,7 @@ public final class TableScan<T> {
       Function<Row, T> reader) {
     this.requests = requests;
     this.largestRow = largestRow;
-    this.next = select;
+    this.nextRequest = select;
     this.operation = operation;
     this.reader = reader;
   }
@@ -51,17 +51,18 @@ public final class TableScan<T> {
   }
 
   private int pageRows() {
-    long bytes = largestRow.bytes();
-    int usual = PageSize.firstRows(bytes);
-    return hasLongPages && bytes > 0
-        ? (int)
-            Math.max(usual, Math.min(MAX_LONG_PAGE_ROWS, PageSize.BYTES / PageSize.held(1, bytes)))
-        : usual;
+    long rowBytes = largestRow.bytes(); // 0 until a page was read
+    int usual = PageSize.firstRows(rowBytes);
+    if (!hasLongPages || rowBytes == 0) {
+      return usual;
+    }
+    long fittingInMemory = PageSize.BYTES / PageSize.held(/* rows= */ 1, rowBytes);
+    return (int) Math.max(usual, Math.min(MAX_LONG_PAGE_ROWS, fittingInMemory));
   }
 
   /** The next rows; empty at the end. After a failure, the next call asks for the same rows. */
   public CompletionStage<List<T>> next() {
-    BoundStatement select = next;
+    BoundStatement select = nextRequest;
     if (select == null) {
       return completedFuture(List.of());
     }
@@ -69,7 +70,7 @@ public final class TableScan<T> {
         .readPage(select.setPageSize(pageRows()), "%s", operation)
         .thenCompose(
             page -> {
-              next = page.hasMorePages() ? Requests.following(page) : null;
+              nextRequest = page.hasMorePages() ? Requests.following(page) : null;
               List<T> rows = new ArrayList<>(page.remaining());
               int largest = 1;
               for (Row row : page.currentPage()) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Gives each append or read a serializer with the keys that it needs. A <em>subject</em> is a
  * person whose payloads have a key of their own. The keys are loaded first, because a serializer
  * must not block. A payload may be stored with a <em>redacted form</em>, a copy without personal
- * data, which readers get after the key is erased. Thread-safe if the serializer and the functions
- * are.
+ * data, which readers get after the key is erased. The application's functions get each payload's
+ * type and object. Thread-safe if they and the serializer are.
  */
 public final class SubjectEncryption {
   private final EventSerializer plain;
@@ -69,7 +69,8 @@ public final class SubjectEncryption {
   /**
    * A serializer that writes the state of a snapshot, which has no redacted form.
    *
-   * @param subject {@code null} to ask the application's function
+   * @param subject {@code null} to ask the application's function. If it is given, the serializer's
+   *     failures lose their messages, which could quote personal data
    */
   public CompletionStage<EventSerializer> toWrite(TypedPayload state, @Nullable String subject) {
     return toWrite(
@@ -82,11 +83,11 @@ public final class SubjectEncryption {
   private CompletionStage<EventSerializer> toWrite(
       Collection<TypedPayload> payloads,
       EventSerializer serializer,
-      BiFunction<String, Object, Optional<String>> function,
-      BiFunction<String, Object, Optional<?>> redact) {
+      BiFunction<String, Object, Optional<String>> subjectOf,
+      BiFunction<String, Object, Optional<?>> redaction) {
     Set<String> subjects = new HashSet<>();
     for (TypedPayload one : payloads) {
-      function.apply(one.type(), one.payload()).ifPresent(subjects::add);
+      subjectOf.apply(one.type(), one.payload()).ifPresent(subjects::add);
     }
     for (String subject : subjects) {
       Optional<String> problem = limits.checkSubject(subject);
@@ -97,10 +98,10 @@ public final class SubjectEncryption {
     if (subjects.isEmpty()) {
       return completedFuture(plain);
     }
-    WrittenPayloads written = new WrittenPayloads(serializer, payloads, function, redact);
+    FrozenPayloads frozen = new FrozenPayloads(serializer, payloads, subjectOf, redaction);
     return keys.findOrCreate(subjects)
         .thenApply(
-            found -> new SubjectSerializer(written, written::subjectOf, written::redacted, found));
+            found -> new SubjectSerializer(frozen, frozen::subjectOf, frozen::redacted, found));
   }
 
   /** A serializer that reads these payloads. */
@@ -121,38 +122,34 @@ public final class SubjectEncryption {
    * The payloads of one append, as they were when it was called. The caller may change the objects
    * while the keys of their subjects are loaded.
    */
-  private static final class WrittenPayloads implements EventSerializer {
-    private record Written(
+  private static final class FrozenPayloads implements EventSerializer {
+    private record Frozen(
         SerializedPayload payload,
         Optional<String> subject,
         Optional<SerializedPayload> redacted) {}
 
     private final EventSerializer plain;
+    private final IdentityHashMap<Object, Map<String, Frozen>> byObject = new IdentityHashMap<>();
 
-    private final IdentityHashMap<Object, Map<String, Written>> written = new IdentityHashMap<>();
-
-    WrittenPayloads(
+    FrozenPayloads(
         EventSerializer plain,
         Iterable<TypedPayload> payloads,
         BiFunction<String, Object, Optional<String>> subjectOf,
-        BiFunction<String, Object, Optional<?>> redact) {
+        BiFunction<String, Object, Optional<?>> redaction) {
       this.plain = plain;
       for (TypedPayload one : payloads) {
         Optional<String> subject = subjectOf.apply(one.type(), one.payload());
-        written
-            .computeIfAbsent(one.payload(), object -> new HashMap<>())
-            .put(
-                one.type(),
-                new Written(
-                    plain.serialize(one.type(), one.payload()),
-                    subject,
-                    subject.flatMap(any -> WithheldFailures.call(() -> redact(one, redact)))));
+        Map<String, Frozen> byType = byObject.computeIfAbsent(one.payload(), o -> new HashMap<>());
+        SerializedPayload serialized = plain.serialize(one.type(), one.payload());
+        Optional<SerializedPayload> redacted =
+            subject.flatMap(any -> WithheldFailures.call(() -> redact(one, redaction)));
+        byType.put(one.type(), new Frozen(serialized, subject, redacted));
       }
     }
 
     private Optional<SerializedPayload> redact(
-        TypedPayload event, BiFunction<String, Object, Optional<?>> function) {
-      return Optional.ofNullable(function.apply(event.type(), event.payload()))
+        TypedPayload event, BiFunction<String, Object, Optional<?>> redaction) {
+      return Optional.ofNullable(redaction.apply(event.type(), event.payload()))
           .orElseThrow(
               () ->
                   SerializationException.withSummary(
@@ -179,9 +176,9 @@ public final class SubjectEncryption {
       return find(type, payload).redacted();
     }
 
-    private Written find(String type, Object payload) {
+    private Frozen find(String type, Object payload) {
       return requireNonNull(
-          requireNonNull(written.get(payload)).get(type), "its type has changed since the call");
+          requireNonNull(byObject.get(payload)).get(type), "its type has changed since the call");
     }
 
     Optional<String> subjectOf(String type, Object payload) {

@@ -94,11 +94,11 @@ public final class LogCursor {
   private final Stalls stalls;
   private final UndecidedRows undecidedRows;
   private final Lanes lanes;
-  private final Moment began;
+  private final Moment readerBegan;
   private final Runnable listener = this::wake;
 
   // The writers with a request in flight: for rows, for their entry in the list.
-  private final Set<UUID> reading = new HashSet<>();
+  private final Set<UUID> readsInFlight = new HashSet<>();
   private final Set<UUID> findingInList = new HashSet<>();
 
   /** Null until the beginning is checked. */
@@ -124,7 +124,7 @@ public final class LogCursor {
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
     this.undecidedRows = new UndecidedRows(node, selection, stalls, this::then);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
-    this.began = node.clocks().now();
+    this.readerBegan = node.clocks().now();
   }
 
   public void start() {
@@ -195,12 +195,12 @@ public final class LogCursor {
     if (merge == null || isStopped) {
       return;
     } else if (logs.writers() != merge.writers()) {
-      fail(LogCache.listReplaced());
+      fail(LogCache.listReplaced()); // The object changes only if the stored list is replaced.
       return;
     }
     readAll(merge);
     if (host.hasDemand()) {
-      undecidedRows.askForAwaited();
+      undecidedRows.askForAwaited(); // entries that were passed while their events were missing
     }
     boolean hasOnlySkipped = host.hasDemand() && emit(merge);
     if (merge.isAtEnd() && undecidedRows.mayEnd()) {
@@ -216,12 +216,12 @@ public final class LogCursor {
   /** The reader wants more, and there are rows, but none can be taken now. */
   private void handleBlockedRows(LogMerge merge) {
     Optional<Duration> recheckDelay = undecidedRows.askForRows(merge);
-    List<UUID> lacking = merge.lacking();
-    lacking.stream()
-        .filter(id -> !reading.contains(id))
+    List<UUID> neededLogs = merge.lacking();
+    neededLogs.stream()
+        .filter(id -> !readsInFlight.contains(id))
         .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
-    boolean awaitsAnswer = !reading.isEmpty() || !findingInList.isEmpty();
-    if (recheckDelay.isEmpty() && lacking.isEmpty() && !awaitsAnswer) {
+    boolean awaitsAnswer = !readsInFlight.isEmpty() || !findingInList.isEmpty();
+    if (recheckDelay.isEmpty() && neededLogs.isEmpty() && !awaitsAnswer) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
@@ -232,7 +232,7 @@ public final class LogCursor {
     }
   }
 
-  /** Returns whether it has passed only unwanted rows. No new demand calls it again then. */
+  /** Returns true if it has only skipped rows. No demand follows then, so the caller must wake. */
   private boolean emit(LogMerge merge) {
     List<WantedRow> rows = new ArrayList<>();
     boolean hasMoved = undecidedRows.passDecided(merge, rows);
@@ -240,16 +240,17 @@ public final class LogCursor {
       readAll(merge);
     }
     long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead());
-    for (int count = 0, counted = 0; count < MAX_ROWS_AT_ONCE; count++) {
-      while (counted < rows.size()) {
-        room -= rows.get(counted++).size();
+    int measuredRows = 0;
+    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE; takenRows++) {
+      while (measuredRows < rows.size()) {
+        room -= rows.get(measuredRows++).size();
       }
-      Taken taken = room > 0 ? merge.take(reading).orElse(null) : null;
+      Taken taken = room > 0 ? merge.take(readsInFlight).orElse(null) : null;
       if (taken == null) {
         break;
       }
       hasMoved = true;
-      selection.pass(taken, List.of(), merge, rows);
+      selection.pass(taken, /* missing= */ List.of(), merge, rows);
       if (merge.ids().contains(taken.writer())) {
         read(merge, taken.writer());
       } else {
@@ -274,6 +275,7 @@ public final class LogCursor {
           logs.find(id),
           found -> {
             findingInList.remove(id);
+            // A row of the range depends on this writer, yet it is listed after the range.
             if (merge.writers().numberOf(id).orElse(0) > range.lastWriter()) {
               fail(
                   new StorageException(
@@ -286,7 +288,7 @@ public final class LogCursor {
   }
 
   private void read(LogMerge merge, UUID id) {
-    if (reading.contains(id) || !merge.needsRows(id)) {
+    if (readsInFlight.contains(id) || !merge.needsRows(id)) {
       return;
     }
     long next = merge.nextToRead(id);
@@ -297,11 +299,11 @@ public final class LogCursor {
       merge.add(id, cached.get());
       return;
     }
-    reading.add(id);
+    readsInFlight.add(id);
     then(
-        logs.readShared(id, next, isKnownStored, began, lanes),
+        logs.readShared(id, next, isKnownStored, readerBegan, lanes),
         rows -> {
-          reading.remove(id);
+          readsInFlight.remove(id);
           merge.add(id, rows);
         });
   }

@@ -37,7 +37,6 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -104,11 +103,14 @@ public final class StateReads {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  /**
-   * The first position of a log that may have a write whose outcome is not certain. The last row
-   * has it as {@link LogRow#deletableTo}. {@link Long#MAX_VALUE} stands for none.
-   */
-  private CompletionStage<Pair<RegisteredWriter, Long>> firstUncertain(RegisteredWriter writer) {
+  /** The first position of a log that may have a write whose outcome is not certain. */
+  private record Uncertain(RegisteredWriter writer, long from) {
+    LogPositions rewind(LogPositions positions) {
+      return positions.withLogFrom(writer.number(), from, writer.end().orElse(Long.MAX_VALUE));
+    }
+  }
+
+  private CompletionStage<Uncertain> firstUncertain(RegisteredWriter writer) {
     return (writer.end().isPresent()
             ? completedFuture(writer.end().getAsLong())
             : storage.readLogEnd(writer.id()))
@@ -117,15 +119,18 @@ public final class StateReads {
                 end == LogRow.FIRST_POSITION
                     ? completedFuture(List.<LogRow>of())
                     : storage.readLog(writer.id(), end - 1))
-        .thenApply(
-            last ->
-                Pair.create(writer, last.isEmpty() ? Long.MAX_VALUE : uncertainFrom(last.get(0))));
+        .thenApply(last -> last.isEmpty() ? Long.MAX_VALUE : uncertainFrom(last.get(0)))
+        .thenApply(from -> new Uncertain(writer, from));
   }
 
-  /** {@link Long#MAX_VALUE} if the outcome of all writes was certain when the row was logged. */
+  /**
+   * Rows become deletable only when their writes are certain, so the last row's {@code deletableTo}
+   * is the first uncertain one. {@link Long#MAX_VALUE} if none is known.
+   */
   private static long uncertainFrom(LogRow last) {
     boolean isAllCertain = last.entries().isEmpty() && last.deletableTo() == last.position();
-    return isAllCertain || last.deletableTo() == 0 ? Long.MAX_VALUE : last.deletableTo();
+    boolean isOfEarlierBuild = last.deletableTo() == 0;
+    return isAllCertain || isOfEarlierBuild ? Long.MAX_VALUE : last.deletableTo();
   }
 
   private final class Run {
@@ -151,13 +156,13 @@ public final class StateReads {
     }
 
     CompletionStage<Source<StateChange, NotUsed>> changes() {
-      StreamPlace place = range.begin().streams();
+      StreamPlace place = range.begin().streams(); // Null unless stored states are still to read.
       if (place == null) {
-        return completedFuture(logged(range));
+        return completedFuture(readLogged(range));
       }
       boolean isFirst = place.equals(StreamPlace.BEGINNING);
       return logs.readWriters()
-          .thenCompose(known -> logs.check(range.begin()))
+          .thenCompose(known -> logs.check(range.begin())) // refuses a foreign offset
           .thenCompose(
               writers ->
                   (isFirst
@@ -175,7 +180,7 @@ public final class StateReads {
               place.equals(StreamPlace.BEGINNING)
                   ? Optional.empty()
                   : Optional.of(place.persistenceId()))
-          .thenApply(ids -> stored(ids, place, positions).concatLazy(logged));
+          .thenApply(ids -> readStored(ids, place, positions).concatLazy(logged));
     }
 
     /** Moves the positions back to where the outcome of all earlier writes is certain. */
@@ -186,22 +191,15 @@ public final class StateReads {
           Source.fromJavaStream(
                   () -> LongStream.rangeClosed(LogPositions.FIRST_WRITER, writers.last()).boxed())
               .mapAsync(settings.maxParallelReads(), number -> firstUncertain(writers.get(number)))
-              .runFold(
-                  begin,
-                  (positions, log) ->
-                      positions.withLogFrom(
-                          log.first().number(),
-                          log.second(),
-                          log.first().end().orElse(Long.MAX_VALUE)),
-                  system));
+              .runFold(begin, (positions, uncertain) -> uncertain.rewind(positions), system));
     }
 
-    private Source<StateChange, NotUsed> stored(
+    private Source<StateChange, NotUsed> readStored(
         PersistenceIdPages ids, StreamPlace place, LogPositions positions) {
       return ids.ids()
           .filter(id -> filter.ids().includesStream(id) && !id.equals(place.persistenceId()))
           .mapAsync(PARALLEL_READS, id -> states.read(id, use).thenApply(StoredState::latest))
-          .filter(this::passIfNew)
+          .filter(this::passAndSelect)
           .map(state -> new StateChange(state, offsetAfter(state, positions)));
     }
 
@@ -215,15 +213,15 @@ public final class StateReads {
       return logs.readWriters()
           .thenApply(
               now -> {
-                if (now != writers) {
+                if (now != writers) { // The object changes only if the stored list is replaced.
                   throw LogCache.listReplaced();
                 }
-                return logged(
+                return readLogged(
                     new FeedRange(range.storeId(), positions.withoutStreams(), range.end()));
               });
     }
 
-    private Source<StateChange, NotUsed> logged(FeedRange from) {
+    private Source<StateChange, NotUsed> readLogged(FeedRange from) {
       return logRows
           .apply(from)
           .mapConcat(rows -> rows)
@@ -236,7 +234,7 @@ public final class StateReads {
               write ->
                   awaitOutcome(write.entry(), write.met())
                       .thenApply(state -> new StateChange(state, write.offset())))
-          .filter(change -> passIfNew(change.state()));
+          .filter(change -> passAndSelect(change.state()));
     }
 
     private static List<Write> writes(WantedRow row, Moment met) {
@@ -256,7 +254,8 @@ public final class StateReads {
       return passed.getOrDefault(write.persistenceId(), 0L) >= write.firstSequenceNr();
     }
 
-    private boolean passIfNew(DurableStateRow state) {
+    /** Notes the revision as passed. Returns whether it is new, and the filter wants it. */
+    private boolean passAndSelect(DurableStateRow state) {
       long before = passed.getOrDefault(state.persistenceId(), 0L);
       if (state.revision() <= before) {
         return false;
@@ -265,7 +264,7 @@ public final class StateReads {
       return filter.includes(state);
     }
 
-    /** Reads a state once a write is decided. Waits only while it is the state's next revision. */
+    /** Waits for a write while it is the state's next revision. If it is not made, refuses it. */
     private CompletionStage<DurableStateRow> awaitOutcome(LogEntry write, Moment began) {
       return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
           .until(

@@ -25,10 +25,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The application's handler. Thread-safe.
+ * Calls the application's handler, after the earlier calls of the same {@link Turn}. Thread-safe.
  *
  * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
- *     event at a time, and each part of an event that an upcaster has split separately
+ *     event at a time. Each part of a split event then has a call of its own
  * @param handler handles events without their offset
  * @param transactional the same handler, if it stores the offset
  * @param payloadType the handler gets no events of other known types
@@ -58,9 +58,9 @@ public record EventHandling(
   }
 
   /** The same handler with a policy, and with other threads than those of its callers. */
-  public EventHandling with(FailurePolicy onFailure, HandlerCalls through) {
+  public EventHandling with(FailurePolicy onFailure, HandlerCalls newCalls) {
     return new EventHandling(
-        maxEvents, handler, transactional, onFailure, through, payloadType, erasures);
+        maxEvents, handler, transactional, onFailure, newCalls, payloadType, erasures);
   }
 
   /** The same handler for the events of typed streams. */
@@ -92,17 +92,18 @@ public record EventHandling(
     return handle(turn, events, handler);
   }
 
-  public CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
-    return events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty())
-        ? handleTogether(turn, events, through)
-        : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), through));
+  public CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
+    boolean isOneCall = events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty());
+    return isOneCall
+        ? handleTogether(turn, events, target)
+        : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), target));
   }
 
   /** A failure quotes no payload of a subject. */
   private CompletionStage<?> handleTogether(
-      Turn turn, List<FeedEvent> events, FeedBatchHandler through) {
+      Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
     return Stages.translated(
-        calls.<Object>call(turn, () -> through.handle(events)),
+        calls.<Object>call(turn, () -> target.handle(events)),
         failure -> HandlerException.at(events, failure));
   }
 
@@ -119,24 +120,24 @@ public record EventHandling(
   }
 
   /**
-   * Passes events to the handler one by one: at the same time if they are of different streams.
+   * Implements {@link FeedBatchHandler#parallel}: streams run at the same time, each in order.
    * Completes when no call is in progress any more, also after a failure.
    */
   public static CompletionStage<?> inParallel(List<FeedEvent> events, FeedEventHandler handler) {
-    Map<String, CompletableFuture<Object>> streams = new HashMap<>();
-    // Any thread may complete a stage, and the next call may block.
+    Map<String, CompletableFuture<Object>> lastCalls = new HashMap<>();
+    // A call may block, so it must not run on the unknown thread that completes the earlier one.
     Executor threads = oneAtATime(HandlerCalls.threads());
     for (FeedEvent event : events) {
-      streams.compute(
+      lastCalls.compute(
           event.event().streamId(),
           (stream, earlier) ->
               earlier == null
-                  ? call(() -> handler.handle(event))
+                  ? callHere(() -> handler.handle(event))
                   : earlier.thenComposeAsync(
-                      done -> call(() -> handler.handle(event)),
+                      done -> callHere(() -> handler.handle(event)),
                       earlier.isDone() ? Runnable::run : threads));
     }
-    return Stages.all(streams.values());
+    return Stages.all(lastCalls.values());
   }
 
   /** Keeps a large batch from starting a thread for each stream. */
@@ -150,7 +151,7 @@ public record EventHandling(
     };
   }
 
-  private static CompletableFuture<Object> call(Callable<CompletionStage<?>> handler) {
+  private static CompletableFuture<Object> callHere(Callable<CompletionStage<?>> handler) {
     CompletableFuture<Object> result = new CompletableFuture<>();
     HandlerCalls.callHere(handler, result);
     return result;

@@ -47,6 +47,7 @@ record RetiredName(
     }
   }
 
+  /** Fails unless the row still has the mark, which is stored in place of its build. */
   CompletionStage<Void> confirm() {
     return store
         .find(name)
@@ -58,6 +59,7 @@ record RetiredName(
             });
   }
 
+  /** Lets a read model in SQL confirm the mark when it changes its own rows. */
   LedgerRows.Held held() {
     return new LedgerRows.Held(name, row.instances(), this::confirm);
   }
@@ -81,9 +83,9 @@ record RetiredName(
   }
 
   /**
-   * Runs an action for each row of a parked event or a discard.
+   * Runs an action for each row of a parked event, or of a discarded one (partition -1).
    *
-   * @param guard the name that the action changes; its mark is confirmed after each read
+   * @param guard the name that the action changes, confirmed after each read: this, or a new one
    */
   CompletionStage<Void> eachParked(
       RetiredName guard, Function<ParkedEvent, CompletionStage<?>> action) {
