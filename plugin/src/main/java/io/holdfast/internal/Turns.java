@@ -47,10 +47,10 @@ public final class Turns<J> {
 
   /** Whether a new job would have its turn at once. */
   public synchronized boolean isFree() {
-    return waiting.isEmpty() && !awaitsStart() && inFlight.size() < maxInFlight;
+    return waiting.isEmpty() && !wouldOvertake() && inFlight.size() < maxInFlight;
   }
 
-  private synchronized boolean awaitsStart() {
+  private synchronized boolean wouldOvertake() {
     return startsInOrder && !startingThreads.isEmpty();
   }
 
@@ -70,12 +70,12 @@ public final class Turns<J> {
   public void end(J job) {
     synchronized (this) {
       boolean hasEnded = inFlight.remove(job) || waiting.remove(job);
-      if (!hasEnded
-          || waiting.isEmpty()
-          || awaitsStart()
-          || !startingThreads.add(Thread.currentThread())) {
+      // A thread that is in the loop below goes on to the next jobs by itself.
+      boolean isNestedCall = startingThreads.contains(Thread.currentThread());
+      if (!hasEnded || waiting.isEmpty() || wouldOvertake() || isNestedCall) {
         return;
       }
+      startingThreads.add(Thread.currentThread());
     }
     try {
       for (J next = takeNext(); next != null; next = takeNext()) {

@@ -25,25 +25,24 @@ final class KotlinObjects extends DelegatingDeserializer {
     this.instance = instance;
   }
 
-  /** The deserializer itself, unless its class is such an object. */
+  /** Wraps the deserializer of such an object, and returns any other one unchanged. */
   static JsonDeserializer<?> around(JsonDeserializer<?> deserializer, Class<?> type) {
     if (!(deserializer instanceof BeanDeserializerBase)
         || !Language.KOTLIN.has(type)
-        || !Stream.of(type.getDeclaredConstructors())
-            .allMatch(
-                one -> one.getParameterCount() == 0 && Modifier.isPrivate(one.getModifiers()))) {
+        || !hasOnlyPrivateNoArgConstructors(type)) {
       return deserializer;
     }
     return Stream.of(type.getFields())
-        .filter(
-            field ->
-                field.getName().equals("INSTANCE")
-                    && field.getType() == type
-                    && Modifier.isStatic(field.getModifiers())
-                    && field.trySetAccessible())
+        .filter(field -> field.getName().equals("INSTANCE") && field.getType() == type)
+        .filter(field -> Modifier.isStatic(field.getModifiers()) && field.trySetAccessible())
         .findFirst()
         .<JsonDeserializer<?>>map(field -> new KotlinObjects(deserializer, field))
         .orElse(deserializer);
+  }
+
+  private static boolean hasOnlyPrivateNoArgConstructors(Class<?> type) {
+    return Stream.of(type.getDeclaredConstructors())
+        .allMatch(one -> one.getParameterCount() == 0 && Modifier.isPrivate(one.getModifiers()));
   }
 
   @Override
@@ -54,7 +53,7 @@ final class KotlinObjects extends DelegatingDeserializer {
   @Override
   public @Nullable Object deserialize(JsonParser json, DeserializationContext context)
       throws IOException {
-    // Jackson's new object only consumes the JSON: a static field ignores the object given.
-    return ObjectFields.get(instance, super.deserialize(json, context));
+    Object ignoredCopy = super.deserialize(json, context); // Only consumes the JSON.
+    return ObjectFields.get(instance, ignoredCopy); // The field is static.
   }
 }

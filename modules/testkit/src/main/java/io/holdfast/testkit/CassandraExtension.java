@@ -105,8 +105,8 @@ public final class CassandraExtension
   }
 
   /**
-   * Lets an embedded node wait for a stage when the JVM ends, for at most three minutes: for the
-   * end of an application that stops with the JVM, too. Does not start the node.
+   * When the JVM ends, keeps an embedded node running until a stage completes, for at most three
+   * minutes. Use it for an application that stops with the JVM, too. Does not start the node.
    */
   public void keepUntil(CompletionStage<?> end) {
     EmbeddedCassandra.keepAllUntil(end);
@@ -114,13 +114,13 @@ public final class CassandraExtension
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    join(context);
+    configure(context);
   }
 
   /** Needed for an extension that is registered in an instance field. */
   @Override
   public void beforeEach(ExtensionContext context) {
-    join(context);
+    configure(context);
   }
 
   @Override
@@ -130,12 +130,12 @@ public final class CassandraExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    join(context); // With one instance per class, the constructor runs before beforeAll.
+    configure(context); // With one instance per class, the constructor runs before beforeAll.
     return SHARED;
   }
 
   /** Reads the settings of the test plan, once. */
-  private static void join(ExtensionContext context) {
+  private static void configure(ExtensionContext context) {
     context
         .getRoot()
         .getStore(NAMESPACE)

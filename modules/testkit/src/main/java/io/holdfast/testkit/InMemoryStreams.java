@@ -57,6 +57,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each stream is a list of events with a monitor. The actors' own {@link StreamState} decides on
  * versions and duplicates, so tests get the answers of the real store. A transaction locks all its
  * streams, checks each part ({@link #prepare}), and appends only if all pass ({@link #commit}).
+ *
+ * <p>Each write runs within {@link Call#unlessEnded}, so that it takes no effect after its call has
+ * ended. {@code freshIds} says that the events' ids were just generated, and cannot be stored yet.
  */
 final class InMemoryStreams implements Streams, StoredStreams {
   private final EventStoreSettings settings;
@@ -83,7 +86,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
       Call call) {
     Optional<String> problem = settings.limits().checkEvents(events);
     Supplier<StreamReply.ToAppend> append =
-        () -> stream(streamId).append(events, expectedVersion, null, freshIds, clock.millis());
+        () ->
+            stream(streamId)
+                .append(events, expectedVersion, /* transaction= */ null, freshIds, clock.millis());
     return completedFuture(
         problem.isPresent()
             ? new StreamReply.Rejected(problem.get())
@@ -116,8 +121,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
     for (Part part : parts) {
       answers.put(part.streamId(), prepare(part, freshIds));
     }
-    return PartAnswers.result(parts, answers)
-        .orElseGet(() -> commit(parts, transaction, freshIds, nowMillis));
+    // Empty if all parts fit; otherwise the refusals, or the events that are stored already.
+    Optional<Map<String, StreamReply.ToAppend>> withoutWrite = PartAnswers.result(parts, answers);
+    return withoutWrite.orElseGet(() -> commit(parts, transaction, freshIds, nowMillis));
   }
 
   private Map<String, StreamReply.ToAppend> commit(
@@ -140,8 +146,10 @@ final class InMemoryStreams implements Streams, StoredStreams {
       return new StreamReply.Rejected(problem.get());
     }
     Optional<StreamReply.ToAppend> withoutWrite =
-        stream(part.streamId()).answer(part.events(), part.expectedVersion(), freshIds);
-    return withoutWrite.isPresent() ? withoutWrite.get() : new StreamReply.Prepared(null);
+        stream(part.streamId()).replyWithoutWrite(part.events(), part.expectedVersion(), freshIds);
+    return withoutWrite.isPresent()
+        ? withoutWrite.get()
+        : new StreamReply.Prepared(/* stream= */ null); // No actor waits for the decision.
   }
 
   @Override
@@ -303,7 +311,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
       CompletableFuture<Void> waiting;
       StreamReply.ToAppend reply;
       synchronized (this) {
-        Optional<StreamReply.ToAppend> withoutWrite = answer(added, expected, freshIds);
+        Optional<StreamReply.ToAppend> withoutWrite = replyWithoutWrite(added, expected, freshIds);
         if (withoutWrite.isPresent()) {
           return withoutWrite.get();
         }
@@ -323,8 +331,8 @@ final class InMemoryStreams implements Streams, StoredStreams {
       return reply;
     }
 
-    /** The answer to an append that is not to be written; empty if it is. */
-    synchronized Optional<StreamReply.ToAppend> answer(
+    /** The reply to an append that is refused or already stored; empty if it must be written. */
+    synchronized Optional<StreamReply.ToAppend> replyWithoutWrite(
         List<EventData> added, ExpectedVersion expected, boolean freshIds) {
       applyRetention();
       StreamState.Decision decision =
@@ -405,7 +413,7 @@ final class InMemoryStreams implements Streams, StoredStreams {
       }
       retention.searchBegins(now);
       long oldestMillis = KeptEvents.oldestMillis(info.metadata(), now);
-      long deleteTo = Retention.deletableTo(info);
+      long deleteTo = Retention.deletableTo(info); // by maxCount; the loop goes on by maxAge
       while (deleteTo < info.version()
           && events.get((int) deleteTo).event().timestampMillis() < oldestMillis) {
         deleteTo++;
@@ -424,9 +432,9 @@ final class InMemoryStreams implements Streams, StoredStreams {
       while (hasRoom && version >= range.fromVersion() && version <= range.toVersion()) {
         VersionedEvent event = events.get((int) version - 1);
         EventData data = event.event().data();
-        hasRoom =
-            !range.includes(event.event().timestampMillis(), data.type(), data.tags())
-                || page.add(event);
+        if (range.includes(event.event().timestampMillis(), data.type(), data.tags())) {
+          hasRoom = page.add(event);
+        }
         version += step;
       }
       return page.build();

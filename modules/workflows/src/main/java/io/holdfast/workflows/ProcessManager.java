@@ -45,6 +45,7 @@ public final class ProcessManager<S, E> {
       String name, S initialState, Class<E> eventType, BiFunction<S, E, S> evolve) {}
 
   /**
+   * @param kind the class of the {@link Input}: an event, a deadline or a refusal
    * @param entityType empty unless the inputs are events
    */
   private record Rule<S, E>(
@@ -221,10 +222,7 @@ public final class ProcessManager<S, E> {
 
   /** The step that follows from an input. Stores nothing. */
   public Step<S, E> react(String processId, S state, Input input, Instant time) {
-    String sourceId =
-        input instanceof Input.Event event
-            ? event.entityId()
-            : input instanceof Input.Refusal<?> refusal ? refusal.target() : processId;
+    String sourceId = sourceIdOf(input, processId);
     Step<S, E> step = new Step<>(new Step.Start<>(this, processId, sourceId, time, state));
     Optional<Rule<S, E>> rule = ruleFor(input);
     return rule.isEmpty()
@@ -232,6 +230,14 @@ public final class ProcessManager<S, E> {
         : requireNonNull(
             rule.get().reaction().react(step, input),
             "a function of the process returned null; return the step");
+  }
+
+  /** The id of the entity that an input comes from. A deadline comes from the process itself. */
+  private static String sourceIdOf(Input input, String processId) {
+    if (input instanceof Input.Event event) {
+      return event.entityId();
+    }
+    return input instanceof Input.Refusal<?> refusal ? refusal.target() : processId;
   }
 
   private Optional<Rule<S, E>> ruleFor(Input input) {

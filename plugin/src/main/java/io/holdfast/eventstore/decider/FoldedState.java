@@ -17,14 +17,15 @@ import java.util.Set;
  * <p>For example, a cached state has the events 1–8. If the stream now has 1–10, {@link Folding}
  * adds two events. If it has 4–10, the state includes deleted events, and is folded anew.
  *
+ * @param model holds the application's state, and applies events to it
  * @param firstVersion the stream's first version when the state was begun; or {@link #UNREAD}
- * @param version the version of the last event that the state takes into account; 0 if there is
- *     none
- * @param limits how the stream limits the age or the number of its events. They drop out without a
- *     deletion, so such a state is only used for one append
- * @param subjects the subjects whose encrypted data the state includes; only two of them if there
- *     are more
+ * @param version the version of the last event that the state takes into account; 0 for none
+ * @param limits the stream's {@code maxAge} and {@code maxCount}. With either, events drop out
+ *     without a deletion, so the state is only used for one append
+ * @param subjects those whose encrypted data the state includes; at most two, which is enough for
+ *     {@link #hasSeveralSubjects}
  * @param sinceNanos when the first of these events was read, or earlier, by {@link System#nanoTime}
+ * @param commandIds the ids of the commands that stored the recent events, to recognize retries
  */
 record FoldedState<S>(
     DecisionModel<S> model,
@@ -38,7 +39,7 @@ record FoldedState<S>(
   private static final long UNREAD = 0;
 
   /** The longest that the data of a subject is remembered: it may have been erased meanwhile. */
-  private static final Duration MAX_AGE = Duration.ofSeconds(30);
+  private static final Duration SUBJECT_DATA_TTL = Duration.ofSeconds(30);
 
   private static final int SEVERAL = 2;
 
@@ -93,7 +94,7 @@ record FoldedState<S>(
 
   /** Whether two states of a stream include the same events. */
   boolean hasSameEvents(FoldedState<S> other) {
-    return version == other.version && (firstVersion == other.firstVersion || !knowsDeletions());
+    return version == other.version && (firstVersion == other.firstVersion || !pinsFirstVersion());
   }
 
   /** Whether the state may be used for other commands, and for another attempt. */
@@ -103,7 +104,7 @@ record FoldedState<S>(
 
   /** Whether the state has data of a subject, and was begun too long ago to be used again. */
   boolean isOutdated() {
-    return !subjects.isEmpty() && System.nanoTime() - sinceNanos > MAX_AGE.toNanos();
+    return !subjects.isEmpty() && System.nanoTime() - sinceNanos > SUBJECT_DATA_TTL.toNanos();
   }
 
   /** Whether the state has data of more than one subject, so that no single key can protect it. */
@@ -144,11 +145,8 @@ record FoldedState<S>(
 
   private static Set<String> withSubject(Set<String> known, StreamDomainEvent<?> event) {
     String subject = event.subject();
-    if (subject == null
-        || event.payload() instanceof ErasedPayload
-        || event.isRedacted()
-        || known.size() >= SEVERAL
-        || known.contains(subject)) {
+    boolean isErased = event.payload() instanceof ErasedPayload || event.isRedacted();
+    if (subject == null || isErased || known.size() >= SEVERAL || known.contains(subject)) {
       return known;
     }
     return known.isEmpty() ? Set.of(subject) : Set.of(known.iterator().next(), subject);
@@ -157,14 +155,14 @@ record FoldedState<S>(
   /** The expectation that the stream has the events of this state, and no others. */
   ExpectedVersion unchanged() {
     ExpectedVersion.Exactly sameVersion = ExpectedVersion.exactly(version);
-    return knowsDeletions() ? sameVersion.withFirstVersion(firstVersion) : sameVersion;
+    return pinsFirstVersion() ? sameVersion.withFirstVersion(firstVersion) : sameVersion;
   }
 
   /**
    * Whether another first version means that somebody has deleted events. In a stream that limits
    * their age, they may also be deleted because they are too old, at any time.
    */
-  private boolean knowsDeletions() {
+  private boolean pinsFirstVersion() {
     return firstVersion > UNREAD && limits.maxAge().isEmpty();
   }
 }

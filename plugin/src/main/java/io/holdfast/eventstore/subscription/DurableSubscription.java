@@ -71,9 +71,9 @@ public final class DurableSubscription {
    *     may be refused to each start
    */
   public static CompletionStage<Void> delete(ActorSystem<?> system, EventStore store, String name) {
-    named(name);
+    named(name); // Throws if the name is invalid.
     return SubscriptionRegistry.get(system, store)
-        .retire(name, Optional.empty(), names -> names.delete(name));
+        .retire(name, /* ledger= */ Optional.empty(), names -> names.delete(name));
   }
 
   /**
@@ -89,10 +89,10 @@ public final class DurableSubscription {
    */
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, String from, String to) {
-    named(from);
+    named(from); // Throws if the name is invalid.
     named(to);
     return SubscriptionRegistry.get(system, store)
-        .retire(from, Optional.empty(), names -> names.rename(from, to));
+        .retire(from, /* ledger= */ Optional.empty(), names -> names.rename(from, to));
   }
 
   /** The name under which the place is stored. */
@@ -224,10 +224,7 @@ public final class DurableSubscription {
     return control.awaitCaughtUp(requireNonNull(timeout, "timeout"));
   }
 
-  /**
-   * Pauses all instances until {@link #resume} is called. Pausing twice has the same effect as
-   * pausing once.
-   */
+  /** Pauses all instances until {@link #resume} is called. A second call has no further effect. */
   public CompletionStage<Void> pause() {
     return control.setPaused(true);
   }

@@ -14,11 +14,11 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>{@link #offset} and {@link #handle} are called on threads of their own, and may block. A node
  * makes one call at a time for each instance, so the handler may keep one connection for each. A
- * call lasts until its stage has completed; after a {@linkplain
+ * call lasts until its stage has completed. After a {@linkplain
  * DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
- * DurableSubscription#interrupt interrupt}, until its method has returned. The replay of a parked
- * event takes its turn with the instance that has the event's stream. Its batch names no instance,
- * so give replays a connection of their own if there are several instances.
+ * DurableSubscription#interrupt interrupt}, it lasts until its method has returned. The replay of a
+ * parked event counts as a call of the instance that has the event's stream. But its batch names no
+ * instance, so give replays a connection of their own if there are several instances.
  *
  * <p>A transaction that exceeds the timeout parks nothing. It is retried with half as many events.
  *
@@ -33,9 +33,9 @@ public interface TransactionalFeedHandler {
    * database, it asks again in each poll interval. {@code status} and the waits of the subscription
    * ask, too.
    *
-   * <p>After a restore, the subscription repeats the lost events. Rebuild instead if the restored
-   * state is from before a rescale, or from a time when an event was parked or set aside that has
-   * been handled since.
+   * <p>After a restore, the subscription repeats the lost events. Rebuild instead in two cases: the
+   * backup is older than a rescale; or an event was parked or set aside at the time of the backup,
+   * and has been handled since.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the
@@ -73,17 +73,17 @@ public interface TransactionalFeedHandler {
    * transaction, and no call waits for one that ignores its timeout. The subscription asks once,
    * when it starts.
    *
-   * <p>Without overlapping calls, {@code status} waits for one poll interval, and then uses the
-   * offset that the instance has last reported.
+   * <p>Without overlapping calls, {@code status} waits up to one poll interval for its read of the
+   * offset, and then uses the offset that the instance has last reported.
    */
   default boolean allowsOverlappingCalls() {
     return false;
   }
 
   /**
-   * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset, like
-   * all others; by default they have none. Return true unless the handler tells replays by that.
-   * The offset then records the replay, so that a crash after its commit does not repeat the event.
+   * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset. If so,
+   * it records the replay, and a crash after the commit does not repeat the event. By default they
+   * have no offset. Return true unless the handler recognizes replays by the missing offset.
    *
    * <p>If the event's instance is busy on another node, such a replay may lose the race for the
    * offset, and count as failed: pause the subscription, and replay again. The retries of {@code

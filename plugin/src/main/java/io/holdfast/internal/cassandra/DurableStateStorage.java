@@ -33,18 +33,19 @@ public final class DurableStateStorage {
     this.connection = CassandraConnection.get(system, store);
   }
 
-  /** The latest revision, for an actor that goes on from it. */
+  /** The latest revision, for an actor that goes on from it. Waits for a starting connection. */
   public CompletionStage<DurableStateRow> recover(String persistenceId, Use use) {
     return connection
         .started()
         .thenCompose(started -> states(table -> table.recover(persistenceId, use)));
   }
 
-  /** The latest revision, and which writes will not store another one. */
+  /** The latest revision, and the writes that were refused for good. */
   public CompletionStage<StoredState> read(String persistenceId, Use use) {
     return states(table -> table.read(persistenceId, use));
   }
 
+  /** Makes sure that a logged write is stored or never will be, and returns the latest revision. */
   public CompletionStage<DurableStateRow> decide(LogEntry write, Use use) {
     return states(table -> table.decide(write, use));
   }
@@ -79,7 +80,8 @@ public final class DurableStateStorage {
   }
 
   /**
-   * Stores a revision if the one before it is the latest.
+   * Stores a revision if the one before it is the latest. {@code log} records it for the feed
+   * first. A shutdown waits for the write, and the store lock guards each attempt.
    *
    * @param timeout how long the write is retried while its outcome is unknown
    * @return empty if the revision is stored; otherwise the latest revision, or 0 if there is none,
@@ -87,15 +89,13 @@ public final class DurableStateStorage {
    */
   public CompletionStage<OptionalLong> write(DurableStateRow row, Duration timeout, WriteLog log) {
     return connection.change(
-        () -> {
-          DurableStateWrite write =
-              new DurableStateWrite(
-                  row,
-                  id -> connection.guarded(tables -> tables.durableStates().write(row, id)),
-                  connection::isClosed,
-                  Clocks.system(),
-                  timeout);
-          return write.run(log);
-        });
+        () ->
+            new DurableStateWrite(
+                    row,
+                    writeId -> connection.guarded(all -> all.durableStates().write(row, writeId)),
+                    connection::isClosed,
+                    Clocks.system(),
+                    timeout)
+                .run(log));
   }
 }

@@ -25,28 +25,27 @@ record ChangeInFlight(
     implements InFlight {
 
   static ChangeInFlight of(PendingChange pending, StreamState stream) {
-    return new ChangeInFlight(
-        stream,
-        stream.effectOf(pending.command().change()),
-        stream
-            .refuseChange(pending.command().change(), pending.command().expectedVersion())
-            .orElse(null),
-        pending);
+    var command = pending.command();
+    StreamState.Effect effect = stream.effectOf(command.change());
+    Optional<StreamReply.ToChange> refusal =
+        stream.refuseChange(command.change(), command.expectedVersion());
+    return new ChangeInFlight(stream, effect, refusal.orElse(null), pending);
   }
 
-  /** Deletes events that the stream no longer keeps. */
+  /** Deletes events for retention: {@code maxCount} or {@code maxAge} no longer keeps them. */
   static ChangeInFlight deletion(long to, StreamState stream) {
-    return new ChangeInFlight(stream, new StreamState.Effect(to, Optional.empty()), null, null);
+    var effect = new StreamState.Effect(to, /* properties= */ Optional.empty());
+    return new ChangeInFlight(stream, effect, /* refusal= */ null, /* change= */ null);
   }
 
   /** Stores an empty stream, so that it has an owner who can shut out late attempts. */
   static ChangeInFlight creation(StreamState stream) {
-    return new ChangeInFlight(
-        stream, new StreamState.Effect(0, Optional.of(StreamProperties.NONE)), null, null);
+    var effect = new StreamState.Effect(/* deleteTo= */ 0, Optional.of(StreamProperties.NONE));
+    return new ChangeInFlight(stream, effect, /* refusal= */ null, /* change= */ null);
   }
 
   boolean isOfRetention() {
-    return change == null && !storesProperties();
+    return change == null && !storesProperties(); // neither a caller's command nor a creation
   }
 
   boolean storesProperties() {
@@ -82,7 +81,7 @@ record ChangeInFlight(
   @Override
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     if (change != null && (nothingStored || refusal != null)) {
-      return List.of(change);
+      return List.of(change); // It has had no effect, so the actor gets it back unanswered.
     }
     fail(reply);
     return List.of();

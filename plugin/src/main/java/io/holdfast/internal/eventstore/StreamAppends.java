@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Appends events: checks and serializes them, and sends them to their stream until the outcome is
  * certain. Thread-safe.
  *
+ * @param attempts the streams to send to, and the time that is left for retries
  * @param measurements {@code null} if nothing is measured
  */
 record StreamAppends(
@@ -40,21 +41,20 @@ record StreamAppends(
 
   CompletionStage<AppendOutcome> tryAppend(
       String streamId, List<? extends NewEvent<?>> events, ExpectedVersion expectedVersion) {
-    long began = System.nanoTime();
+    long beganNanos = System.nanoTime();
     return withKeys(
         streamId,
         events,
-        ready -> ready.append(streamId, events, expectedVersion, began),
-        refused -> ended(AppendOutcome.of(refused), began));
+        keyed -> keyed.append(streamId, events, expectedVersion, beganNanos),
+        refused -> ended(AppendOutcome.of(refused), beganNanos));
   }
 
   /**
-   * Appends events once the keys are loaded that their payloads need. Meanwhile, the time for the
-   * append passes.
+   * Loads the encryption keys that the payloads need, and then appends. The loading counts against
+   * the append's timeout. A node whose queue of calls is full refuses first, to save the work.
    *
-   * @param append appends with the codec that has the keys
-   * @param refused converts the reason why the keys are not there, or why the node has no room.
-   *     Nothing was sent then
+   * @param append gets a copy of this object whose codec has the keys
+   * @param refused makes the result if the keys are missing or the queue is full; nothing was sent
    */
   <T> CompletionStage<T> withKeys(
       String streamId,
@@ -100,13 +100,14 @@ record StreamAppends(
       return CompletableFuture.completedFuture(ended(AppendOutcome.of(rejected), began));
     }
     boolean generatedIds = events.stream().allMatch(event -> event.id() == null);
+    // Generated ids cannot be stored before the first attempt, so that one marks them as fresh.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             streamId,
             data.stream().mapToLong(EventData::sizeInBytes).sum(),
-            (call, repeated) ->
+            (call, isRetry) ->
                 new RepeatedAppends(attempts.streams(), codec, call)
-                    .append(streamId, data, expectedVersion, generatedIds && !repeated),
-            unknown -> unknown,
+                    .append(streamId, data, expectedVersion, generatedIds && !isRetry),
+            unknown -> unknown, // These two kinds of failures are replies to an append already.
             unsent -> unsent,
             attempts)
         .thenApply(
@@ -114,7 +115,7 @@ record StreamAppends(
                 ended(outcome(streamId, events, data, null, generatedIds, answer.reply()), began));
   }
 
-  /** Converts a stream's reply for the caller. An append to one stream has no transaction. */
+  /** Converts a reply for the caller. {@code transaction} is null in an append to one stream. */
   static AppendOutcome outcome(
       String streamId,
       List<? extends NewEvent<?>> events,
@@ -166,6 +167,7 @@ record StreamAppends(
     return AppendOutcome.of(Refusals.of(streamId, reply));
   }
 
+  /** Measures the append's time, and returns its outcome unchanged. */
   AppendOutcome ended(AppendOutcome outcome, long began) {
     if (measurements != null) {
       measurements.completed(TimedOperation.APPEND, measured(outcome), System.nanoTime() - began);

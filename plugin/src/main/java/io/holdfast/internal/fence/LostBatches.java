@@ -61,17 +61,9 @@ public final class LostBatches {
   CompletionStage<Optional<Lost>> find(
       String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
     long settledTo = row.settledTo();
+    boolean isWholeOrSettled = isWhole || tail.sequenceNr() <= settledTo;
     CompletionStage<Optional<Lost>> lost =
-        isWhole || tail.sequenceNr() <= settledTo
-            ? none()
-            : storage
-                .readRemains(persistenceId, tail)
-                .thenCompose(
-                    remains ->
-                        remains.isPresent() && row.hasEpoch(remains.get().entry().epoch())
-                            ? ifOnceWhole(remains.get())
-                            : none())
-                .thenCompose(stored -> ifStillIncomplete(row, stored));
+        isWholeOrSettled ? none() : findByHeaders(persistenceId, row, tail);
     if (tail.hasHeaderlessRows()) {
       // These rows do not name their writer, so the log of each possible owner is searched.
       long first = Math.max(settledTo, tail.sequenceNr()) + 1;
@@ -82,17 +74,22 @@ public final class LostBatches {
         lost =
             lost.thenCompose(
                 found ->
-                    found.isPresent()
-                        ? completedFuture(found)
-                        : ifHeaderlessOnceWhole(owner.writer(), rows)
-                            .thenCompose(stored -> ifStillIncomplete(row, stored)));
+                    found.isPresent() ? completedFuture(found) : findHeaderless(row, owner, rows));
       }
     }
     return lost;
   }
 
-  private CompletionStage<Optional<Lost>> ifOnceWhole(StoredBatch batch) {
-    return logs.find(batch).thenCompose(found -> ifOnceWhole(batch, found));
+  /** Checks the batch that the remaining headers describe, unless it is of a former epoch. */
+  private CompletionStage<Optional<Lost>> findByHeaders(String id, StreamOwnership row, Tail tail) {
+    return storage
+        .readRemains(id, tail)
+        .thenCompose(
+            batch ->
+                batch.isPresent() && row.hasEpoch(batch.get().entry().epoch())
+                    ? logs.find(batch.get()).thenCompose(found -> ifOnceWhole(batch.get(), found))
+                    : none())
+        .thenCompose(onceWhole -> ifStillIncomplete(row, onceWhole));
   }
 
   private CompletionStage<Optional<Lost>> ifOnceWhole(StoredBatch batch, Optional<Found> found) {
@@ -106,28 +103,27 @@ public final class LostBatches {
     } else if (found.isPresent()) {
       wasWhole = completedFuture(found.get().outcome() != Outcome.VOID);
     } else {
-      wasWhole = logs.wasInDeletedRows(batch);
+      wasWhole = logs.wasInDeletedRows(batch); // acknowledged in a part of the log that has expired
     }
     LogEntry entry = found.map(Found::entry).orElse(batch.entry());
     return wasWhole.thenApply(
-        stored -> stored ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
+        whole -> whole ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
   }
 
   /** Rows without headers name no log position, so the search begins at the previous batch's. */
-  private CompletionStage<Optional<Lost>> ifHeaderlessOnceWhole(UUID writer, LogEntry rows) {
+  private CompletionStage<Optional<Lost>> findHeaderless(
+      StreamOwnership row, Owner owner, LogEntry rows) {
+    UUID writer = owner.writer();
     return storage
         .readBatch(rows.persistenceId(), rows.firstSequenceNr() - 1)
-        .thenApply(
-            before ->
-                before
-                    .filter(batch -> batch.writer().equals(writer))
-                    .map(StoredBatch::logPosition)
-                    .orElse(LogRow.FIRST_POSITION))
+        .thenApply(previous -> previous.filter(batch -> batch.writer().equals(writer)))
+        .thenApply(previous -> previous.map(StoredBatch::logPosition).orElse(LogRow.FIRST_POSITION))
         .thenCompose(
-            from ->
-                searchToEnd(writer, from, rows)
-                    .thenCompose(
-                        found -> ifOnceWhole(new StoredBatch(rows, writer, from, null), found)));
+            from -> {
+              StoredBatch batch = new StoredBatch(rows, writer, from, /* transaction= */ null);
+              return searchToEnd(writer, from, rows).thenCompose(at -> ifOnceWhole(batch, at));
+            })
+        .thenCompose(onceWhole -> ifStillIncomplete(row, onceWhole));
   }
 
   private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry rows) {
@@ -143,10 +139,10 @@ public final class LostBatches {
   }
 
   private CompletionStage<Optional<Lost>> ifStillIncomplete(
-      StreamOwnership row, Optional<Lost> stored) {
-    return stored.isEmpty()
+      StreamOwnership row, Optional<Lost> suspect) {
+    return suspect.isEmpty()
         ? none()
-        : isLost(row, stored.get().batch()).thenApply(lost -> lost ? stored : Optional.empty());
+        : isLost(row, suspect.get().batch()).thenApply(lost -> lost ? suspect : Optional.empty());
   }
 
   /** Whether a batch that was stored whole lacks data now, and no claim or deletion explains it. */

@@ -18,28 +18,28 @@ public final class EventWrites {
 
   private final CurrentWriter writer;
   private final Measurements measurements;
-  private final WriterLog log;
+  private final WriterLog operatorLog;
 
-  public EventWrites(CurrentWriter writer, Measurements measurements, WriterLog log) {
+  public EventWrites(CurrentWriter writer, Measurements measurements, WriterLog operatorLog) {
     this.writer = writer;
     this.measurements = measurements;
-    this.log = log;
+    this.operatorLog = operatorLog;
   }
 
   /**
-   * Executes a plan. From this call on, the write has its place in the stream's order, although its
-   * events may be serialized later. A recovery of the actor that begins in the meantime waits for
-   * it.
+   * Writes the batches of a plan, which completes when the events are serialized. The write has its
+   * place in the stream's order from this call on, so a later recovery of the actor waits for it. A
+   * shutdown of the actor system waits, too.
    */
   public CompletionStage<WritePlan> write(EventRange range, CompletableFuture<WritePlan> plan) {
     Stopwatch stopwatch = Stopwatch.start(measurements, TimedOperation.WRITE);
     return writer
-        .change(w -> w.write(range.persistenceId(), plan.thenApply(WritePlan::batches)))
-        .thenCombine(plan, (written, planned) -> planned)
-        .whenComplete((planned, failure) -> ended(range, stopwatch, planned, failure));
+        .change(current -> current.write(range.persistenceId(), plan.thenApply(WritePlan::batches)))
+        .thenCombine(plan, (done, written) -> written)
+        .whenComplete((written, failure) -> measureAndLog(range, stopwatch, written, failure));
   }
 
-  private void ended(
+  private void measureAndLog(
       EventRange range,
       Stopwatch stopwatch,
       @Nullable WritePlan written,
@@ -47,21 +47,21 @@ public final class EventWrites {
     if (written == null) {
       OperationOutcome outcome = Stopwatch.outcome(TimedOperation.WRITE, failure);
       if (outcome == OperationOutcome.UNKNOWN && failure != null) {
-        log.unknown(range.persistenceId(), range.first(), range.last(), Stages.unwrap(failure));
+        Throwable cause = Stages.unwrap(failure);
+        operatorLog.unknown(range.persistenceId(), range.first(), range.last(), cause);
       }
       stopwatch.stop(outcome);
       return;
     }
     stopwatch.stop(
         written.rejections().isEmpty() ? OperationOutcome.SUCCESS : OperationOutcome.REJECTED);
-    if (measurements.isBound()) {
+    if (measurements.isBound()) { // Without a recorder, nobody needs the sizes.
       for (Batch<EventRow> batch : written.batches()) {
-        if (batch.rows().isEmpty()) {
-          continue;
+        if (!batch.rows().isEmpty()) {
+          measurements.add(Quantity.BATCH_EVENTS, batch.rows().size());
+          long bytes = batch.rows().stream().mapToLong(WritePlan::sizeInBytes).sum();
+          measurements.add(Quantity.BATCH_BYTES, bytes);
         }
-        measurements.add(Quantity.BATCH_EVENTS, batch.rows().size());
-        measurements.add(
-            Quantity.BATCH_BYTES, batch.rows().stream().mapToLong(WritePlan::sizeInBytes).sum());
       }
     }
   }

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /**
  * The journal's section, and the section {@code advanced.journal} of its store, parsed and checked
- * once. {@code reference.conf} explains their keys.
+ * once. {@code reference.conf} explains their keys; {@link FormerSettings} honours deprecated ones.
  *
  * @param maxBatchSizePath the path of the setting that limits the events of a batch
  * @param replayPatience how long a replay waits for memory for its reads; shorter than the timeout
@@ -25,27 +25,27 @@ public record JournalSettings(
   private static final int NO_LOG = 0;
 
   public static JournalSettings of(Section store, Section journal, int partitionSize) {
-    Section allAdvanced = FormerSettings.advanced(store, "journal", journal);
-    Section advanced = allAdvanced.section("journal");
-    // A smaller partition also limits the batches, so users need not change both settings.
-    int maxBatchSize = BatchSettings.maxBatchSize(journal);
+    Section advanced = FormerSettings.advanced(store, "journal", journal);
+    Section advancedJournal = advanced.section("journal");
+    int configuredBatchSize = BatchSettings.maxBatchSize(journal);
     int maxOpenLogRows =
-        advanced.integer("max-open-log-rows", 1, WriterSettings.MOST_OPEN_LOG_ROWS);
+        advancedJournal.integer("max-open-log-rows", 1, WriterSettings.MOST_OPEN_LOG_ROWS);
     return new JournalSettings(
         new WriterSettings(
-            advanced.integer("max-overlapping-fence-reads", 1, 100),
+            advancedJournal.integer("max-overlapping-fence-reads", 1, 100),
             journal.flag("feed") ? maxOpenLogRows : NO_LOG,
-            Math.min(maxBatchSize, partitionSize),
-            advanced.integer("max-remembered-streams", 0, 10_000_000),
+            // A smaller partition also limits the batches, so users need not change both settings.
+            Math.min(configuredBatchSize, partitionSize),
+            advancedJournal.integer("max-remembered-streams", 0, 10_000_000),
             /* trustsSeals= */ true,
-            advanced.positiveTime("min-void-delay")),
-        maxBatchSize <= partitionSize
+            advancedJournal.positiveTime("min-void-delay")),
+        configuredBatchSize <= partitionSize
             ? journal.pathOf("max-batch-size")
             : store.pathOf("cassandra.partition-size"),
         BatchSettings.maxBatchBytes(journal),
         journal.pathOf("max-batch-bytes"),
         journal.positiveTime("recovery-event-timeout").multipliedBy(3).dividedBy(4),
-        allAdvanced.integer("page-size", 1, 10_000));
+        advanced.integer("page-size", 1, 10_000));
   }
 
   public boolean feed() {

@@ -38,12 +38,9 @@ public final class Stopwatch {
     return stage.whenComplete((result, failure) -> stop(outcome(operation, failure)));
   }
 
-  /**
-   * Runs an operation on a value that is prepared first, and stops when the operation completes. If
-   * the preparation fails, the operation is rejected.
-   */
+  /** Stops when the work on a prepared value completes. A failed preparation counts as rejected. */
   public <T, R> CompletionStage<R> stopAfter(
-      CompletionStage<T> prepared, Function<T, CompletionStage<R>> operation) {
+      CompletionStage<T> prepared, Function<T, CompletionStage<R>> work) {
     return prepared
         .whenComplete(
             (value, failure) -> {
@@ -51,18 +48,19 @@ public final class Stopwatch {
                 stop(OperationOutcome.REJECTED);
               }
             })
-        .thenCompose(value -> stopAfter(operation.apply(value)));
+        .thenCompose(value -> stopAfter(work.apply(value)));
   }
 
+  /** Classifies a failure for the metrics. Only an operation that writes may be unknown. */
   static OperationOutcome outcome(TimedOperation operation, @Nullable Throwable failure) {
     if (failure == null) {
       return OperationOutcome.SUCCESS;
     }
-    Throwable told = ScalaFutures.translate(Stages.unwrap(failure));
-    if (told instanceof DurableStateException) {
+    Throwable seenByCaller = ScalaFutures.translate(Stages.unwrap(failure));
+    if (seenByCaller instanceof DurableStateException) { // Another revision is the latest.
       return OperationOutcome.CONFLICT;
     }
-    if (told instanceof JournalException known) {
+    if (seenByCaller instanceof JournalException known) { // Storage has failed.
       if (known.isDamage() && operation.mayBeUnreadable()) {
         return OperationOutcome.UNREADABLE;
       }
@@ -70,6 +68,7 @@ public final class Stopwatch {
           ? OperationOutcome.UNKNOWN
           : OperationOutcome.UNAVAILABLE;
     }
+    // The failure comes from other code, such as a deserializer.
     return operation.mayBeUnknown() ? OperationOutcome.UNKNOWN : OperationOutcome.UNREADABLE;
   }
 }

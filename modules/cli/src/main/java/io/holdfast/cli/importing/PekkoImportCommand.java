@@ -99,8 +99,10 @@ final class PekkoImportCommand extends HoldfastCommand {
     Mode mode = dryRun ? Mode.DRY_RUN : verify ? Mode.VERIFY : Mode.IMPORT;
     Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
     Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
-    OldSettings settings = new OldSettings(connection().config(), connection().store());
-    List<SettingAdvice> advice = dryRun ? settings.advice(source.config(connection())) : List.of();
+    // A dry run advises how to replace the old plugin's settings in the application.
+    OldSettings oldSettings = new OldSettings(connection().config(), connection().store());
+    List<SettingAdvice> advice =
+        dryRun ? oldSettings.advice(source.config(connection())) : List.of();
     Pace pace = new Pace(rate);
     long began = System.nanoTime();
     try (SourceSession session = connect(pace, advice)) {
@@ -116,30 +118,42 @@ final class PekkoImportCommand extends HoldfastCommand {
           Results results = new Results(mode, tables.name(), reportFile)) {
         // The time to connect, for the estimate of the next run. It leaves out the wait for the
         // operator's answer, and the setup of the keyspace.
-        long startNanos = sourceNanos + System.nanoTime() - confirmed;
+        long connectNanos = sourceNanos + System.nanoTime() - confirmed;
         if (target != null && mode == Mode.IMPORT) {
+          // Warns if the table of fingerprints is missing: each run then compares all events.
           target.fingerprints().advice().ifPresent(this::tell);
         }
         ImportRun run = new ImportRun(tables, target, choices, results);
+        // Ctrl-C stops the reads, and leaves the run some time to print its report.
         return GracefulEnd.run(
-            pace::stop,
-            () -> {
-              List<SettingAdvice> allAdvice = new ArrayList<>(advice);
-              try {
-                run.run(new PassRunner(pace, parallel, this::tell), startNanos);
-                settings
-                    .forDeletedTags()
-                    .filter(one -> run.hasTagsAndDeletions())
-                    .ifPresent(allAdvice::add);
-              } finally {
-                // The results so far, even if the run has ended early.
-                ImportReport report = results.report(allAdvice);
-                print(report, report::print);
-              }
-              return results.exitCode();
-            });
+            pace::stop, () -> runAndReport(run, pace, connectNanos, results, oldSettings, advice));
       }
     }
+  }
+
+  /** Returns the exit code. */
+  private int runAndReport(
+      ImportRun run,
+      Pace pace,
+      long connectNanos,
+      Results results,
+      OldSettings oldSettings,
+      List<SettingAdvice> advice) {
+    List<SettingAdvice> allAdvice = new ArrayList<>(advice);
+    try {
+      run.run(new PassRunner(pace, parallel, this::tell), connectNanos);
+      // The old eventsByTag delivers deleted events, and Holdfast's needs a setting for that. Only
+      // the run shows whether this matters to the application.
+      oldSettings
+          .forDeletedTags()
+          .filter(one -> run.hasTagsAndDeletions())
+          .ifPresent(allAdvice::add);
+    } finally {
+      // The results so far, even if the run has ended early.
+      ImportReport report = results.report(allAdvice);
+      print(report, report::print);
+    }
+    return results.exitCode();
   }
 
   /** Prints the advice if it fails: the cause may be a setting that only the old plugin reads. */
@@ -152,7 +166,11 @@ final class PekkoImportCommand extends HoldfastCommand {
     }
   }
 
-  /** Returns false for a dry run without a keyspace. */
+  /**
+   * Before an import, asks the operator, and sets the keyspace up if needed.
+   *
+   * @return false for a dry run without a keyspace
+   */
   private boolean prepareTarget(Mode mode, String from) {
     TargetKeyspace keyspace = TargetKeyspace.inspect(connection());
     if (mode == Mode.IMPORT) {

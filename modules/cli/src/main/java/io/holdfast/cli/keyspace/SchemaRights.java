@@ -32,8 +32,7 @@ final class SchemaRights {
   /**
    * A statement that needs a right.
    *
-   * @param succeedsIfAllowed whether it succeeds with the right; otherwise it fails for lack of its
-   *     table
+   * @param succeedsIfAllowed false if it fails even with the right, because its table is absent
    */
   private record Probe(String right, String cql, boolean succeedsIfAllowed) {
     boolean isDenied(AllReplicas replicas) {
@@ -41,6 +40,7 @@ final class SchemaRights {
         replicas.execute(cql);
         return false;
       } catch (IllegalArgumentException refused) {
+        // AllReplicas wraps each refusal of a statement; the cause is the driver's exception.
         if (refused.getCause() instanceof UnauthorizedException) {
           return true;
         } else if (!succeedsIfAllowed && refused.getCause() instanceof InvalidQueryException) {
@@ -57,7 +57,7 @@ final class SchemaRights {
   private SchemaRights() {}
 
   /**
-   * Blocks.
+   * Requires all rights, and that no guardrail forbids {@code DROP}. Blocks the calling thread.
    *
    * @param existing the name of a table that exists
    * @param dropped the tables that exist, and will be dropped; at least one
@@ -65,30 +65,16 @@ final class SchemaRights {
    */
   static void require(AllReplicas replicas, String existing, List<String> dropped) {
     String keyspace = replicas.keyspace();
-    String absent = keyspace + ".absent_" + UUID.randomUUID().toString().replace("-", "");
-    String create = "CREATE TABLE IF NOT EXISTS " + keyspace + "." + existing;
-    List<String> denied =
-        Stream.of(
-                new Probe(
-                    "CREATE", create + " (id int PRIMARY KEY)", /* succeedsIfAllowed= */ true),
-                new Probe("DROP", "DROP TABLE IF EXISTS " + absent, /* succeedsIfAllowed= */ true),
-                new Probe(
-                    "ALTER",
-                    "ALTER TABLE " + absent + " WITH comment = ''",
-                    /* succeedsIfAllowed= */ false),
-                new Probe("MODIFY", "TRUNCATE " + absent, /* succeedsIfAllowed= */ false))
-            .filter(probe -> probe.isDenied(replicas))
-            .map(Probe::right)
-            .toList();
-    List<String> grants =
+    List<String> denied = rightsDeniedOnKeyspace(replicas, existing);
+    List<String> missingGrants =
         denied.stream()
             .filter(right -> !tablesWith(replicas, right).containsAll(dropped))
             .map(right -> "GRANT %s ON KEYSPACE %s TO <role>".formatted(right, keyspace))
             .toList();
-    if (!grants.isEmpty()) {
+    if (!missingGrants.isEmpty()) {
       throw new IllegalArgumentException(
           "Nothing was changed, because the role lacks rights on keyspace '%s'. Use another role, or run: %s"
-              .formatted(keyspace, String.join("; ", grants)));
+              .formatted(keyspace, String.join("; ", missingGrants)));
     }
     // A probe that is denied does not get as far as the guardrail.
     if (denied.contains("DROP") && isDropForbidden(replicas)) {
@@ -96,6 +82,21 @@ final class SchemaRights {
           "Nothing was changed, because Cassandra has %s = false. Set it to true, or use a superuser"
               .formatted(DROP_GUARDRAIL));
     }
+  }
+
+  private static List<String> rightsDeniedOnKeyspace(AllReplicas replicas, String existing) {
+    String keyspace = replicas.keyspace();
+    String absent = keyspace + ".absent_" + UUID.randomUUID().toString().replace("-", "");
+    String create = "CREATE TABLE IF NOT EXISTS " + keyspace + "." + existing;
+    String alter = "ALTER TABLE " + absent + " WITH comment = ''";
+    return Stream.of(
+            new Probe("CREATE", create + " (id int PRIMARY KEY)", /* succeedsIfAllowed= */ true),
+            new Probe("DROP", "DROP TABLE IF EXISTS " + absent, /* succeedsIfAllowed= */ true),
+            new Probe("ALTER", alter, /* succeedsIfAllowed= */ false),
+            new Probe("MODIFY", "TRUNCATE " + absent, /* succeedsIfAllowed= */ false))
+        .filter(probe -> probe.isDenied(replicas))
+        .map(Probe::right)
+        .toList();
   }
 
   /** The keyspace's tables on which the role has a right; none if Cassandra does not list them. */
@@ -121,7 +122,7 @@ final class SchemaRights {
   }
 
   private static boolean isDropForbidden(AllReplicas replicas) {
-    // The requests have a timeout.
+    // The requests have a timeout, so join() needs none.
     List<ServerSettings> servers =
         ServerSettings.readAll(replicas.session(), replicas.settings())
             .toCompletableFuture()

@@ -12,6 +12,7 @@ import java.util.Optional;
  * have written after the stream's head. Only for a time in which no node runs: a node that takes
  * the stream over at this moment could make such an event a part of the stream.
  *
+ * @param findings exactly one, whose {@code first} is the first event to delete
  * @param found the stream's row when the change was planned
  */
 record ClearEvents(List<Finding> findings, StreamOwnership found) implements Mend {
@@ -26,11 +27,13 @@ record ClearEvents(List<Finding> findings, StreamOwnership found) implements Men
     if (!node.reads().owner(persistenceId).equals(Optional.of(found))) {
       return Optional.of("the stream was used meanwhile");
     }
-    node.change(
-        () ->
-            node.storage()
-                .clearAfter(persistenceId, findings.get(0).first() - 1, found.epoch() - 1));
-    ReadBack.eventsGone(node.reads(), findings.get(0), found.epoch());
+    Finding finding = findings.get(0);
+    long lastKeptSequenceNr = finding.first() - 1;
+    // Epochs are write times, so a deletion just before this epoch spares the present owner's rows.
+    long deletionTime = found.epoch() - 1;
+    node.change(() -> node.storage().clearAfter(persistenceId, lastKeptSequenceNr, deletionTime));
+    // Throws if one of the events still has a row of an earlier epoch.
+    ReadBack.eventsGone(node.reads(), finding, found.epoch());
     return Optional.empty();
   }
 }

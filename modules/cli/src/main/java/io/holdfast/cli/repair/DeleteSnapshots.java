@@ -16,12 +16,18 @@ import java.util.Optional;
  * earlier one, or from all its events. Only for a time in which no node runs: an actor that begins
  * to recover might have loaded such a snapshot already.
  *
+ * <p>It deletes all snapshots after the kept one. Before that one, it deletes those that a finding
+ * names as <em>changed</em>, which means that they do not match their checksums.
+ *
  * @param found all snapshots of the actor when the change was planned, the latest first
  * @param kept the latest snapshot that the actor can use; empty if it needs none
  */
 record DeleteSnapshots(
     List<Finding> findings, List<StoredSnapshot> found, Optional<StoredSnapshot> kept)
     implements Mend {
+  /** The sequence number that stands for no snapshot; all real ones follow it. */
+  private static final long NONE = -1;
+
   @Override
   public String change() {
     return kept.map(
@@ -33,25 +39,25 @@ record DeleteSnapshots(
         .orElse("delete all snapshots, so that the actor recovers from its events");
   }
 
-  private long lastKept() {
-    return kept.map(StoredSnapshot::sequenceNr).orElse(-1L);
+  private long keptSequenceNr() {
+    return kept.map(StoredSnapshot::sequenceNr).orElse(NONE);
   }
 
   private List<Finding> findingsBeforeKept() {
-    return findings.stream().filter(finding -> finding.last() < lastKept()).toList();
+    return findings.stream().filter(finding -> finding.last() < keptSequenceNr()).toList();
   }
 
   @Override
   public Optional<String> apply(WritingNode node) {
     String persistenceId = subject();
-    long last = lastKept();
+    long keptNr = keptSequenceNr();
     if (!node.reads().get(keyspace -> keyspace.readSnapshots(persistenceId)).equals(found)) {
       return Optional.of("the actor has saved or deleted a snapshot meanwhile");
     }
-    if (kept.isPresent() && load(node, persistenceId, last) != last) {
-      return Optional.of("the snapshot of event %s cannot be loaded".formatted(last));
+    if (kept.isPresent() && loadLatest(node, persistenceId, keptNr) != keptNr) {
+      return Optional.of("the snapshot of event %s cannot be loaded".formatted(keptNr));
     }
-    delete(node, last + 1, Long.MAX_VALUE);
+    delete(node, keptNr + 1, Long.MAX_VALUE);
     findingsBeforeKept().forEach(finding -> delete(node, finding.first(), finding.last()));
     return Optional.empty();
   }
@@ -64,14 +70,15 @@ record DeleteSnapshots(
     }
   }
 
-  /** The sequence number of the snapshot that the actor would recover from; -1 if there is none. */
-  private static long load(WritingNode node, String persistenceId, long last) {
+  /** The sequence number of the snapshot that the actor would recover from, or {@link #NONE}. */
+  private static long loadLatest(WritingNode node, String persistenceId, long upTo) {
+    // change() also serves reads: it limits the rate, retries, and waits for the answer.
     return node.change(
         () ->
             node.snapshots()
                 .load(
                     persistenceId,
-                    SnapshotCriteria.between(0, last),
-                    row -> completedFuture(row.map(SnapshotRow::sequenceNr).orElse(-1L))));
+                    SnapshotCriteria.between(0, upTo),
+                    row -> completedFuture(row.map(SnapshotRow::sequenceNr).orElse(NONE))));
   }
 }

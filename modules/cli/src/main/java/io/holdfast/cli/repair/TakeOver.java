@@ -26,13 +26,16 @@ record TakeOver(List<Finding> findings, StreamOwnership found, ShownOwner owner)
     return "take the stream over from " + owner.name();
   }
 
+  /** Returns why the stream was left alone; empty if it was taken over. */
   @Override
   public Optional<String> apply(WritingNode node) {
-    String persistenceId = subject();
+    String persistenceId = subject(); // the stream that the findings are about
     if (!node.reads().owner(persistenceId).equals(Optional.of(found))) {
       return Optional.of("the stream was used meanwhile");
     }
+    // A recovery claims the stream for the tool's own writer.
     node.change(() -> node.writer().recover(persistenceId));
+    // Throws unless the stream has a later epoch now, and the leftover rows are gone.
     ReadBack.takenOver(node.reads(), findings, found);
     return Optional.empty();
   }

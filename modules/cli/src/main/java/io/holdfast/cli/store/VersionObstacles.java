@@ -16,8 +16,9 @@ import java.util.function.Consumer;
  * Finds the reasons not to raise the schema version. A script asks right after it has ended the
  * last node of an earlier build, so this waits for the traces of such a node to disappear.
  *
- * <p>{@code schema migrate} raises the version only if none is found. The search polls until one of
- * these holds:
+ * <p>There are two kinds of traces: <em>processes</em>, which the table {@code nodes} lists as
+ * nodes or cluster members, and <em>writers</em> with a recent heartbeat. {@code schema migrate}
+ * raises the version only if no reason is found. The search polls until one of these holds:
  *
  * <ul>
  *   <li>A writer of an earlier build has a new heartbeat. It is alive, so waiting is of no use.
@@ -44,14 +45,18 @@ final class VersionObstacles {
     }
     while (true) {
       List<WriterRow> writers = writing(builds);
-      List<String> found = new ArrayList<>(builds.processes());
+      List<String> processes = List.copyOf(builds.processes());
+      if (processes.isEmpty() && writers.isEmpty()) {
+        // A client of Cassandra that has left neither trace may still be an idle node.
+        return builds.idleOutsider().stream().toList();
+      }
       // A killed writer counts as writing for three minutes. A changed row shows that one is alive.
       boolean hasHeartbeat = !atStart.containsAll(writers);
-      boolean hasWaitedEnough =
-          found.isEmpty() ? writers.isEmpty() : System.nanoTime() - began > REMOVAL.toNanos();
-      if (hasHeartbeat || hasWaitedEnough) {
-        writers.forEach(writer -> found.add(describe(writer)));
-        return found.isEmpty() ? builds.idleOutsider().stream().toList() : found;
+      boolean isStillListed = !processes.isEmpty() && System.nanoTime() - began > REMOVAL.toNanos();
+      if (hasHeartbeat || isStillListed) {
+        List<String> reasons = new ArrayList<>(processes);
+        writers.forEach(writer -> reasons.add(describe(writer)));
+        return reasons;
       }
       Answers.get(Stages.after(PAUSE));
     }

@@ -13,8 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Ranks streams by the time at which they were last written. Reads the writer logs backwards, until
- * their rows are older than the last stream of a full ranking.
+ * Finds the streams that were written last, by reading the writer logs backwards. A stream's rank
+ * is the time of its last write, in milliseconds since 1970.
+ *
+ * <p>The {@link Ranking} keeps a fixed number of streams. Once it has that many, nothing older than
+ * its {@link Ranking#lowestRank} can enter it, so the reading stops at that time.
  */
 final class RecentStreams {
   private static final int PAGE_ROWS = 100;
@@ -53,8 +56,8 @@ final class RecentStreams {
 
   private void rankLog(RegisteredWriter writer) {
     long end = LogEnds.read(reads, writer);
-    long kept = reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position();
-    long begin = Math.max(kept, end - MAX_ROWS_PER_LOG);
+    long firstRetained = reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position();
+    long begin = Math.max(firstRetained, end - MAX_ROWS_PER_LOG);
     boolean mayFindMore = true;
     for (long to = end; to > begin && mayFindMore; to -= PAGE_ROWS) {
       mayFindMore = rankRows(writer, Math.max(begin, to - PAGE_ROWS), to);
@@ -71,7 +74,7 @@ final class RecentStreams {
       if (rows.isEmpty()) {
         break; // The log is damaged there.
       }
-      reads.count(rows.size());
+      reads.count(rows.size()); // Waits if the tool's rate limit is exceeded.
       rowsRead += rows.size();
       for (LogRow row : rows) {
         long time = row.loggedAt().toEpochMilli();

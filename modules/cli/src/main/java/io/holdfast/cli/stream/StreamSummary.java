@@ -60,21 +60,29 @@ record StreamSummary(
   /** The answer that the stream's owner would give. */
   static StreamReply.Info info(SettledStream settled) {
     StreamProperties properties = StreamProperties.of(settled.properties());
+    // A persistent actor's deletion may keep its rows for the feed, and is then recorded only in
+    // the properties. KeptDeletions raises both numbers to the end of such a deletion.
+    long version = KeptDeletions.usedTo(settled.sequenceNr(), settled.properties());
+    long deletedTo = KeptDeletions.deletedTo(settled.deletedTo(), settled.properties());
     return new StreamReply.Info(
-        KeptDeletions.usedTo(settled.sequenceNr(), settled.properties()),
-        KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
+        version,
+        deletedTo,
         properties.closed(),
         properties.metadata(),
         properties.metadataRevision());
   }
 
-  static StreamSummary read(LocalNode node, String streamId, StreamOwnership owner) {
+  static StreamSummary read(LocalNode node, String streamId, StreamOwnership row) {
     SettledStream settled = node.settled(streamId);
     StreamReply.Info info = info(settled);
     StreamMetadata metadata = info.metadata();
     long version = info.version();
     long first = KeptEvents.firstVersion(info);
     Partitions partitions = node.reads().keyspace().partitions();
+    // An estimate: an event lies one partition before its highest if its batch began there.
+    long partitionCount =
+        info.exists() ? partitions.highestOf(version) - partitions.highestOf(first) + 1 : 0;
+    ShownOwner.Writers writers = ShownOwner.Writers.read(node.reads());
     return new StreamSummary(
         streamId,
         version,
@@ -83,8 +91,8 @@ record StreamSummary(
         info.closed(),
         metadata.maxCount().isPresent() ? (Long) metadata.maxCount().getAsLong() : null,
         metadata.maxAge().map(Duration::toSeconds).orElse(null),
-        info.exists() ? partitions.highestOf(version) - partitions.highestOf(first) + 1 : 0,
-        ShownOwner.Writers.read(node.reads()).owner(owner.owner(), owner.epoch()),
+        partitionCount,
+        writers.owner(row.owner(), row.epoch()),
         info.exists()
             ? Answers.get(node.events().find(streamId, version)).map(LastEvent::of).orElse(null)
             : null);

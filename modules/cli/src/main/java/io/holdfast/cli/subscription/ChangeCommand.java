@@ -36,8 +36,9 @@ abstract class ChangeCommand extends SubscriptionCommand {
   /** The change and its effect, as a sentence. */
   abstract String question();
 
+  /** Makes the change. */
   abstract CompletionStage<Void> change(SubscriptionStore subscriptions);
 
-  /** The change, as a participle. */
+  /** The change in the command's output, as a participle such as "paused". */
   abstract String change();
 }

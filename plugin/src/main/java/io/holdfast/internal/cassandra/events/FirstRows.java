@@ -52,10 +52,10 @@ public final class FirstRows {
   private static final int FEW_STREAMS = 8;
   private static final String OPERATION = "read the first events of streams";
 
-  // The indexes of the columns that the query selects after EventsTable.COLUMNS.
-  private static final int HEADER_TIME = Columns.count(EventsTable.COLUMNS);
-  private static final int FORMER_HEADER_TIME = HEADER_TIME + 1;
-  private static final int PERSISTENCE_ID = HEADER_TIME + 2;
+  // The columns after EventsTable.COLUMNS. A row's epoch is the write time of its header.
+  private static final int EPOCH = Columns.count(EventsTable.COLUMNS);
+  private static final int VERSION_1_EPOCH = EPOCH + 1;
+  private static final int PERSISTENCE_ID = EPOCH + 2;
 
   /**
    * The first rows of a stream. They end before a row that is damaged.
@@ -120,8 +120,9 @@ public final class FirstRows {
 
     CompletionStage<List<Found>> readRest() {
       long budgetBytes = table.budget().maxBytes();
-      PageSize size = table.pageSize(0, Long.MAX_VALUE);
+      PageSize size = table.pageSize(/* seen= */ 0, /* maxRows= */ Long.MAX_VALUE);
       long rowBytes = size.rowBytes();
+      // At most a quarter of the budget: only larger reads can make the node exceed it.
       long maxRequestBytes = Math.min(size.rows() * rowBytes, budgetBytes / 4);
       long minRequestBytes = 2 * rowBytes; // half of the row limit must be at least one row
       if (unread.isEmpty()
@@ -145,9 +146,10 @@ public final class FirstRows {
       double requestsLeft = Math.ceil(unread.size() * ROWS_MARGIN * expectedRows() / rowLimit);
       List<String> ids =
           unread.keySet().stream().limit((long) Math.ceil(unread.size() / requestsLeft)).toList();
+      int perStreamLimit = rowLimit / 2;
       Requests sender = table.requests();
       return sender
-          .readPage(select.bind(ids, rowLimit / 2, rowLimit).setPageSize(rowLimit), OPERATION)
+          .readPage(select.bind(ids, perStreamLimit, rowLimit).setPageSize(rowLimit), OPERATION)
           .thenCompose(page -> sender.readRest(page, () -> OPERATION))
           .thenAccept(rows -> take(ids, rows, rowLimit));
     }
@@ -163,15 +165,14 @@ public final class FirstRows {
           to++;
         }
         boolean isAtStreamLimit = to - from >= rowLimit / 2;
-        if (isAtStreamLimit || !isCut || to < rows.size()) {
-          add(
-              requireNonNull(first.getString(PERSISTENCE_ID)),
-              rows.subList(from, to),
-              !isAtStreamLimit);
+        boolean endsAtRowLimit = isCut && to == rows.size();
+        if (isAtStreamLimit || !endsAtRowLimit) {
+          String id = requireNonNull(first.getString(PERSISTENCE_ID));
+          add(id, rows.subList(from, to), /* isWholePartition= */ !isAtStreamLimit);
         }
       }
       if (largestRowBytes > 0) {
-        table.lately().saw(largestRowBytes);
+        table.lately().saw(largestRowBytes); // Later reads choose their page sizes by it.
       }
       if (!isCut) { // The requested streams that are still unread have no rows.
         ids.forEach(id -> add(id, List.of(), /* isWholePartition= */ true));
@@ -185,8 +186,8 @@ public final class FirstRows {
 
     /** Moves a stream from the unread ones to the result, unless it is there already. */
     private void add(String id, List<Row> rows, boolean isWholePartition) {
-      StreamOwnership before = unread.remove(id);
-      if (before == null) {
+      StreamOwnership ownership = unread.remove(id);
+      if (ownership == null) {
         return;
       }
       List<ScannedStreams.Row> scanned = new ArrayList<>(rows.size());
@@ -196,8 +197,8 @@ public final class FirstRows {
       boolean isLastPartition = true;
       for (Row row : rows) {
         long sequenceNr = EventRows.sequenceNr(row);
-        isLastPartition = table.partitions().after(sequenceNr) == 0;
-        if (sequenceNr > before.deletedTo()) {
+        isLastPartition = table.partitions().after(sequenceNr) == 0; // A next batch would be in it.
+        if (sequenceNr > ownership.deletedTo()) {
           streamBytes += Columns.sizeOf(row);
           areAllDecoded =
               areAllDecoded
@@ -208,13 +209,13 @@ public final class FirstRows {
       resultBytes += streamBytes;
       sawStream(rows.size(), streamBytes);
       boolean isAll = isWholePartition && isLastPartition && areAllDecoded;
-      found.add(new Found(new Scan(id, before, scanned, isAll), events));
+      found.add(new Found(new Scan(id, ownership, scanned, isAll), events));
     }
   }
 
   /**
-   * Adds a row to the lists, unless it is incomplete or changed. Such a row is damage only if it is
-   * settled, and then the read of its stream alone reports it.
+   * Adds a row to the lists, or returns false if it is incomplete or changed. Such a row is damage
+   * only if it is settled, and then the read of its stream alone reports it.
    */
   private static boolean decode(
       String id, Row row, List<ScannedStreams.Row> scanned, List<EventRow> events) {
@@ -228,13 +229,14 @@ public final class FirstRows {
     } catch (StorageException damaged) {
       return false;
     }
-    return scanned.add(
+    scanned.add(
         new ScannedStreams.Row(
             EventRows.sequenceNr(row),
-            Math.max(Columns.bigint(row, HEADER_TIME), Columns.bigint(row, FORMER_HEADER_TIME)),
+            Math.max(Columns.bigint(row, EPOCH), Columns.bigint(row, VERSION_1_EPOCH)),
             header.batchFirstSequenceNr(),
             header.batchLastSequenceNr(),
             header.writer(),
             header.transaction()));
+    return true;
   }
 }

@@ -36,7 +36,7 @@ final class FormerRows {
     Instant timestamp = row.getInstant("timestamp");
     return new EventHeader(
         row.getLong("batch_first_seq_nr"),
-        EventHeader.UNKNOWN,
+        /* batchLastSequenceNr= */ EventHeader.UNKNOWN,
         requireNonNullElse(row.getUuid("writer_id"), NOBODY),
         row.getLong("log_position"),
         timestamp == null ? 0 : timestamp.toEpochMilli(),
@@ -60,13 +60,12 @@ final class FormerRows {
    * has no columns, and no timestamp.
    */
   static Set<ContentColumn> missing(Row row, EventHeader header) {
-    if (ContentColumn.EVENT_ID.isIn(row)) {
-      boolean hasPayload = ContentColumn.JSON.isIn(row) || ContentColumn.PAYLOAD.isIn(row);
-      return !hasPayload
-          ? EnumSet.of(ContentColumn.JSON)
-          : ContentColumn.EVENT_TYPE.isIn(row) ? Set.of() : EnumSet.of(ContentColumn.EVENT_TYPE);
-    }
-    if (header.serializer() != null) {
+    if (ContentColumn.EVENT_ID.isIn(row)) { // an event of the event store
+      if (!ContentColumn.JSON.isIn(row) && !ContentColumn.PAYLOAD.isIn(row)) {
+        return EnumSet.of(ContentColumn.JSON); // stands for either form of the payload
+      }
+      return ContentColumn.EVENT_TYPE.isIn(row) ? Set.of() : EnumSet.of(ContentColumn.EVENT_TYPE);
+    } else if (header.serializer() != null) { // an event of another persistent actor
       return ContentColumn.PAYLOAD.isIn(row) ? Set.of() : EnumSet.of(ContentColumn.PAYLOAD);
     }
     boolean isFiller =

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,9 @@ import org.jspecify.annotations.Nullable;
  *       a plain write, so that no bid wins meanwhile, and then {@linkplain #take takes} it.
  * </ul>
  *
- * <p>All other writes are conditional. An <em>epoch</em> numbers a period of ownership.
+ * <p>All other writes are conditional. An <em>epoch</em> numbers a period of ownership. The column
+ * {@code epoch} has the <em>claimed</em> one, which the last {@link #take} has stored; it counts as
+ * 0 before the first. A bid names the <em>ended</em> epoch, that of the sealed owner before it.
  */
 public final class StreamsTable {
   public static final TableDefinition DEFINITION =
@@ -85,8 +88,8 @@ public final class StreamsTable {
   private static final int BIDS = Columns.indexOf("bids", COLUMNS);
   private static final int CONTESTED = Columns.indexOf("contested", COLUMNS);
 
-  // All columns here as well. Otherwise a read could leave a replica with a row without an owner.
-  private static final String ID_COLUMNS =
+  // A list of ids selects all columns, too. Otherwise its read repair could omit a row's owner.
+  private static final String LIST_COLUMNS =
       "persistence_id, token(persistence_id), owner, epoch, head, deleted_to, properties, births,"
           + " checked_by, bids, contested";
 
@@ -97,12 +100,12 @@ public final class StreamsTable {
   private static final TableStatement SELECT_IDS =
       DEFINITION.statement(
           "SELECT "
-              + ID_COLUMNS
+              + LIST_COLUMNS
               + " FROM %s.streams WHERE token(persistence_id) > -9223372036854775808");
 
   private static final TableStatement SELECT_IDS_AFTER =
       DEFINITION.statement(
-          "SELECT " + ID_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > token(?)");
+          "SELECT " + LIST_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > token(?)");
 
   private static final String SELECT_FROM_ID =
       "SELECT " + COLUMNS + " FROM %s.streams WHERE token(persistence_id) >= token(?)";
@@ -119,10 +122,10 @@ public final class StreamsTable {
               + " FROM %s.streams WHERE token(persistence_id) > ? AND token(persistence_id) <= ?");
 
   // Read by position, since a list has the rows of all streams.
-  private static final int LISTED_ID = Columns.indexOf("persistence_id", ID_COLUMNS);
-  private static final int LISTED_TOKEN = Columns.indexOf("token(persistence_id)", ID_COLUMNS);
-  private static final int LISTED_OWNER = Columns.indexOf("owner", ID_COLUMNS);
-  private static final int LISTED_BIRTHS = Columns.indexOf("births", ID_COLUMNS);
+  private static final int LISTED_ID = Columns.indexOf("persistence_id", LIST_COLUMNS);
+  private static final int LISTED_TOKEN = Columns.indexOf("token(persistence_id)", LIST_COLUMNS);
+  private static final int LISTED_OWNER = Columns.indexOf("owner", LIST_COLUMNS);
+  private static final int LISTED_BIRTHS = Columns.indexOf("births", LIST_COLUMNS);
 
   // The writes without a condition. No other statement writes their columns.
   private static final TableStatement ANNOUNCE =
@@ -205,7 +208,7 @@ public final class StreamsTable {
                   row.getLong(DELETED_TO),
                   row.getString(PROPERTIES))
               .withCheckBy(row.getUuid(CHECKED_BY));
-    } else if (bids.isEmpty()) {
+    } else if (bids.isEmpty()) { // A claim or a later bid makes the births outdated.
       bids = BidColumns.read(row, BIRTHS, BidColumns.BIRTHS);
     }
     return StreamOwnership.of(
@@ -252,9 +255,8 @@ public final class StreamsTable {
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
     return previous.claimedEpoch() == 0
         ? update(
-            "create",
+            () -> "create stream '%s'".formatted(persistenceId),
             CREATE,
-            persistenceId,
             next.owner(),
             next.epoch(),
             next.head(),
@@ -262,9 +264,8 @@ public final class StreamsTable {
             next.properties(),
             persistenceId)
         : update(
-            "claim",
+            () -> "claim stream '%s'".formatted(persistenceId),
             TAKE,
-            persistenceId,
             next.owner(),
             next.epoch(),
             next.head(),
@@ -279,25 +280,15 @@ public final class StreamsTable {
 
   public CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
-    return update(
-        "record a change of",
-        RECORD_CHANGE,
-        persistenceId,
-        deletedTo,
-        properties,
-        persistenceId,
-        expectedEpoch);
+    Supplier<String> operation = () -> "record a change of stream '%s'".formatted(persistenceId);
+    return update(operation, RECORD_CHANGE, deletedTo, properties, persistenceId, expectedEpoch);
   }
 
+  /** Records that a transaction relies on the stream's version, without appending to it. */
   public CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch) {
-    return update(
-        "record a check of",
-        RECORD_CHECK,
-        persistenceId,
-        transaction,
-        persistenceId,
-        expectedEpoch);
+    Supplier<String> operation = () -> "record a check of stream '%s'".formatted(persistenceId);
+    return update(operation, RECORD_CHECK, transaction, persistenceId, expectedEpoch);
   }
 
   /**
@@ -360,14 +351,9 @@ public final class StreamsTable {
   }
 
   private CompletionStage<RowUpdate> update(
-      String operation,
-      TableStatement statement,
-      String persistenceId,
-      @Nullable Object... values) {
+      Supplier<String> operation, TableStatement statement, @Nullable Object... values) {
     return requests
-        .sendUntilCertain(
-            statements.get(statement).bind(values),
-            () -> "%s stream '%s'".formatted(operation, persistenceId))
+        .sendUntilCertain(statements.get(statement).bind(values), operation)
         .thenApply(
             answer -> new RowUpdate(answer.result().wasApplied(), answer.mayFollowOwnAttempt()));
   }

@@ -8,22 +8,20 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import java.util.Collections;
 
 /**
- * A query for some {@link Lanes} of a map, with one {@code map[?..?]} for each run of neighbouring
- * lanes. A prepared statement has a fixed number of these ranges, and each unused one costs four
- * bytes in each row. So there are three statements: for the whole map, for few ranges and for many.
+ * A query for some {@link Lanes} of a map column, such as {@code lane_entries}, whose keys begin
+ * with their lane. It selects one {@code map[?..?]} for each run of neighbouring lanes. A prepared
+ * statement has a fixed number of these ranges, and each unused one costs four bytes in each row.
+ * So there are three statements: for the whole map, for few ranges and for the most allowed.
  */
 record LaneQuery(TableStatement whole, TableStatement few, TableStatement many) {
   private static final int FEW_RANGES = 4;
 
-  /**
-   * @param before the text before the map's name among the selected columns
-   * @param after the text after it
-   */
+  /** The query {@code before + map + after}, where {@code map} is one of the selected columns. */
   static LaneQuery of(TableDefinition table, String before, String map, String after) {
     return withRanges(table.statement(before + map + after), table, before, map, after);
   }
 
-  /** A query for ranges with other columns. The form for the whole map stays. */
+  /** A copy that selects other columns beside the ranges; its {@link #whole} stays the same. */
   LaneQuery withColumns(TableDefinition table, String before, String map, String after) {
     return withRanges(whole, table, before, map, after);
   }
@@ -40,6 +38,7 @@ record LaneQuery(TableStatement whole, TableStatement few, TableStatement many) 
     return String.join(", ", Collections.nCopies(count, map + "[?..?]"));
   }
 
+  /** Binds the ranges' bounds, and then the keys. If there are too many ranges, some are joined. */
   BoundStatement bind(Statements statements, Lanes lanes, Object... keys) {
     if (lanes.equals(Lanes.ALL)) {
       return statements.get(whole).bind(keys);

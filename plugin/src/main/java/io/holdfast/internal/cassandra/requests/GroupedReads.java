@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of streams, several in one request if they {@linkplain RequestGroups have the same
- * replicas}. Cassandra reads and repairs each partition as if it were asked for it alone.
- * Thread-safe.
+ * Reads rows of the table {@code streams}, several in one request if they {@linkplain RequestGroups
+ * have the same replicas}. Cassandra reads and repairs each partition as if it were asked for it
+ * alone. Thread-safe.
  */
 public final class GroupedReads {
   private static final TypeCodec<List<String>> IDS = TypeCodecs.listOf(TypeCodecs.TEXT);
@@ -51,7 +51,7 @@ public final class GroupedReads {
   public CompletionStage<Optional<Row>> read(String persistenceId) {
     Read read = new Read(persistenceId, new CompletableFuture<>());
     Set<Node> replicas = requests.replicas(routingKey(persistenceId));
-    if (replicas.isEmpty()) {
+    if (replicas.isEmpty()) { // The driver does not know them, so the read goes alone.
       send(List.of(read), () -> {});
     } else {
       groups.add(replicas, read, /* bytes= */ 0);
@@ -59,7 +59,7 @@ public final class GroupedReads {
     return read.row;
   }
 
-  private void send(List<Read> reads, Runnable answered) {
+  private void send(List<Read> reads, Runnable onRequestEnd) {
     String first = reads.get(0).persistenceId;
     requests
         .readAll(
@@ -70,7 +70,8 @@ public final class GroupedReads {
                     : "read the owners of %s streams".formatted(reads.size()))
         .whenComplete(
             (rows, failure) -> {
-              answered.run();
+              onRequestEnd.run();
+              // Work that the callers share, such as a fence read, begins when all have their rows.
               DeferredActions.runAfter(() -> answer(reads, rows, failure));
             });
   }

@@ -20,17 +20,18 @@ import org.slf4j.event.Level;
 /**
  * Warns of Cassandra nodes that acknowledge writes before they are on disk, or refuses a start with
  * them. A node that cannot be asked never fails a start, or no start would survive the loss of a
- * replica. It is logged, and asked again. Thread-safe.
+ * replica. It is logged, and asked again. The result also guides how writes are grouped into
+ * requests, through {@link #waitsForDisk}. Thread-safe.
  */
 public final class CommitLogSyncCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLogSyncCheck.class);
 
-  /** A problem must be reported again within a minute. */
+  /** {@link Measurements#report} needs a lasting problem to be repeated at least once a minute. */
   private static final Duration INTERVAL = Duration.ofSeconds(50);
 
   private enum Sync {
     NOT_ASKED,
-    BEFORE_ANSWER,
+    DURABLE,
     PERIODIC
   }
 
@@ -77,14 +78,14 @@ public final class CommitLogSyncCheck {
 
   /** Whether the nodes have been asked, and none is known to acknowledge writes before a sync. */
   public boolean waitsForDisk() {
-    return sync == Sync.BEFORE_ANSWER;
+    return sync == Sync.DURABLE;
   }
 
   private synchronized CommitLogSyncModes report(CommitLogSyncModes modes) {
     Sync before = sync;
     // A node that does not answer may be the periodic one.
     boolean staysPeriodic = before == Sync.PERIODIC && !modes.unknown().isEmpty();
-    sync = modes.problem().isPresent() || staysPeriodic ? Sync.PERIODIC : Sync.BEFORE_ANSWER;
+    sync = modes.problem().isPresent() || staysPeriodic ? Sync.PERIODIC : Sync.DURABLE;
 
     if (modes.problem().isPresent()) {
       String problem = modes.problem().get();

@@ -36,9 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scans all stored streams for {@link StreamReads}, with a few requests for each group of
- * neighbours. For one run of a source. It reads the first events of a group's streams together, and
- * {@link ScannedStreams} says how far these are settled. The caller reads any rest singly.
+ * Scans all stored streams once, for {@link StreamReads}. Consecutive streams form a group, whose
+ * first events are read together. {@link ScannedStreams} says how far these are settled, with reads
+ * that the group shares ({@link GroupChecks}). The caller reads any rest stream by stream.
  *
  * <p>The table {@code streams} is read by ranges of tokens, Cassandra's hashes of its keys. The
  * table {@code events} is not: its tokens are in another order than the one that offsets name, and
@@ -55,12 +55,13 @@ public final class StreamGroups {
   /**
    * A stream of a group.
    *
-   * @param settled how far the events are settled; not complete if they are not all
+   * @param settled how far the events are settled; unless it is complete, the caller must read on
    * @param events the first events after the deleted ones
    */
   public record Stream(String persistenceId, SettledStream settled, List<EventRow> events) {
     public static Stream unread(String persistenceId) {
-      return new Stream(persistenceId, new SettledStream(0, 0, false, null, null), List.of());
+      SettledStream unknown = new SettledStream(0, 0, /* complete= */ false, null, null);
+      return new Stream(persistenceId, unknown, List.of());
     }
   }
 
@@ -71,32 +72,33 @@ public final class StreamGroups {
   private final Tables tables;
   private final FirstRows firstRows;
   private final FeedFilter filter;
-  private final int maxStreams;
+  private final int maxPerGroup;
 
   public StreamGroups(
-      CassandraStorage storage, Tables tables, Use use, FeedFilter filter, int maxStreams) {
+      CassandraStorage storage, Tables tables, Use budgetUse, FeedFilter filter, int maxPerGroup) {
     this.storage = storage;
     this.tables = tables;
-    this.firstRows = tables.events().firstRows(use);
+    this.firstRows = tables.events().firstRows(budgetUse);
     this.filter = filter;
-    this.maxStreams = maxStreams;
+    this.maxPerGroup = maxPerGroup;
   }
 
   /** The streams from a place on that the filter includes. Run it once. */
   Source<List<Stream>, NotUsed> read(StreamPlace begin) {
-    return Source.<TableScan<StoredStream>, List<StoredStream>>unfoldAsync(
-            begin.equals(StreamPlace.BEGINNING)
-                ? tables.streams().scan(TokenRange.part(0, 1))
-                : tables.streams().scanFrom(begin.persistenceId()),
-            pages ->
-                StorageException.withoutEffect(pages.next())
-                    .thenApply(
-                        page ->
-                            page.isEmpty()
-                                ? Optional.empty()
-                                : Optional.of(Pair.create(pages, page))))
+    TableScan<StoredStream> scan =
+        begin.equals(StreamPlace.BEGINNING)
+            ? tables.streams().scan(TokenRange.part(/* index= */ 0, /* parts= */ 1))
+            : tables.streams().scanFrom(begin.persistenceId());
+    return Source.unfoldAsync(scan, StreamGroups::nextPage)
         .mapConcat(this::groups)
-        .mapAsync(GROUPS_IN_FLIGHT, this::read);
+        .mapAsync(GROUPS_IN_FLIGHT, this::readGroup);
+  }
+
+  private static CompletionStage<Optional<Pair<TableScan<StoredStream>, List<StoredStream>>>>
+      nextPage(TableScan<StoredStream> scan) {
+    return StorageException.withoutEffect(scan.next()) // A failure says that nothing was stored.
+        .thenApply(
+            page -> page.isEmpty() ? Optional.empty() : Optional.of(Pair.create(scan, page)));
   }
 
   /** Divides the wanted streams of a page into groups of about equal size. */
@@ -105,7 +107,7 @@ public final class StreamGroups {
         page.stream()
             .filter(row -> row.owner().isPresent() && filter.includesStream(row.persistenceId()))
             .toList();
-    int maxGroupSize = Math.min(maxStreams, firstRows.streamsAtOnce());
+    int maxGroupSize = Math.min(maxPerGroup, firstRows.streamsAtOnce());
     int groupCount = (wanted.size() + maxGroupSize - 1) / maxGroupSize;
     List<Group> groups = new ArrayList<>();
     for (int i = 0; i < groupCount; i++) {
@@ -118,14 +120,14 @@ public final class StreamGroups {
     return groups;
   }
 
-  private CompletionStage<List<Stream>> read(Group group) {
+  private CompletionStage<List<Stream>> readGroup(Group group) {
     List<String> ids = List.copyOf(group.streams().keySet());
     return firstRows
         .read(group.streams())
-        .thenCompose(found -> findSettled(found, new GroupChecks(ids, group.isDense())))
+        .thenCompose(found -> findSettled(found, new GroupChecks(storage, ids, group.isDense())))
         .exceptionally(StreamGroups::leaveUnread)
         .thenApply(
-            read -> ids.stream().map(id -> read.computeIfAbsent(id, Stream::unread)).toList());
+            byId -> ids.stream().map(id -> byId.computeIfAbsent(id, Stream::unread)).toList());
   }
 
   /** After a failure, the streams are read one by one: Cassandra may limit the keys of a query. */
@@ -154,15 +156,8 @@ public final class StreamGroups {
             });
   }
 
-  private final class GroupChecks implements ScannedStreams.Checks {
-    private final List<String> ids;
-    private final boolean isDense;
-
-    GroupChecks(List<String> ids, boolean isDense) {
-      this.ids = ids;
-      this.isDense = isDense;
-    }
-
+  private record GroupChecks(CassandraStorage storage, List<String> ids, boolean isDense)
+      implements ScannedStreams.Checks {
     @Override
     public CompletionStage<Optional<Decision>> readDecision(UUID transaction) {
       return storage.readDecision(transaction);
@@ -170,12 +165,12 @@ public final class StreamGroups {
 
     @Override
     public CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writers) {
-      return storage.with(now -> now.revocations().read(writers));
+      return storage.with(tables -> tables.revocations().read(writers));
     }
 
     @Override
     public CompletionStage<Map<String, StreamOwnership>> readOwnerships() {
-      return storage.with(now -> now.streams().read(ids, isDense));
+      return storage.with(tables -> tables.streams().read(ids, /* asRange= */ isDense));
     }
   }
 }

@@ -157,7 +157,7 @@ public final class DurableStates
             () ->
                 write(
                     state.thenApply(bytes -> row(persistenceId, revision, tag, bytes)),
-                    stored -> new StaleRevisionException(persistenceId, revision, stored))));
+                    latest -> new StaleRevisionException(persistenceId, revision, latest))));
   }
 
   private DurableStateRow row(
@@ -272,7 +272,7 @@ public final class DurableStates
 
   private CompletionStage<Done> delete(String persistenceId, long revision) {
     return write(
-        completedFuture(row(persistenceId, revision, "", null)),
+        completedFuture(row(persistenceId, revision, /* tag= */ "", /* state= */ null)),
         latest ->
             new DeleteRevisionException(
                 "the state of '%s' is not deleted with revision %s: the latest revision is %s, so the next one is %s. Another actor with this id may have stored it"
@@ -280,7 +280,7 @@ public final class DurableStates
   }
 
   /**
-   * A page of the ids that have a row, which has every state that was acknowledged before the run.
+   * A page of the ids. The pages include each state that was acknowledged before the source ran.
    * An id remains when its state is deleted. The order has no meaning, but is always the same.
    *
    * @param afterId the last id of the previous page; empty for the first page
@@ -295,7 +295,7 @@ public final class DurableStates
     requireNonNull(afterId, "afterId").ifPresent(PersistenceIds::check);
     return Source.lazyCompletionStageSource(
             () -> storage.readIds(afterId).thenApply(PersistenceIdPages::ids))
-        .filter(id -> !afterId.equals(Optional.of(id)))
+        .filter(id -> !afterId.equals(Optional.of(id))) // readIds includes the id that it is given
         .take(limit)
         .mapError(Throwable.class, failure -> ScalaFutures.translate(Stages.unwrap(failure)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
@@ -333,10 +333,7 @@ public final class DurableStates
     return SliceRanges.of(numberOfRanges);
   }
 
-  /**
-   * Runs the operations on each persistence id one after the other, in the order of the calls.
-   * Thread-safe.
-   */
+  /** Runs the operations on each id one after the other, in the order of the calls. Thread-safe. */
   static final class OrderedOperations {
     /** The end of the last operation on each id that has one in progress. */
     private final ConcurrentMap<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();

@@ -38,11 +38,11 @@ public final class Jackson3Binding implements JsonBinding {
       @Nullable JsonMapper given, List<JacksonModule> modules, JsonBinding jackson2) {
     JsonMapper.Builder builder = given == null ? Jackson3Mappers.plain() : given.rebuild();
     List<JacksonModule> chosen = new ArrayList<>(modules);
-    builder.withModules(chosen::add);
-    List<Language> missing = new ArrayList<>();
+    builder.withModules(chosen::add); // Only lists the modules that the builder has already.
+    List<Language> missing = new ArrayList<>(); // Jackson3Rules refuses their classes.
     for (Language language : Language.values()) {
-      if (!language.isAmong(chosen.stream().map(JacksonModule::getClass))
-          && !Jackson3Mappers.add(builder, language)) {
+      boolean hasModule = language.isAmong(chosen.stream().map(JacksonModule::getClass));
+      if (!hasModule && !Jackson3Mappers.add(builder, language)) { // from the class path
         missing.add(language);
       }
     }
@@ -54,12 +54,14 @@ public final class Jackson3Binding implements JsonBinding {
             .addModule(new Jackson3Rules(missing))
             .addModule(
                 new SimpleModule("holdfast-order")
-                    .setSerializerModifier(new Jackson3Order(new ContentOrder(this::json))))
+                    .setSerializerModifier(new Jackson3Order(new ContentOrder(this::sortKey))))
             .build();
+    // For payloads that are not bound to a class: a tree would read "NaN" as a string.
     this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
   }
 
-  private String json(@Nullable Object element) {
+  /** Orders the elements of a set, so that equal payloads give equal bytes. */
+  private String sortKey(@Nullable Object element) {
     try {
       return mapper.writeValueAsString(element);
     } catch (JacksonException e) {
@@ -71,6 +73,7 @@ public final class Jackson3Binding implements JsonBinding {
   public void prepare(Class<?> type) {
     try {
       mapper.acceptJsonFormatVisitor(type, new JsonFormatVisitorWrapper.Base());
+      // An empty list needs the class's deserializer, but no JSON of an instance.
       mapper.readValue("[]", mapper.getTypeFactory().constructCollectionType(List.class, type));
     } catch (JacksonException e) {
       throw new IllegalArgumentException(
@@ -111,7 +114,7 @@ public final class Jackson3Binding implements JsonBinding {
     return JsonNode.class;
   }
 
-  /** Keeps the sign of -0.0, as {@link NegativeZeros} does for Jackson 2. */
+  /** Keeps the sign of -0.0: Jackson reads a "NaN" as a Double, and not as a BigDecimal. */
   private static final class SignedZeros extends JsonParserDelegate {
     SignedZeros(JsonParser parser) {
       super(parser);

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.time.Month;
 import java.time.Year;
 import java.util.Optional;
+import java.util.function.Consumer;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteConstraints;
@@ -25,15 +26,16 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
-/** The default mapper for Jackson 3. It writes the same JSON as that for Jackson 2. */
+/** The default mapper for Jackson 3. It mirrors {@code DefaultMapper}, the one for Jackson 2. */
 final class Jackson3Mappers {
   private Jackson3Mappers() {}
 
+  /** Writes the same JSON as Jackson 2. It has no modules for Kotlin or Scala; see {@link #add}. */
   static JsonMapper.Builder plain() {
     return JsonMapper.builder(factory())
         .configureForJackson2()
-        .addModule(Locales.module())
-        .accessorNaming(new BeanNames())
+        .addModule(Locales.module()) // Jackson 3 would misread the script in zh_TW_#Hant.
+        .accessorNaming(new BeanNames()) // getURL() gives "url", not "URL".
         .changeDefaultVisibility(
             visible ->
                 visible
@@ -48,7 +50,7 @@ final class Jackson3Mappers {
         .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
         .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
         .withConfigOverride(
-            InetAddress.class,
+            InetAddress.class, // Not by its host name, which may resolve differently later.
             type -> type.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER)))
         .withConfigOverride(
             Year.class, type -> type.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING)))
@@ -59,11 +61,8 @@ final class Jackson3Mappers {
 
   /** Adds the module of a language, and returns whether the class path has it. */
   static boolean add(JsonMapper.Builder mapper, Language language) {
-    Optional<JacksonModule> found =
-        language.module(
-            Jackson.THREE,
-            JacksonModule.class,
-            module -> JsonMapper.builder().addModule(module).build());
+    Consumer<JacksonModule> tryOut = module -> JsonMapper.builder().addModule(module).build();
+    Optional<JacksonModule> found = language.module(Jackson.THREE, JacksonModule.class, tryOut);
     found.ifPresent(mapper::addModule);
     if (found.isPresent() && language == Language.SCALA) {
       // As with Jackson 2, an Object has Java's maps and lists.

@@ -34,9 +34,8 @@ public final class ForeignAnnotations {
   }
 
   /**
-   * Checks a class, with its members and supertypes.
-   *
-   * @param mixIn with one, the application has said how this version treats the class
+   * Checks a class, with its members and supertypes, if the other version is on the class path. A
+   * class with a mix-in is skipped: there the application has said how this version treats it.
    */
   public void check(Class<?> type, @Nullable Class<?> mixIn) {
     if (mixIn != null || !own.other().isPresent()) {
@@ -66,6 +65,7 @@ public final class ForeignAnnotations {
     return names(element, own.other()).filter(name -> names(element, own).noneMatch(name::equals));
   }
 
+  /** The element's annotations of one version, also those inside a bundle of annotations. */
   private static Stream<String> names(AnnotatedElement element, Jackson jackson) {
     return Stream.of(element.getDeclaredAnnotations())
         .flatMap(
@@ -85,15 +85,15 @@ public final class ForeignAnnotations {
     List<AnnotatedElement> all = new ArrayList<>(List.of(type));
     try {
       all.addAll(List.of(type.getDeclaredFields()));
-      Stream.<Executable>concat(
-              Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredConstructors()))
-          .forEach(
-              code -> {
-                all.add(code);
-                if (code.getParameterAnnotations().length == code.getParameterCount()) {
-                  all.addAll(List.of(code.getParameters()));
-                }
-              });
+      List<Executable> executables = new ArrayList<>(List.of(type.getDeclaredMethods()));
+      executables.addAll(List.of(type.getDeclaredConstructors()));
+      for (Executable code : executables) {
+        all.add(code);
+        // With implicit parameters, as of a local class, the JDK cannot match annotations to them.
+        if (code.getParameterAnnotations().length == code.getParameterCount()) {
+          all.addAll(List.of(code.getParameters()));
+        }
+      }
     } catch (LinkageError e) {
       // A member names an absent class, so Jackson cannot use the members either.
     }

@@ -29,6 +29,7 @@ import java.util.UUID;
  * @param filter see {@link FeedFilter#conditions}
  * @param types a hash for each version of each known type. Hashes keep the row small, which is read
  *     often
+ * @param keepsOrder whether a parked event holds back the later ones of its stream
  * @param sources the stored types that upcasters may convert to those of the filter
  */
 public record Build(
@@ -55,10 +56,11 @@ public record Build(
   }
 
   /**
-   * The content of the column {@code build}.
+   * The content of the column {@code build}: the build's id, a space, and this record as JSON.
    *
    * @param node the address of the node that has written it
    * @param token new with each write, so that a conditional write fails after any other one
+   * @param lineage the order in which builds have run the subscription
    * @param hasLedger whether the handler is a {@code LedgerStore}
    */
   public record Stored(
@@ -106,6 +108,7 @@ public record Build(
     SliceRange slices = filter.sliceRange();
     List<Object> identity =
         List.of(service, filter.conditions(), slices.min(), slices.max(), types, keepsOrder);
+    FeedFilter beforeUpcasting = TypeSelection.of(changes, filter).stored(filter);
     return new Build(
         hash(JSON.valueToTree(identity).toString()),
         service,
@@ -113,7 +116,7 @@ public record Build(
         slices,
         types,
         keepsOrder,
-        new TreeSet<>(TypeSelection.of(changes, filter).stored(filter).eventTypes()));
+        new TreeSet<>(beforeUpcasting.eventTypes()));
   }
 
   boolean knows(String type, int version) {
@@ -149,10 +152,7 @@ public record Build(
     return stored == null || stored.startsWith(id);
   }
 
-  /**
-   * Whether this build gets and knows all events that the other one does, and keeps their order if
-   * that one does.
-   */
+  /** Whether this build gets and knows all events of the other, and keeps order if that does. */
   public boolean covers(Build other) {
     return selectsAllOf(other)
         && types.containsAll(other.types)
@@ -167,13 +167,14 @@ public record Build(
   private boolean selectsAllOf(Build other) {
     return slices.min() <= other.slices.min()
         && slices.max() >= other.slices.max()
-        && filter.keySet().stream()
-            .allMatch(
-                name ->
-                    name.equals(EXCEPTED)
-                        ? other.values(name).containsAll(values(name))
-                        : other.filter.containsKey(name)
-                            && values(name).containsAll(other.values(name)));
+        && filter.keySet().stream().allMatch(condition -> allowsAllOf(other, condition));
+  }
+
+  /** A condition lists the allowed values, and an absent one allows all. Only EXCEPTED excludes. */
+  private boolean allowsAllOf(Build other, String name) {
+    return name.equals(EXCEPTED)
+        ? other.values(name).containsAll(values(name))
+        : other.filter.containsKey(name) && values(name).containsAll(other.values(name));
   }
 
   Set<String> values(String condition) {

@@ -30,9 +30,11 @@ import org.apache.pekko.pattern.Patterns;
 /**
  * The members of Pekko's cluster. A node shows that it has a build or an instance by running an
  * actor with an agreed name, and others ask by looking that name up. With a store in memory, or in
- * an actor system without Pekko Cluster, the node is alone. Thread-safe.
+ * an actor system without Pekko Cluster, the node is alone. A further actor shows that a node
+ * is one of the {@link OffsetWitnesses}. Thread-safe.
  */
 final class ClusterMembers implements Members, OffsetWitnesses {
+  // Earlier releases ran instances as a Sharded Daemon Process, whose settings still apply.
   private static final String SETTINGS = "pekko.cluster.sharded-daemon-process.";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -43,7 +45,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   private final boolean isHost;
   private final Duration keepAlive;
 
-  /** The addresses of the nodes that offer this node's build. */
+  /** The addresses of the nodes with this build's marker actor, as the receptionist lists them. */
   private volatile Set<String> offering = Set.of();
 
   ClusterMembers(
@@ -70,6 +72,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return actorName(build.id());
   }
 
+  /** The name of the parent of this node's instances. Each child is named by its number. */
   String keeperName() {
     return actorName("instances");
   }
@@ -92,20 +95,20 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   public View view() {
     String self = system.address().toString();
     if (cluster.isEmpty()) {
-      return new View(self, true, true, Set.of(), true, Set.of());
+      return new View(
+          self, /* isUp= */ true, /* isHost= */ true, Set.of(), /* isWhole= */ true, Set.of());
     }
     ClusterEvent.CurrentClusterState state = cluster.get().state();
-    return new View(
-        self,
-        isUp(cluster.get().selfMember()),
-        isHost,
+    boolean isUp = isUp(cluster.get().selfMember());
+    Set<String> peers =
         others()
             .filter(ClusterMembers::isUp)
             .map(member -> member.address().toString())
             .filter(offering::contains)
-            .collect(Collectors.toSet()),
-        state.getUnreachable().isEmpty() && all(state).noneMatch(ClusterMembers::isDown),
-        RemovedMembers.of(state));
+            .collect(Collectors.toSet());
+    boolean isWhole =
+        state.getUnreachable().isEmpty() && membersOf(state).noneMatch(ClusterMembers::isDown);
+    return new View(self, isUp, isHost, peers, isWhole, RemovedMembers.of(state));
   }
 
   private static boolean isUp(Member member) {
@@ -116,20 +119,20 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return member.status().equals(MemberStatus.down());
   }
 
-  private static Stream<Member> all(ClusterEvent.CurrentClusterState state) {
+  private static Stream<Member> membersOf(ClusterEvent.CurrentClusterState state) {
     return StreamSupport.stream(state.getMembers().spliterator(), false);
   }
 
   private Stream<Member> others() {
     return cluster.stream()
-        .flatMap(present -> all(present.state()))
+        .flatMap(own -> membersOf(own.state()))
         .filter(member -> !member.address().equals(system.address()) && !isDown(member));
   }
 
   @Override
   public Duration downRemovalMargin() {
     return cluster
-        .map(all -> Duration.ofNanos(all.downingProvider().downRemovalMargin().toNanos()))
+        .map(own -> Duration.ofNanos(own.downingProvider().downRemovalMargin().toNanos()))
         .orElse(Duration.ZERO);
   }
 
@@ -174,7 +177,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   }
 
   private Stream<Member> reachable() {
-    Set<Member> unreachable = cluster.map(all -> all.state().getUnreachable()).orElse(Set.of());
+    Set<Member> unreachable = cluster.map(own -> own.state().getUnreachable()).orElse(Set.of());
     return others().filter(member -> !unreachable.contains(member));
   }
 

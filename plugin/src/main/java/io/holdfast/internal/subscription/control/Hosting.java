@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a node's share of a subscription's instances, as the {@link HostingRule} decides. Use it on
- * its event loop only.
+ * Runs a node's share of a subscription's instances, as the {@link HostingRule} decides. Its polls
+ * also drive the {@link BuildElection} and an operator's interrupts. Use it on its event loop only.
  *
  * <p>Nodes may disagree for a moment. So an instance begins only when all reachable members have
- * answered that they have none with its number, and no lost node may still run it. This avoids
- * repeated events; the owner in the instance's row keeps the offset safe without it. An example:
+ * answered that they have none with its number, and no lost node may still run it. This only avoids
+ * repeated events: the offset is safe anyway, since an instance's row has one owner. An example:
  *
  * <ol>
  *   <li>Node B joins, and instance 2 falls to it. B <em>reserves</em> it before it asks the others,
@@ -54,7 +54,10 @@ public final class Hosting {
   /** A token for each reservation, because an answer may come when the next one has begun. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
 
-  /** These do not begin again yet, or two clusters would keep taking them from each other. */
+  /**
+   * These do not begin again before the next {@link Members#keepAlive} interval, or two clusters
+   * would keep taking them from each other.
+   */
   private final Set<Integer> recentlyBegun = new HashSet<>();
 
   private Subscription definition;
@@ -112,8 +115,9 @@ public final class Hosting {
           local.handling().calls().interruption("an operator has interrupted the handler"));
     }
     definition = read;
-    local.meters().unattended(election.unattended());
+    local.meters().unattended(election.unattended()); // how overdue another build's reports are
     place();
+    // The election may store this node's build. The next poll follows even if it throws.
     loop.whenComplete(
         completedStage(read).thenCompose(election::follow), (isStored, failure) -> pollLater());
   }
@@ -143,14 +147,15 @@ public final class Hosting {
     loop.whenComplete(
         members.anyRuns(number),
         (isTaken, failure) -> {
-          boolean isUnclaimed = Boolean.FALSE.equals(isTaken);
-          if (isUnclaimed && !(couldAskAll && canAskAll())) {
+          boolean noneRunsIt = Boolean.FALSE.equals(isTaken);
+          // A node that was lost before or during the request was not asked, and may still run it.
+          if (noneRunsIt && !(couldAskAll && canAskAll())) {
             loop.whenComplete(
                 local.report(number),
-                (report, unread) ->
-                    decided(number, token, report != null && HostingRule.isFree(report)));
+                (lastReport, readFailure) ->
+                    decided(number, token, lastReport != null && HostingRule.isFree(lastReport)));
           } else {
-            decided(number, token, isUnclaimed);
+            decided(number, token, noneRunsIt);
           }
         });
   }
@@ -167,7 +172,7 @@ public final class Hosting {
     }
   }
 
-  /** Whether each node that may run an instance can be asked. */
+  /** False while a member is unreachable, or a removed one may still run. Notes new removals. */
   private boolean canAskAll() {
     Members.View view = members.view();
     if (!removed.containsAll(view.removed())) {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * <ol>
  *   <li>Event 7 of stream "a" is parked: a row in Cassandra keeps it for a replay.
  *   <li>A replay applies it in the handler's database. The same transaction changes the offset from
- *       {@code 4/X} (4 instances, place X) to {@code 4#parked:n:7::YQ==/X}; "YQ==" is "a" in
- *       Base64.
+ *       {@code 4/X} (4 instances, place X) to {@code 4#parked:n:7::YQ==/X}. The fields are the
+ *       original offset's form, the version, the part, and the stream in Base64.
  *   <li>The node dies before it removes the row.
  *   <li>The next node finds the receipt, and removes the row without calling the handler.
  * </ol>
@@ -33,6 +33,7 @@ public record Receipt(String stream, long version, OptionalInt part) {
   private static final String UNNUMBERED = "u";
   private static final String ABSENT = "a";
 
+  /** The head is that of the {@link OffsetText}: the instances, and the last handled erasure. */
   private static final Pattern NOTED =
       Pattern.compile(
           "(?<head>\\d+(?:#erased:\\d+:\\d+)?)#parked:(?<form>[nua])"
@@ -66,10 +67,11 @@ public record Receipt(String stream, long version, OptionalInt part) {
     OffsetText parsed = OffsetText.parse(offset);
     boolean isUnnumbered = parsed.instances() == OffsetText.ANY;
     String text = offset.orElse("");
+    String formIfPresent = isUnnumbered ? UNNUMBERED : NUMBERED;
     return "%s#parked:%s:%s:%s:%s/%s"
         .formatted(
             isUnnumbered ? String.valueOf(instances) : parsed.head(),
-            offset.isEmpty() ? ABSENT : isUnnumbered ? UNNUMBERED : NUMBERED,
+            offset.isEmpty() ? ABSENT : formIfPresent,
             version,
             part.isPresent() ? String.valueOf(part.getAsInt()) : "",
             Base64.getUrlEncoder().encodeToString(stream.getBytes(UTF_8)),

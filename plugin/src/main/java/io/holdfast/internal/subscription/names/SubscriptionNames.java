@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscription has rows in several tables, which cannot change together. So the work begins
  * with a <em>mark</em>, a {@link Retirement} in the subscription's row, at which all nodes stop it.
  * Each call reads the marks, and continues from there. So a repeated call finishes the work after a
- * crash, and several callers may work at once; {@link RetiredName} makes late ones harmless.
+ * crash, and several callers may work at once. Before a change, each {@linkplain
+ * RetiredName#confirm confirms} the mark; if that has changed, another has <em>overtaken</em> it.
  *
  * <pre>
  * old name    new name    next step
@@ -47,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * RENAMED     in service  and then removes the old name's rows, except for its mark
  * </pre>
  *
- * <p>The two names are never in service together, or both would handle the same events.
+ * <p>The two names are never in service together, or both would handle the same events. Their marks
+ * share the renaming's {@code token}. A mark's {@code copy} identifies one insert of the new name.
  *
  * @param ledger the database of a read model in SQL
  */
@@ -78,6 +81,7 @@ public record SubscriptionNames(
             });
   }
 
+  /** Deletes a name that a renaming has left behind. Refuses while that renaming is unfinished. */
   private CompletionStage<Void> deleteIfRenamed(RetiredName old, Optional<RetiredName> partner) {
     if (old.mark().stage() == Stage.LEAVING) {
       throw rejected(old.name(), old.mark().explanation());
@@ -92,9 +96,9 @@ public record SubscriptionNames(
     requireLedger(name, build);
     Retirement mark =
         Retirement.first(Stage.DELETING, ids.get(), /* other= */ "", build.orElse(null));
-    // A name without a subscription needs a row for the mark: one instance, with the defaults.
+    // A name without a subscription needs a row for the mark: one instance, never rescaled.
     Subscription placeholder =
-        new Subscription(1, mark.token(), FeedOffset.beginning(), false, 0, 0);
+        new Subscription(1, mark.token(), FeedOffset.beginning(), /* paused= */ false, 0, 0);
     Subscription row = found.orElse(placeholder);
     // The query only tests the SQL database: if that fails, the subscription stays in service.
     return ledger
@@ -113,12 +117,16 @@ public record SubscriptionNames(
   }
 
   private CompletionStage<Void> finishDeletion(RetiredName old) {
-    return unlessOvertaken(
+    return ignoreOvertaken(
         old.awaitInstances()
-            .thenCompose(
-                stopped -> ledger.map(sql -> sql.delete(old.held())).orElse(completedFuture(null)))
-            .thenCompose(deleted -> old.clear())
+            .thenCompose(stopped -> changeLedger(sql -> sql.delete(old.held())))
+            .thenCompose(deleted -> old.clear()) // all rows but the one with the mark
             .thenCompose(cleared -> store.remove(old.name(), old.mark().text())));
+  }
+
+  /** Does nothing without a ledger. {@link RetiredName#held} lets the change confirm the mark. */
+  private CompletionStage<Void> changeLedger(Function<LedgerRows, CompletionStage<Void>> change) {
+    return ledger.map(change).orElse(completedFuture(null));
   }
 
   public CompletionStage<Void> rename(String from, String to) {
@@ -136,10 +144,10 @@ public record SubscriptionNames(
               if (old == null) {
                 return beginRenaming(from, row, to).thenCompose(done -> continueRenaming(from, to));
               } else if (!old.mark().other().equals(to) || old.mark().stage() == Stage.ARRIVING) {
-                throw rejected(from, old.mark().explanation());
+                throw rejected(from, old.mark().explanation()); // a deletion, or another renaming
               }
               return old.mark().stage() == Stage.LEAVING
-                  ? unlessOvertaken(reserveAndTransfer(old, to))
+                  ? ignoreOvertaken(reserveAndTransfer(old, to))
                       .thenCompose(done -> continueRenaming(from, to))
                   : finishRenaming(old);
             });
@@ -206,11 +214,7 @@ public record SubscriptionNames(
         new Retirement(Stage.RENAMED, old.mark().token(), next.mark().copy(), next.name(), null);
     return copyOffsets(old, next)
         .thenCompose(copied -> copyParked(old, next))
-        .thenCompose(
-            copied ->
-                ledger
-                    .map(sql -> sql.rename(old.held(), next.name()))
-                    .orElse(completedFuture(null)))
+        .thenCompose(copied -> changeLedger(sql -> sql.rename(old.held(), next.name())))
         .thenCompose(moved -> store.setBuild(old.name(), old.mark().text(), renamed.text()))
         .thenAccept(done -> {});
   }
@@ -233,10 +237,11 @@ public record SubscriptionNames(
    * after this copy, and store an offset past it. The new name would lose that event.
    */
   private CompletionStage<Void> copyParked(RetiredName old, RetiredName next) {
-    return old.eachParked(next, row -> store.park(next.name(), withNewId(row, old.mark())));
+    return old.eachParked(
+        /* guard= */ next, row -> store.park(next.name(), withNewId(row, old.mark())));
   }
 
-  /** Takes the old row, so that its instance can no longer change it. */
+  /** Takes the old row, so that its instance cannot change it. {@code owner} is the new row's. */
   private CompletionStage<?> fenceAndCopy(
       RetiredName old, RetiredName next, int rowNr, @Nullable UUID owner) {
     return store
@@ -283,7 +288,7 @@ public record SubscriptionNames(
         .thenCompose(
             next ->
                 next.map(own -> activateOrRemove(own, old.mark())).orElse(completedFuture(null)))
-        .thenCompose(released -> unlessOvertaken(old.clear()));
+        .thenCompose(released -> ignoreOvertaken(old.clear()));
   }
 
   /**
@@ -323,7 +328,7 @@ public record SubscriptionNames(
     }
   }
 
-  private static CompletionStage<Void> unlessOvertaken(CompletionStage<Void> stage) {
+  private static CompletionStage<Void> ignoreOvertaken(CompletionStage<Void> stage) {
     return stage.exceptionallyCompose(
         failure ->
             Stages.unwrap(failure) instanceof OvertakenException

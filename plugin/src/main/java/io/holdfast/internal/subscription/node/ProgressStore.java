@@ -30,7 +30,7 @@ import java.util.concurrent.CompletionStage;
  * kinds of handlers apart. Thread-safe; every failure comes in the stage. Offsets are in Cassandra
  * ({@code ReportedProgress}), in the handler's own database ({@code TransactionalProgress}), or
  * beside a read model in SQL ({@code LedgerProgress}). A <em>row</em> is a parked event in
- * Cassandra.
+ * Cassandra. An event is <em>passed</em> when it is handled or parked, so the instance can move on.
  */
 public interface ProgressStore {
   /**
@@ -102,10 +102,10 @@ public interface ProgressStore {
     /** Reads the position afresh; empty if somebody other than this session has changed it. */
     CompletionStage<Optional<Position>> current(FeedOffset reported);
 
-    /** Passes events, perhaps none, to the handler, and moves on to the offset. */
+    /** Gives events, perhaps none, to the handler, and moves on to the offset. */
     CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
 
-    /** The same for an event that still has rows; see {@link #mayPassParkedLate}. */
+    /** The same for an event that still has rows. The receipt notes its handling in the offset. */
     default CompletionStage<Commit> handle(
         List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
       return handle(events, offset);
@@ -121,10 +121,10 @@ public interface ProgressStore {
     Optional<Mark> erased();
   }
 
-  /** Is called once, before the node runs an instance. */
+  /** Lets the store ask if other nodes have seen offsets. Called once, before any instance runs. */
   default void meet(OffsetWitnesses witnesses) {}
 
-  /** Lets the store see what a call of {@code resume()} refers to. The stage never fails. */
+  /** Reads the database, as {@code resume()} confirms only a restore that was seen. Never fails. */
   default CompletionStage<Void> beforeResume() {
     return CompletableFuture.completedFuture(null);
   }
@@ -132,15 +132,15 @@ public interface ProgressStore {
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
-  /** Whether it lists parked events itself, so that a discarded one needs a mark. */
+  /** Whether it lists parked events itself, so that {@link Discards} must record each discard. */
   default boolean listsParked() {
     return false;
   }
 
   /**
-   * Whether a transaction that was given up, or that of a former owner, may still move the offset
-   * past an event of which only a row says that it is parked. Such a store removes the rows of an
-   * event itself, after its commit.
+   * Whether a late transaction (one given up, or a former owner's) may still move the offset past a
+   * parked event. Then only the event's rows keep it from being lost. So such a store removes them
+   * itself, and only after it has committed the event with a {@link Receipt}.
    */
   default boolean mayPassParkedLate() {
     return false;
@@ -160,13 +160,13 @@ public interface ProgressStore {
   Session session(Subscription definition, int instance);
 
   /**
-   * Passes a parked event to the handler. Its row may be removed afterwards.
+   * Gives a parked event to the handler. Its row may be removed afterwards.
    *
    * @param parts none if the event is gone, or is not for the handler
    */
   CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts);
 
-  /** Like {@link #replay}, in place of the instance, which has set the event aside. */
+  /** Like {@link #replay}, for the automatic retry of an event that its instance has set aside. */
   default CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
     return replay(event, parts);
   }
