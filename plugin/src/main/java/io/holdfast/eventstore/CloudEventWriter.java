@@ -79,10 +79,10 @@ public final class CloudEventWriter {
   private static final String TIME = "time";
   private static final Pattern ATTRIBUTE = Pattern.compile("[a-z0-9]+");
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
+  private static final String TOKEN = "[-\\w!#$%&'*+.^`{|}~]++";
   private static final Pattern MEDIA_TYPE =
       Pattern.compile(
-          "T/T(?: *; *T=(?:T|\"(?:[ -~&&[^\"\\\\]]|\\\\[ -~])*+\"))*+"
-              .replace("T", "[-\\w!#$%&'*+.^`{|}~]++"));
+          "T/T(?: *; *T=(?:T|\"(?:[ -~&&[^\"\\\\]]|\\\\[ -~])*+\"))*+".replace("T", TOKEN));
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*={0,2}");
 
   /** RFC 3986 allows only ASCII, and brackets only in the host. {@link URI} allows more. */
@@ -120,10 +120,10 @@ public final class CloudEventWriter {
    * @param mapper converts the payloads
    */
   public CloudEventWriter(ObjectMapper mapper) {
-    this.mapper = withAllTrees(requireNonNull(mapper, "mapper"));
+    this.mapper = withJackson3Trees(requireNonNull(mapper, "mapper"));
   }
 
-  private static ObjectMapper withAllTrees(ObjectMapper mapper) {
+  private static ObjectMapper withJackson3Trees(ObjectMapper mapper) {
     if (!Jackson.THREE.isPresent()) {
       return mapper;
     }
@@ -154,37 +154,48 @@ public final class CloudEventWriter {
     put(json, "userid", metadata.userId());
     put(json, "correlationid", metadata.correlationId());
     put(json, "causationid", metadata.causationId());
+    Map<String, @Nullable Object> others = putAttributes(json, entries, data);
+    if (isBinary) {
+      others.remove(DATA_BASE64);
+    }
+    boolean cameAsCloudEvent = entries.containsKey(TIME) || entries.containsKey(ID);
+    String source = json.path(SOURCE).asText();
+    if (source.equals("holdfast")) { // All streams of an imported export may share this one.
+      json.put(SOURCE, place);
+    } else if (!source.equals(place) && !cameAsCloudEvent) {
+      json.put("id", place + "/" + event.id());
+    }
+    quoteForbidden(json);
+    if (!others.isEmpty()) {
+      json.put(METADATA, escapedJson(others));
+    }
+    if (!event.tags().isEmpty()) {
+      json.put(TAGS, escapedJson(new TreeSet<>(event.tags())));
+    }
+    if (!data.isNull()) {
+      json.set(isBinary ? DATA_BASE64 : "data", data);
+    }
+    return json;
+  }
+
+  /** Turns metadata entries into attributes. Returns the entries that fit into none. */
+  private Map<String, @Nullable Object> putAttributes(
+      ObjectNode json, Map<String, @Nullable Object> entries, JsonNode data) {
     Map<String, @Nullable Object> others = new TreeMap<>();
     entries.forEach(
         (name, value) -> {
-          Object attribute = isSameId(name, value, json) ? value : attribute(name, value, data);
+          Object attribute = isTypedId(name, value, json) ? value : attribute(name, value, data);
           if (name.equals(TIME) && value == null) {
             json.remove(TIME);
           } else if (name.equals(ID) && value instanceof String id && !id.isEmpty()) {
             json.put("id", id);
           } else if (attribute != null) {
             json.set(name, mapper.valueToTree(attribute));
-          } else if (!(isBinary && name.equals(DATA_BASE64))) {
+          } else {
             others.put(name, value);
           }
         });
-    String source = json.path(SOURCE).asText();
-    if (source.equals("holdfast")) { // All streams of an imported export may share this one.
-      json.put(SOURCE, place);
-    } else if (!source.equals(place) && !entries.containsKey(TIME) && !entries.containsKey(ID)) {
-      json.put("id", place + "/" + event.id());
-    }
-    quoteForbidden(json);
-    if (!others.isEmpty()) {
-      json.put(METADATA, text(others));
-    }
-    if (!event.tags().isEmpty()) {
-      json.put(TAGS, text(new TreeSet<>(event.tags())));
-    }
-    if (!data.isNull()) {
-      json.set(isBinary ? DATA_BASE64 : "data", data);
-    }
-    return json;
+    return others;
   }
 
   private static boolean isBase64(JsonNode data) {
@@ -198,7 +209,7 @@ public final class CloudEventWriter {
     for (Map.Entry<String, JsonNode> attribute : json.properties()) {
       String value = attribute.getValue().asText();
       if (firstForbidden(value, 0) < value.length()) {
-        attribute.setValue(json.textNode(text(value)));
+        attribute.setValue(json.textNode(escapedJson(value)));
         names.add(attribute.getKey());
       }
     }
@@ -264,22 +275,23 @@ public final class CloudEventWriter {
     };
   }
 
+  /** Keeps a time in RFC 3339 as it is, and converts other ISO forms. Throws if it is no time. */
   private static @Nullable String inRfc3339(String time) {
-    String nanos = BELOW_NANOS.matcher(time).replaceFirst("");
-    OffsetDateTime parsed = OffsetDateTime.parse(LEAP_SECOND.matcher(nanos).replaceFirst("59"));
-    String whole = RFC_3339.matcher(time).matches() ? time : ISO_OFFSET_DATE_TIME.format(parsed);
-    return RFC_3339.matcher(whole).matches() ? whole : null;
+    String cut = BELOW_NANOS.matcher(time).replaceFirst("");
+    OffsetDateTime parsed = OffsetDateTime.parse(LEAP_SECOND.matcher(cut).replaceFirst("59"));
+    String result = RFC_3339.matcher(time).matches() ? time : ISO_OFFSET_DATE_TIME.format(parsed);
+    return RFC_3339.matcher(result).matches() ? result : null;
   }
 
   /** Whether an entry says that an id was not a string where the event comes from. */
-  private static boolean isSameId(String name, @Nullable Object value, ObjectNode json) {
+  private static boolean isTypedId(String name, @Nullable Object value, ObjectNode json) {
     return IDS.contains(name)
         && (value instanceof Integer || value instanceof Boolean)
         && value.toString().equals(json.path(name).textValue());
   }
 
   /** The value as JSON, with an escape for each forbidden character. */
-  private String text(Object value) {
+  private String escapedJson(Object value) {
     try {
       String json =
           mapper.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(value);
@@ -287,9 +299,8 @@ public final class CloudEventWriter {
       int from = 0;
       // The second half of a forbidden pair is found as a half without its pair.
       for (int at = firstForbidden(json, 0); at < json.length(); at = firstForbidden(json, from)) {
-        text.append(json, from, at)
-            .append("\\u")
-            .append(HexFormat.of().toHexDigits(json.charAt(at)));
+        String hex = HexFormat.of().toHexDigits(json.charAt(at));
+        text.append(json, from, at).append("\\u").append(hex);
         from = at + 1;
       }
       return text.append(json, from, json.length()).toString();

@@ -31,6 +31,7 @@ public enum FailureKind {
     } else if (failure instanceof IllegalStateException) {
       return INVALID_STATE;
     }
+    // A connection whose start has refused the setup wraps that refusal in a StorageException.
     Throwable cause = failure instanceof StorageException ? failure.getCause() : null;
     return cause instanceof IllegalArgumentException || cause instanceof IllegalStateException
         ? SETUP

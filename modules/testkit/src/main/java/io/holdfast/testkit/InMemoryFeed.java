@@ -40,7 +40,8 @@ import org.apache.pekko.stream.javadsl.Source;
 final class InMemoryFeed {
   private static final long FIRST = 1;
 
-  private final String id =
+  /** Offsets carry it, so that those of another store are refused. */
+  private final String storeId =
       String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits());
 
   /** The events by position, beginning at {@link #FIRST}. */
@@ -55,7 +56,7 @@ final class InMemoryFeed {
     CompletableFuture<Void> waiting;
     synchronized (this) {
       FeedOffset after =
-          FeedPosition.afterEventInSingleLog(id, FIRST + items.size(), event.version());
+          FeedPosition.afterEventInSingleLog(storeId, FIRST + items.size(), event.version());
       items.add(new FeedItem(streamId, event, after));
       waiting = added;
       added = new CompletableFuture<>();
@@ -71,26 +72,27 @@ final class InMemoryFeed {
     if (from.merged().isPresent()) {
       return from.merged().get().map(this::find);
     }
-    long position = position(from);
-    return from.isKnown() ? from : FeedPosition.inSingleLog(position).in(id);
+    long position = position(from); // Also refuses a fixed offset of another store.
+    return from.isKnown() ? from : FeedPosition.inSingleLog(position).in(storeId);
   }
 
   /**
    * The events after an offset, as far as they are in the filter's slices.
    *
-   * @param items reads the log from a position on
+   * @param readFrom reads the log from a position on
    */
   Source<FeedItem, NotUsed> read(
-      FeedFilter filter, FeedPosition from, LongFunction<Source<FeedItem, NotUsed>> items) {
-    FeedPosition begin =
-        find(from.merged().map(all -> all.within(filter.sliceRange())).orElse(from));
+      FeedFilter filter, FeedPosition from, LongFunction<Source<FeedItem, NotUsed>> readFrom) {
+    FeedPosition ofOwnSlices =
+        from.merged().map(merged -> merged.within(filter.sliceRange())).orElse(from);
+    FeedPosition begin = find(ofOwnSlices);
     if (begin.merged().isEmpty()) {
-      return items.apply(position(begin));
+      return readFrom.apply(position(begin));
     }
     SliceOffsets ranges = begin.merged().get();
     long first =
         ranges.ranges().stream().mapToLong(range -> position(range.offset())).min().orElseThrow();
-    return items
+    return readFrom
         .apply(first)
         .filter(item -> filter.includesStream(item.streamId()))
         .filter(item -> !isPassed(item, ranges.ofStream(item.streamId())))
@@ -99,11 +101,11 @@ final class InMemoryFeed {
                 new FeedItem(
                     item.streamId(),
                     item.event(),
-                    ranges.map(rangeOffset -> after(item, rangeOffset))));
+                    ranges.map(rangeOffset -> laterOffset(item, rangeOffset))));
   }
 
   /** The later of the two offsets. The item's wins a tie, because only it names its event. */
-  private FeedPosition after(FeedItem item, FeedPosition rangeOffset) {
+  private FeedPosition laterOffset(FeedItem item, FeedPosition rangeOffset) {
     FeedPosition itemOffset = FeedPosition.of(item.offset());
     return isPassed(item, rangeOffset) && !rangeOffset.equals(itemOffset)
         ? rangeOffset
@@ -119,7 +121,7 @@ final class InMemoryFeed {
     long end = FIRST + items.size();
     OptionalLong known = from.positionInSingleLog();
     if (known.isPresent()) {
-      from.checkedFor(id);
+      from.checkedFor(storeId); // Throws if it names another store.
       if (known.getAsLong() > end) {
         throw new ForeignOffsetException(
             from,
@@ -131,7 +133,7 @@ final class InMemoryFeed {
       }
       return known.getAsLong();
     } else if (from.time().isEmpty()) {
-      return end;
+      return end; // "now"
     }
     Instant since = from.time().get();
     long position = FIRST;

@@ -47,10 +47,15 @@ final class StageFailures {
 
   /** Turns what a call throws into the failure of its stage. */
   static CompletableFuture<Object> caught(Supplier<CompletionStage<?>> call) {
-    return completedFuture(call).thenCompose(it -> it.get().<Object>thenApply(result -> result));
+    return completedFuture(call)
+        .thenCompose(supplier -> supplier.get().<Object>thenApply(result -> result));
   }
 
-  /** The same stage, but its failure cannot quote personal data in logs or parked events. */
+  /**
+   * The same stage, but its failure cannot quote personal data in logs or parked events. The
+   * store's own exceptions pass unchanged, and bad input stays an {@link IllegalArgumentException},
+   * so that {@link #isOutage} and {@link #forSubscription} still recognize them.
+   */
   static CompletionStage<?> withheld(CompletionStage<?> stage) {
     return caught(() -> stage)
         .exceptionallyCompose(

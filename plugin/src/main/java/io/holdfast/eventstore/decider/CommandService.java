@@ -240,6 +240,7 @@ public final class CommandService<C, S, E> {
    */
   public CompletionStage<Decided<S, E>> load(String streamId) {
     Loading<S, E> loading = new Loading<>(wholeStream());
+    // Loading ignores its command, so any object will do as one.
     return new CommandService<>(store, loading, maxAttempts, states, snapshots, queue, streamIds)
         .handle(streamId, loading);
   }
@@ -329,31 +330,27 @@ public final class CommandService<C, S, E> {
   }
 
   private <R> CompletionStage<R> start(
-      String streamId,
+      String givenId,
       @Nullable String commandId,
       C command,
       EventMetadata metadata,
       Command.Reply<S, R> reply) {
-    requireNonNull(streamId, "streamId");
+    requireNonNull(givenId, "streamId");
     requireNonNull(command, "command");
     requireNonNull(metadata, "metadata");
     try {
-      String id = streamIds.apply(streamId);
-      StoreView view = StoreView.of(store);
-      Command<S> call =
+      String id = streamIds.apply(givenId);
+      StoreView view = StoreView.of(store); // Keeps the caller's span and timeout on other threads.
+      String tag = commandId == null ? null : CommandIds.tag(id, commandId);
+      Command<S> pending =
           new Command<>(
-              this,
-              view,
-              state -> Map.of(id, decide(command, state)),
-              commandId == null ? null : CommandIds.tag(id, commandId),
-              metadata,
-              reply);
-      Supplier<Scope<S>> begin =
+              this, view, state -> Map.of(id, decide(command, state)), tag, metadata, reply);
+      Supplier<Scope<S>> streamToFold =
           () -> Scope.of(id, new Folding<>(this, view.store(), id, () -> decider.model(command)));
-      if (decider instanceof WholeStream<?, ?, ?>) {
-        queue.submit(id, call, begin);
+      if (decider instanceof WholeStream<?, ?, ?>) { // The adapter of a plain Decider.
+        queue.submit(id, pending, streamToFold);
       } else {
-        Handling.alone(call, begin);
+        Handling.alone(pending, streamToFold);
       }
     } catch (Throwable thrown) {
       reply.fail(thrown);
@@ -404,7 +401,7 @@ public final class CommandService<C, S, E> {
         () -> Scope.of(id, new Folding<>(this, StoreView.of(store).store(), id, initial)));
   }
 
-  /** Decides every command on the same states, but no event ever follows. */
+  /** For {@link #load}: folds the stream as the service's decider does, and decides no events. */
   record Loading<S, E>(WholeStream<?, S, E> wholeStream) implements ModelDecider<Object, S, E> {
     @Override
     public DecisionModel<S> model(Object command) {

@@ -41,7 +41,7 @@ final class Handling<S> {
 
   private final Group<S> group;
   private final Collection<Folding<?, ?>> streams;
-  private final List<String> tags;
+  private final List<String> commandIdTags;
   private final int maxAttempts;
   private final Map<String, StreamLock> locks;
   private final Consumer<Group.End<S>> ended;
@@ -58,7 +58,7 @@ final class Handling<S> {
   Handling(Group<S> group, Map<String, StreamLock> locks, Consumer<Group.End<S>> ended) {
     this.group = group;
     this.streams = group.scope.streams().values();
-    this.tags = group.tags();
+    this.commandIdTags = group.tags();
     this.maxAttempts = group.first().service().maxAttempts;
     this.locks = locks;
     this.ended = ended;
@@ -90,9 +90,11 @@ final class Handling<S> {
           boolean canUseCache = true;
           for (var stream : group.scope.streams().entrySet()) {
             StreamLock lock = locks.get(stream.getKey());
-            stream.getValue().include(tags);
-            canUseCache &= stream.getValue().recall();
-            canUseCache &= lock == null || lock.version() <= stream.getValue().version();
+            Folding<?, ?> folding = stream.getValue();
+            folding.include(commandIdTags); // Its reads must also find the events of earlier calls.
+            boolean isCached = folding.recall();
+            boolean lockSawNewerVersion = lock != null && lock.version() > folding.version();
+            canUseCache &= isCached && !lockSawNewerVersion;
           }
           if (canUseCache) {
             findEarlierCalls();
@@ -114,18 +116,19 @@ final class Handling<S> {
   }
 
   private void findEarlierCalls() {
-    if (tags.isEmpty()) {
+    if (commandIdTags.isEmpty()) {
       decide();
     } else {
       ask(
-          () -> Stages.all(streams, stream -> stream.findEarlierCalls(tags)),
+          () -> Stages.all(streams, stream -> stream.findEarlierCalls(commandIdTags)),
           done -> decide(),
           this::fail);
     }
   }
 
   private void decide() {
-    if (group.decide()) {
+    boolean hasEvents = group.decide();
+    if (hasEvents) {
       ask(group::append, this::appended, this::refused);
     } else if (isCertain) {
       end(group.stored(Map.of()));
@@ -162,12 +165,10 @@ final class Handling<S> {
     } else if (reads >= maxAttempts) {
       end(group.notStored(conflict.afterAttempts(reads)));
     } else if (holdsAllLocks()) {
-      // No lock has kept the rival out, so back off.
+      // There are no locks, or they have not kept the rival out, so back off.
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
-      ask(
-          () -> Stages.after(Duration.ofMillis(pauseMillis)),
-          paused -> readWithLocks(),
-          this::fail);
+      Duration pause = Duration.ofMillis(pauseMillis);
+      ask(() -> Stages.after(pause), paused -> readWithLocks(), this::fail);
     } else {
       readWithLocks();
     }
@@ -177,7 +178,7 @@ final class Handling<S> {
     return locks.values().stream().allMatch(StreamLock::isLeased);
   }
 
-  /** Keeps the turn while it lasts, because a rival that is not busy asks only now and then. */
+  /** Keeps locks whose lease lasts, because a rival that is not busy asks only now and then. */
   private void readWithLocks() {
     if (holdsAllLocks()) {
       read();

@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 record EarlierAttempts(
     StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
 
-  /** Whether {@link #find} needs ids that the stream has not loaded. */
+  /** Whether {@link #find} lacks the recent ids. It needs them even if the expectation fails. */
   boolean needsRecentIds() {
     return mayBeStored()
         && baseVersion().isEmpty()
@@ -48,7 +48,7 @@ record EarlierAttempts(
     return knowsAll ? Optional.empty() : Optional.of(untraceable());
   }
 
-  /** The only version at which the append can have been stored, if there is such a version. */
+  /** The version that the events must follow directly, if the expected version fixes it. */
   private OptionalLong baseVersion() {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return OptionalLong.of(exactly.version());
@@ -58,7 +58,7 @@ record EarlierAttempts(
         : OptionalLong.empty();
   }
 
-  /** Whether there are earlier attempts, and the stream has grown enough to hold their events. */
+  /** Whether the events of an earlier attempt fit between its ticket and the stream's end. */
   private boolean mayBeStored() {
     if (earlier.isEmpty() || events.isEmpty()) {
       return false;
@@ -72,9 +72,10 @@ record EarlierAttempts(
     return baseVersion().orElse(earlier.afterVersion()) + events.size();
   }
 
-  private StreamState.Decision compareEndingAt(long end, StreamReply.ToAppend otherwise) {
+  /** Decides to compare the retry with the events that end there, unless these are deleted. */
+  private StreamState.Decision compareEndingAt(long end, StreamReply.ToAppend ifAbsent) {
     return end > stream.deletedTo()
-        ? new StreamState.Compare(Math.max(end - events.size(), stream.deletedTo()) + 1, otherwise)
+        ? new StreamState.Compare(Math.max(end - events.size(), stream.deletedTo()) + 1, ifAbsent)
         : untraceable();
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts event metadata to and from its stored form: one JSON object with the named fields first,
- * followed by the other entries.
+ * followed by the other entries. Fractions are read as decimals; {@link NegativeZeros} keeps -0.0.
  */
 public final class MetadataJson {
   private static final JsonMapper JSON =
@@ -31,7 +31,7 @@ public final class MetadataJson {
       JSON.readerFor(new TypeReference<LinkedHashMap<String, @Nullable Object>>() {});
 
   /** The JSON before the value of each named field. */
-  private static final List<String> NAMED =
+  private static final List<String> PREFIXES =
       Stream.of(EventMetadata.CAUSATION_ID, EventMetadata.CORRELATION_ID, EventMetadata.USER_ID)
           .map(name -> '"' + name + "\":\"")
           .toList();
@@ -50,7 +50,7 @@ public final class MetadataJson {
     object.putAll(metadata.entries());
     try {
       String json = JSON.writeValueAsString(object);
-      // The named fields are strings, of which only half a surrogate pair cannot be stored.
+      // The check parses the JSON. Named fields are strings, and need it only for a lone surrogate.
       if (!metadata.entries().isEmpty() || !Utf8Strings.isEncodable(json)) {
         StoredJson.check(json);
       }
@@ -92,12 +92,12 @@ public final class MetadataJson {
    * {@link #write} writes them, without escapes. Returns {@code null} for any other JSON.
    */
   private static @Nullable EventMetadata readNamed(String json) {
-    @Nullable String[] values = new String[NAMED.size()];
+    @Nullable String[] values = new String[PREFIXES.size()];
     int at = 0; // At the brace or comma before the next field.
     for (int i = 0; i < values.length; i++) {
-      String name = NAMED.get(i);
-      if (json.startsWith(name, at + 1) && json.charAt(at) == (at == 0 ? '{' : ',')) {
-        int start = at + 1 + name.length();
+      String prefix = PREFIXES.get(i);
+      if (json.startsWith(prefix, at + 1) && json.charAt(at) == (at == 0 ? '{' : ',')) {
+        int start = at + 1 + prefix.length();
         at = start;
         while (at < json.length() && json.charAt(at) != '"') {
           if (json.charAt(at) == '\\' || json.charAt(at) < ' ') {

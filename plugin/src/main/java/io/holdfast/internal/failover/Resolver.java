@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** Predicts which side of a partition Pekko's split brain resolver keeps. */
+/** Predicts from its settings which side of a partition Pekko's split brain resolver keeps. */
 record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAlone) {
   enum Strategy {
     MAJORITY,
@@ -26,7 +26,7 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
     Config section = root.getConfig("pekko.cluster.split-brain-resolver");
     String name = section.getString("active-strategy");
     return switch (name) {
-      // The majority asks for the lease first.
+      // With a lease, the majority probably wins, too, because it asks for the lease first.
       case "keep-majority", "lease-majority" ->
           new Resolver(Strategy.MAJORITY, section.getString(name + ".role"), 0, false);
       case "static-quorum" ->
@@ -34,12 +34,12 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
               Strategy.QUORUM,
               section.getString(name + ".role"),
               section.getInt(name + ".quorum-size"),
-              false);
+              /* downIfAlone= */ false);
       case "keep-oldest" ->
           new Resolver(
               Strategy.OLDEST,
               section.getString(name + ".role"),
-              0,
+              /* quorumSize= */ 0,
               section.getBoolean(name + ".down-if-alone"));
       default -> UNKNOWN;
     };
@@ -58,9 +58,11 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
     }
     return switch (strategy) {
       case MAJORITY -> here > there || (here == there && side.contains(counted.get(0).id()));
+      // If the cluster is large enough for two quorums, no side is kept.
       case QUORUM -> here >= quorumSize && counted.size() < 2L * quorumSize;
       case OLDEST -> {
-        Node oldest = counted.stream().min(Comparator.comparingInt(Node::age)).orElseThrow();
+        Comparator<Node> oldestFirst = Comparator.comparingInt(Node::age);
+        Node oldest = counted.stream().min(oldestFirst).orElseThrow();
         // The oldest member's side wins, unless down-if-alone finds it alone against several.
         yield side.contains(oldest.id())
             ? !(downIfAlone && here == 1 && there >= 2)

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>Put a notice into the writer's inbox. Every batch that the writer can still acknowledge is
  *       now stored.
- *   <li>Store the log's present end as its limit. Claims log a batch again whose entry is not below
- *       it.
+ *   <li>Store the log's present end as its <em>limit</em>. A claim relies only on entries below the
+ *       limit, and logs other batches again.
  *   <li>Sweep the streams that the writer owns.
  *   <li>Inspect the streams that it has lost. Their claimers may not have adopted its batches yet.
  *   <li>Read the log's end again, and record it. It includes each row that steps 3 and 4, or a
@@ -39,21 +39,21 @@ public record LogClosing(FenceStorage<?> storage, Clocks clocks) {
    */
   public CompletionStage<Void> run(
       Collection<RegisteredWriter> writers, Supplier<CompletionStage<Void>> sweep, Adoption lost) {
-    return Stages.tryEach(writers, writer -> begin(writer.id()))
+    return Stages.tryEach(writers, writer -> putNoticeAndLimit(writer.id()))
         .thenCompose(begun -> sweep.get())
         .thenCompose(swept -> Stages.tryEach(writers, writer -> lost.inspectLost(writer.id())))
         .thenCompose(inspected -> lost.finish())
-        .thenCompose(adopted -> Stages.tryEach(writers, this::end));
+        .thenCompose(adopted -> Stages.tryEach(writers, this::recordEnd));
   }
 
-  private CompletionStage<Void> begin(UUID writer) {
+  private CompletionStage<Void> putNoticeAndLimit(UUID writer) {
     return storage
-        .revoke(writer, Map.of())
+        .revoke(writer, Map.of()) // A revocation without streams is the notice.
         .thenCompose(told -> storage.readLogEnd(writer))
         .thenCompose(end -> storage.limitLog(writer, end));
   }
 
-  private CompletionStage<Boolean> end(RegisteredWriter writer) {
+  private CompletionStage<Boolean> recordEnd(RegisteredWriter writer) {
     return storage
         .readLogEnd(writer.id())
         .thenCompose(

@@ -35,12 +35,13 @@ final class Seals {
 
   /** The seal of a stream's only possible owner, if it holds for the stream. Never fails. */
   CompletionStage<Optional<Seal>> covering(String persistenceId, StreamOwnership row) {
-    return settings.trustsSeals() && row.isOwnedBy(row.owner())
+    boolean hasNoRivalBid = row.isOwnedBy(row.owner());
+    return settings.trustsSeals() && hasNoRivalBid
         ? of(row.owner()).thenApply(found -> found.filter(seal -> applies(seal, persistenceId)))
         : completedFuture(Optional.empty());
   }
 
-  /** A writer without a log has not looked for the batches of earlier owners in their logs. */
+  /** A writer without a log has adopted no batches, so its seal counts only with the feed off. */
   private boolean applies(Seal seal, String persistenceId) {
     boolean isFeedOff = settings.maxOpenLogRows() == 0;
     return seal.covers(persistenceId) && (seal.hasLog() || isFeedOff);

@@ -100,61 +100,60 @@ public final class SettledEvents {
   private final class LivePages {
     private final String persistenceId;
     private final long to;
-    private long next;
+    private long nextNr;
 
     @GuardedBy("this")
-    private @Nullable ReadAhead<EventRow> open;
+    private @Nullable ReadAhead<EventRow> rangePages;
 
     @GuardedBy("this")
     private boolean closed;
 
-    LivePages(String persistenceId, long next, long to) {
+    LivePages(String persistenceId, long from, long to) {
       this.persistenceId = persistenceId;
-      this.next = next;
+      this.nextNr = from;
       this.to = to;
     }
 
-    /** The next page. It is empty at the end of a range, or if no new events were found. */
+    /** The next page; none after {@code to}. It has no rows after a range or a fruitless poll. */
     CompletionStage<Optional<List<EventRow>>> next() {
-      ReadAhead<EventRow> pages = opened();
+      ReadAhead<EventRow> pages = rangePages();
       if (pages != null) {
         return pages.next().thenApply(page -> Optional.of(page.orElseGet(this::closeRange)));
       }
-      return next > to
+      return nextNr > to
           ? completedFuture(Optional.empty())
-          : poll(persistenceId, next).thenCompose(this::openRange);
+          : poll(persistenceId, nextNr).thenCompose(this::openRange);
     }
 
     private CompletionStage<Optional<List<EventRow>>> openRange(SettledStream settled) {
-      SequenceNrRange range = SequenceNrRange.of(next, to, settled);
-      next = Math.max(next, Math.min(to, settled.sequenceNr()) + 1);
+      SequenceNrRange range = SequenceNrRange.of(nextNr, to, settled);
+      nextNr = Math.max(nextNr, Math.min(to, settled.sequenceNr()) + 1);
       return range.isEmpty()
           ? completedFuture(Optional.of(List.of()))
           : open(persistenceId, range, Use.bySubscriber())
               .thenCompose(
                   pages -> {
-                    set(pages);
+                    setRangePages(pages);
                     return pages.next().thenApply(page -> Optional.of(page.orElse(List.of())));
                   });
     }
 
-    private synchronized @Nullable ReadAhead<EventRow> opened() {
-      return open;
+    private synchronized @Nullable ReadAhead<EventRow> rangePages() {
+      return rangePages;
     }
 
-    private synchronized void set(ReadAhead<EventRow> pages) {
-      open = pages;
+    private synchronized void setRangePages(ReadAhead<EventRow> pages) {
+      rangePages = pages;
       if (closed) {
         pages.close();
       }
     }
 
     private synchronized List<EventRow> closeRange() {
-      ReadAhead<EventRow> pages = open;
-      if (pages != null) {
-        pages.close();
+      if (rangePages != null) {
+        rangePages.close();
       }
-      open = null;
+      rangePages = null;
       return List.of();
     }
 
@@ -172,10 +171,8 @@ public final class SettledEvents {
               if (!isEnough(settled, sequenceNr)) {
                 throw unsettled(persistenceId, settled);
               }
-              return open(
-                  persistenceId,
-                  SequenceNrRange.stored(sequenceNr, sequenceNr, settled),
-                  Use.byNode());
+              SequenceNrRange range = SequenceNrRange.stored(sequenceNr, sequenceNr, settled);
+              return open(persistenceId, range, Use.byNode());
             })
         .thenCompose(pages -> pages.next().whenComplete((found, failure) -> pages.close()))
         .thenApply(rows -> rows.map(found -> found.get(0)));
@@ -216,6 +213,7 @@ public final class SettledEvents {
             settled.sequenceNr()));
   }
 
+  /** After the timeout, returns the last result, even if that is not enough. */
   private CompletionStage<SettledStream> awaitSettled(String persistenceId, long to) {
     return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
         .until(clocks.now(), () -> reads.read(persistenceId), settled -> isEnough(settled, to));
@@ -223,8 +221,8 @@ public final class SettledEvents {
 
   /**
    * Reads what is settled. If nothing is settled from {@code next} on, the result is delayed until
-   * this actor system writes to the stream or the refresh interval has passed. A stream without
-   * subscribers is therefore not read any more.
+   * this actor system writes to the stream or the refresh interval has passed. Only the
+   * subscriber's demand starts the next read, so a stream without subscribers is not read.
    */
   private CompletionStage<SettledStream> poll(String persistenceId, long next) {
     // Listen before the read, or a write between the two would be noticed an interval later.
@@ -234,7 +232,7 @@ public final class SettledEvents {
         .whenComplete(
             (settled, failure) -> {
               if (failure != null) {
-                written.complete(null);
+                written.complete(null); // Ends the listening.
               }
             })
         .thenCompose(
@@ -252,15 +250,16 @@ public final class SettledEvents {
       String persistenceId, SequenceNrRange range, Use use) {
     return storage.readEvents(
         persistenceId,
-        new EventPages.Range(range.from(), range.to(), Long.MAX_VALUE, settings.pageSize(), false),
+        new EventPages.Range(
+            range.from(), range.to(), Long.MAX_VALUE, settings.pageSize(), /* reverse= */ false),
         use);
   }
 
   /** Sequence numbers to read, both inclusive. */
   private record SequenceNrRange(long from, long to) {
     static SequenceNrRange of(long from, long to, SettledStream settled) {
-      return stored(
-          Math.max(from, KeptDeletions.deletedTo(0, settled.properties()) + 1), to, settled);
+      long firstUndeleted = KeptDeletions.deletedTo(0, settled.properties()) + 1;
+      return stored(Math.max(from, firstUndeleted), to, settled);
     }
 
     /** Includes the deleted events that are kept for the feed. */

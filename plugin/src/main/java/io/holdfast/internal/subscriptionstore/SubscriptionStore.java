@@ -117,7 +117,7 @@ public interface SubscriptionStore {
   }
 
   /**
-   * The progress of an instance.
+   * The progress of an instance. Once stored, it is called a report or a checkpoint.
    *
    * @param generation the subscription's generation that the offset belongs to; the offset has no
    *     meaning in any other generation
@@ -141,9 +141,8 @@ public interface SubscriptionStore {
     public static final String HANDED_OVER = "HANDED_OVER";
 
     /**
-     * In place of the attempts of a running instance: it waits for events, and its filter has let
-     * none through since its previous report. Releases read attempts only while an instance
-     * retries.
+     * A value of {@code attempts}: the instance runs, and has had no event since its last report.
+     * Earlier releases ignore it, because they read attempts only while an instance retries.
      */
     public static final int IDLE = -1;
 
@@ -184,10 +183,10 @@ public interface SubscriptionStore {
    */
   CompletionStage<Subscription> register(String name, int instances, FeedOffset from);
 
-  /** The definition of a subscription. Fails with a {@link Retirement.RetiredException}. */
+  /** The definition. Fails with {@link Retirement.RetiredException} if deleted or renamed. */
   CompletionStage<Subscription> read(String name);
 
-  /** The stored row, also if it has a {@link Retirement}. */
+  /** The stored definition, also if a {@link Retirement} marks it as deleted or renamed. */
   CompletionStage<Optional<Subscription>> find(String name);
 
   /** Stores a row as it is. Returns false if there is one of that name. */
@@ -202,7 +201,7 @@ public interface SubscriptionStore {
   /** Deletes the row of an instance, if it has this owner. */
   CompletionStage<Void> removeInstance(String name, int instance, UUID owner);
 
-  /** Stores the row of an instance with a new owner, if it has this one; null is nobody. */
+  /** Stores an instance's row under a fresh owner id, if {@code owner} has it; null is nobody. */
   CompletionStage<Boolean> replaceInstance(
       String name, int instance, @Nullable UUID owner, Progress progress);
 
@@ -217,7 +216,7 @@ public interface SubscriptionStore {
 
   /**
    * Restarts a subscription from an offset, which is resolved now. Fails with {@link
-   * Subscription#stillRescaling}.
+   * Subscription#stillRescaling} while the number of instances changes.
    */
   CompletionStage<Void> reset(String name, FeedOffset to);
 
@@ -225,7 +224,7 @@ public interface SubscriptionStore {
 
   /**
    * Asks the instances to change their number, unless they have that number or are changing to it.
-   * Fails with {@link Subscription#stillRescaling}.
+   * Fails with {@link Subscription#stillRescaling} while they change to another number.
    */
   default CompletionStage<Void> requestInstances(String name, int instances) {
     return read(name)
@@ -286,10 +285,7 @@ public interface SubscriptionStore {
    */
   CompletionStage<Boolean> checkpoint(String name, int instance, UUID owner, Progress progress);
 
-  /**
-   * Stores a row of {@link ParkedRows}, unless it was removed. Its instance is its partition. May
-   * be retried.
-   */
+  /** Stores a row in the partition {@code event.instance()}, unless it was removed. Idempotent. */
   CompletionStage<Void> park(String name, ParkedEvent event);
 
   /** All rows of a partition, ordered by stream and version. */

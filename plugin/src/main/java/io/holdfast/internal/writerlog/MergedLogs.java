@@ -183,13 +183,10 @@ public final class MergedLogs {
    * @return empty if the row must wait for other logs in any case
    */
   public Optional<LogRow> undecided(UUID writer) {
-    LogRow row = log(writer).rows.peek();
-    return row == null
-            || row.position() >= log(writer).end
-            || log(writer).isFinal(row)
-            || !areDependenciesReached(row)
-        ? Optional.empty()
-        : Optional.of(row);
+    Log log = log(writer);
+    return Optional.ofNullable(log.rows.peek())
+        .filter(row -> row.position() < log.end && !log.isFinal(row))
+        .filter(this::areDependenciesReached);
   }
 
   /**
@@ -211,13 +208,11 @@ public final class MergedLogs {
     for (Log log : logs.values()) {
       LogRow row = log.rows.peek();
       if (row != null) {
-        row.after()
-            .forEach(
-                (writer, position) -> {
-                  if (!isReached(writer, position)) {
-                    awaited.add(writer);
-                  }
-                });
+        for (Map.Entry<UUID, Long> needed : row.after().entrySet()) {
+          if (!isReached(needed.getKey(), needed.getValue())) {
+            awaited.add(needed.getKey());
+          }
+        }
       }
     }
     return awaited;

@@ -112,13 +112,13 @@ final class StreamWrites {
       waiting.clear();
       waitingBytes = 0;
     }
-    // If no event is to be kept, the numbers can be skipped. Otherwise each needs a filler.
-    if (sequenceNr > highest && highest <= Math.max(sourceDeletedTo, deletedTo)) {
-      delete();
+    boolean keepsNoEvent = highest <= Math.max(sourceDeletedTo, deletedTo);
+    if (sequenceNr > highest && keepsNoEvent) {
+      delete(); // Only a stream without events can skip numbers.
       skipTo(sequenceNr);
     }
     while (sequenceNr > highest) {
-      node.reads().count(1);
+      node.reads().count(1); // Keeps to the command's rate limit.
       write(List.of(Batch.ofFillers(id, highest + 1, Math.min(sequenceNr, highest + MAX_FILLERS))));
     }
   }

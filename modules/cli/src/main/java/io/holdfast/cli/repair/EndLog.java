@@ -20,17 +20,23 @@ record EndLog(List<Finding> findings, RegisteredWriter dead) implements Mend {
     return "end the log of writer " + dead.number();
   }
 
+  /** Returns the reason if nothing was changed. */
   @Override
   public Optional<String> apply(WritingNode node) {
-    if (!node.change(() -> node.storage().readWriter(dead.number())).equals(Optional.of(dead))) {
+    if (!readEntry(node).equals(Optional.of(dead))) {
       return Optional.of("the writer has reported again, or a node has ended its log");
     }
     node.change(() -> node.writers().end(dead, Instant.now()));
-    if (node.change(() -> node.storage().readWriter(dead.number()))
-        .filter(entry -> entry.end().isPresent())
-        .isEmpty()) {
+    // Cassandra also acknowledges a write that has no effect.
+    boolean hasEnd = readEntry(node).filter(entry -> entry.end().isPresent()).isPresent();
+    if (!hasEnd) {
       throw new HiddenChangeException("the log still has no end");
     }
     return Optional.empty();
+  }
+
+  /** Reads pass {@link WritingNode#change}, too, for its rate limit and its retries. */
+  private Optional<RegisteredWriter> readEntry(WritingNode node) {
+    return node.change(() -> node.storage().readWriter(dead.number()));
   }
 }

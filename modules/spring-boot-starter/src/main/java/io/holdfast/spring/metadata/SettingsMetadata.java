@@ -69,7 +69,8 @@ public final class SettingsMetadata {
     Set<String> names = settings.stream().map(Setting::name).collect(Collectors.toSet());
     ArrayNode all = MAPPER.createArrayNode();
     for (var property : metadata.withArray("properties")) {
-      if (!names.contains(property.path("name").asText())) { // left by an earlier build
+      boolean isFromEarlierRun = names.contains(property.path("name").asText());
+      if (!isFromEarlierRun) {
         all.add(property);
       }
     }
@@ -95,13 +96,16 @@ public final class SettingsMetadata {
     List<Map.Entry<String, ConfigValue>> entries = new ArrayList<>(section.entrySet());
     entries.sort(Comparator.comparingInt(entry -> line(entry.getValue())));
     String description = sectionComment;
-    int last = line(section);
+    int previousLine = line(section);
     for (Map.Entry<String, ConfigValue> entry : entries) {
       String name = path + "." + entry.getKey();
       ConfigValue value = entry.getValue();
       String comment = String.join(" ", value.origin().comments()).replaceAll("\\s+", " ").strip();
-      description = comment.isEmpty() && line(value) == last + 1 ? description : comment;
-      last = line(value);
+      boolean sharesPreviousComment = comment.isEmpty() && line(value) == previousLine + 1;
+      if (!sharesPreviousComment) {
+        description = comment;
+      }
+      previousLine = line(value);
       if (value instanceof ConfigObject inner && !inner.isEmpty()) {
         addTo(settings, name, inner, description);
       } else {

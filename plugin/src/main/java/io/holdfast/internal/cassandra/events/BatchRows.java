@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the rows that {@link BatchReads} finds in a batch's range, to tell whether the batch is
  * whole and to rebuild its log entry. After a takeover, the range may have rows of another batch or
- * epoch. Those are ignored. A row is <em>complete</em> if it has all columns that its header names.
+ * epoch. Those are ignored.
  */
 public final class BatchRows {
   private final String persistenceId;
@@ -22,7 +22,7 @@ public final class BatchRows {
   private final Set<String> eventTypes = new TreeSet<>();
   private final Set<String> tags = new TreeSet<>();
   private long completeRows;
-  private @Nullable UUID writer;
+  private @Nullable UUID writer; // null until a complete row is found
   private long logPosition = StoredBatch.UNLOGGED;
   private long epoch;
   private @Nullable UUID transaction;
@@ -43,8 +43,8 @@ public final class BatchRows {
     }
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long rowEpoch = epoch(row);
-    if (header.batchFirstSequenceNr() != batch.batchFirstSequenceNr()
-        || (writer != null && rowEpoch != epoch)) {
+    boolean hasOtherEpoch = writer != null && rowEpoch != epoch;
+    if (header.batchFirstSequenceNr() != batch.batchFirstSequenceNr() || hasOtherEpoch) {
       return;
     }
     if (!EventRows.missing(row, header).isEmpty()) {
@@ -67,18 +67,18 @@ public final class BatchRows {
 
   /**
    * The epoch of a row. It is the write time of {@code header}, or in schema version 1 of {@code
-   * batch_first_seq_nr}.
+   * batch_first_seq_nr}. The time of an absent column reads as 0.
    */
   public static long epoch(Row row) {
     return Math.max(row.getLong("writetime(header)"), row.getLong("writetime(batch_first_seq_nr)"));
   }
 
-  /** Whether all rows from that one on were found. */
-  boolean isWhole(long first) {
-    return completeRows == batch.sequenceNr() - first + 1;
+  /** Whether all rows from a sequence number to the batch's end were found complete. */
+  boolean isWhole(long fromSequenceNr) {
+    return completeRows == batch.sequenceNr() - fromSequenceNr + 1;
   }
 
-  /** The batch; empty if none of its rows was found. */
+  /** The batch; empty if no complete row of it was found. */
   Optional<StoredBatch> stored() {
     return writer == null
         ? Optional.empty()
@@ -91,12 +91,7 @@ public final class BatchRows {
   }
 
   private LogEntry entry(long rowEpoch) {
-    return new LogEntry(
-        persistenceId,
-        batch.batchFirstSequenceNr(),
-        batch.sequenceNr(),
-        rowEpoch,
-        eventTypes,
-        tags);
+    long first = batch.batchFirstSequenceNr();
+    return new LogEntry(persistenceId, first, batch.sequenceNr(), rowEpoch, eventTypes, tags);
   }
 }

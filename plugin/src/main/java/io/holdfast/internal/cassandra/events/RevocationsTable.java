@@ -83,7 +83,7 @@ public final class RevocationsTable {
                     stream -> insert(inboxOf(owner, stream.getKey()), Map.ofEntries(stream))));
   }
 
-  /** The statement that fails all later fence reads of a writer. */
+  /** The statement for a revocation without streams, which fails all later fence reads. */
   public static SimpleStatement notice(CassandraSettings settings, UUID writer) {
     return INSERT
         .with(settings)
@@ -115,10 +115,10 @@ public final class RevocationsTable {
   public CompletionStage<List<Revocation>> read(Map<String, UUID> writers) {
     List<UUID> inboxes = new ArrayList<>(writers.size());
     writers.forEach((persistenceId, writer) -> inboxes.add(inboxOf(writer, persistenceId)));
-    return read(inboxes, PAGE_ROWS);
+    return readInboxes(inboxes, PAGE_ROWS);
   }
 
-  private CompletionStage<List<Revocation>> read(List<UUID> inboxes, int limit) {
+  private CompletionStage<List<Revocation>> readInboxes(List<UUID> inboxes, int limit) {
     return requests
         .readAll(
             statements.get(SELECT_SEVERAL).bind(inboxes, limit).setPageSize(PAGE_ROWS),
@@ -127,20 +127,19 @@ public final class RevocationsTable {
             rows ->
                 rows.size() < limit
                     ? completedFuture(rows.stream().map(RevocationsTable::revocation).toList())
-                    : read(inboxes, Integer.MAX_VALUE));
+                    : readInboxes(inboxes, Integer.MAX_VALUE));
   }
 
-  public CompletionStage<List<Revocation>> read(UUID writer) {
+  /** Reads a whole inbox. A writer's own inbox has the writer's id. */
+  public CompletionStage<List<Revocation>> read(UUID inbox) {
+    var select = statements.get(SELECT).bind(inbox).setPageSize(PAGE_ROWS);
     return requests
-        .readPage(
-            statements.get(SELECT).bind(writer).setPageSize(PAGE_ROWS),
-            "read the revocations of writer %s",
-            writer)
-        .thenCompose(page -> readAll(writer, page, List.of()));
+        .readPage(select, "read the revocations of writer %s", inbox)
+        .thenCompose(page -> collectPages(inbox, page, List.of()));
   }
 
-  private CompletionStage<List<Revocation>> readAll(
-      UUID writer, AsyncResultSet page, List<Revocation> before) {
+  private CompletionStage<List<Revocation>> collectPages(
+      UUID inbox, AsyncResultSet page, List<Revocation> before) {
     if (page.remaining() == 0 && !page.hasMorePages()) {
       return completedFuture(before);
     }
@@ -148,8 +147,8 @@ public final class RevocationsTable {
     page.currentPage().forEach(row -> all.add(revocation(row)));
     return page.hasMorePages()
         ? requests
-            .nextPage(page, "read the revocations of writer %s", writer)
-            .thenCompose(next -> readAll(writer, next, all))
+            .nextPage(page, "read the revocations of writer %s", inbox)
+            .thenCompose(next -> collectPages(inbox, next, all))
         : completedFuture(all);
   }
 

@@ -101,7 +101,7 @@ public final class ReadAhead<T> implements AutoCloseable {
   /** Reads ahead if that is allowed. Callers need this only after their cursor has grown. */
   public void readAhead() {
     if (isFast && inUse != null && ahead == null && cursor.hasNext()) {
-      Request<T> request = cursor.next();
+      Request<T> request = cursor.next(); // The cursor moves only when the request is sent.
       Reservation room = makeClosable(budget.open(use, request.operation()));
       // With a least size of 0, the reservation takes only spare room, and never waits.
       if (room.resize(new Need(0, request.need().most()))
@@ -121,7 +121,8 @@ public final class ReadAhead<T> implements AutoCloseable {
   }
 
   private CompletionStage<List<T>> send(Request<T> request, Reservation room) {
-    return closable.remove(room)
+    boolean isStillOpen = closable.remove(room); // Otherwise close() has freed it.
+    return isStillOpen
         ? completedFuture(room)
             .thenCompose(request.send())
             .whenComplete((items, failure) -> makeClosable(room))

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * failure   | REPEATABLE         | DIVISIBLE          | SINGLE
  * ----------+--------------------+--------------------+------------------------------
- * REFUSED   | other coordinators | other coordinators | the same, if nothing was done
+ * REFUSED   | other coordinators | other coordinators | others, if it had no effect
  * PASSING   | until the timeout  | until the timeout  | never
  * TOO_LARGE | until the timeout  | never              | never
  * LASTING   | never              | never              | never

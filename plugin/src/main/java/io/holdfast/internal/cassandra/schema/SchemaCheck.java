@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the keyspace, its tables and Cassandra's limits with the requirements of the guarantees.
  * Problems that break the guarantees, or fail every write, are refused. Problems that may fail some
- * requests are warnings. Each message says how to solve the problem. This class uses only rows, and
- * no session.
+ * requests are warnings. Each message says how to solve the problem. Tables that are only slow get
+ * {@link #tunings}. The caller reads the facts from Cassandra, and passes each to its method here.
  */
 public final class SchemaCheck {
   /** A row of {@code system_schema.tables}. */
@@ -38,10 +38,10 @@ public final class SchemaCheck {
   static final Set<String> DELETED_FROM =
       Set.of("events", "event_copies", "streams", "snapshots", "stream_snapshots", "parked_events");
 
-  /** Like {@link #DELETED_FROM}, but releases have started with any setting, so it only warns. */
+  /** Like {@link #DELETED_FROM}, but only a warning: earlier releases accepted any value here. */
   static final Set<String> SELDOM_DELETED_FROM = Set.of("subscriptions", "subscription_instances");
 
-  /** The flaw of the tables in {@link #tunings}. */
+  /** For messages: the flaw that the statements of {@link #tunings} mend. */
   public static final String UNTUNED =
       "Cassandra's default speculative_retry, so reads may wait for seconds when a replica dies";
 
@@ -89,25 +89,20 @@ public final class SchemaCheck {
                   table.name(), table.readRepair(), alter(table, "read_repair = 'BLOCKING'")));
     }
     if (table.defaultTimeToLive() != 0) {
+      String remedy = alter(table, "default_time_to_live = 0");
       refusals.add(
           "table %s has default_time_to_live = %s: rows that were acknowledged would vanish. Run: %s"
-              .formatted(
-                  table.name(),
-                  table.defaultTimeToLive(),
-                  alter(table, "default_time_to_live = 0")));
+              .formatted(table.name(), table.defaultTimeToLive(), remedy));
     }
-    boolean isSeldom = SELDOM_DELETED_FROM.contains(table.name());
-    if ((isSeldom || DELETED_FROM.contains(table.name()))
-        && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
-      (isSeldom ? warnings : refusals)
-          .add(
-              ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
-                      + " that was down, would come back after its deletion is forgotten. Run: %s")
-                  .formatted(
-                      table.name(),
-                      table.gcGraceSeconds(),
-                      LEAST_GC_GRACE_SECONDS,
-                      alter(table, "gc_grace_seconds = 864000")));
+    boolean onlyWarns = SELDOM_DELETED_FROM.contains(table.name());
+    boolean hasDeletions = onlyWarns || DELETED_FROM.contains(table.name());
+    if (hasDeletions && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
+      List<String> findings = onlyWarns ? warnings : refusals;
+      String remedy = alter(table, "gc_grace_seconds = 864000");
+      findings.add(
+          ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
+                  + " that was down, would come back after its deletion is forgotten. Run: %s")
+              .formatted(table.name(), table.gcGraceSeconds(), LEAST_GC_GRACE_SECONDS, remedy));
     }
   }
 
@@ -209,6 +204,7 @@ public final class SchemaCheck {
                   + " to raise it: docs/operations.md, \"Replication\"")
               .formatted(settings.keyspace(), live, nodes));
     }
+    // With one more replica, each new quorum still overlaps each old one. Other changes are unsafe.
     Change change = live.since(recorded, datacenter);
     if (change == Change.OTHER) {
       refusals.add(

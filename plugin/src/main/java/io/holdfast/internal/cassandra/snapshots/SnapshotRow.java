@@ -7,13 +7,7 @@ import io.holdfast.internal.cassandra.table.Checksum;
 import io.holdfast.internal.serialization.SerializedObject;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One snapshot.
- *
- * @param timestampMillis when the snapshot was saved, in milliseconds since 1970
- * @param snapshot the state
- * @param metadata the metadata that the application stores with the snapshot
- */
+/** A persistent actor's saved state, with the application's metadata and the time of the save. */
 public record SnapshotRow(
     String persistenceId,
     long sequenceNr,

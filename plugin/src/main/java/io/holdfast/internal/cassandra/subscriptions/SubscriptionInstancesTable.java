@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The idle instances of a node do not each report that they are alive. They name one
  * <em>pulse</em>, a row in which the node regularly writes the time: a <em>beat</em>. Beats are the
- * only writes without a condition.
+ * only writes without a condition. A further row of each subscription has its {@link #lease}.
  */
 public final class SubscriptionInstancesTable {
   public static final TableDefinition DEFINITION =
@@ -103,7 +103,7 @@ public final class SubscriptionInstancesTable {
   private final Requests requests;
   private final Statements statements;
   private final GroupCommit<BeatRead> beatReads =
-      new GroupCommit<>(1, Integer.MAX_VALUE, this::readBeats);
+      new GroupCommit<>(/* maxOverlapping= */ 1, Integer.MAX_VALUE, this::readBeats);
 
   public SubscriptionInstancesTable(Requests requests, Statements statements) {
     this.requests = requests;
@@ -135,7 +135,8 @@ public final class SubscriptionInstancesTable {
   /**
    * Makes {@code owner} the instance's owner, so that no other owner's offset is stored from now
    * on. Returns what was stored until then. If this is called for several owners at the same time,
-   * each is the owner for a moment, and the last one remains.
+   * each is the owner for a moment, and the last one remains. Each write is followed by a new read,
+   * because the former owner may have stored progress just before it.
    */
   public CompletionStage<InstanceRow> take(String name, int instance, UUID owner) {
     return read(name, instance)
@@ -229,10 +230,8 @@ public final class SubscriptionInstancesTable {
               Map<String, Row> found = new HashMap<>();
               rows.forEach(row -> found.put(requireNonNull(row.getString("name")), row));
               for (BeatRead read : reads) {
-                read.beat()
-                    .complete(
-                        Optional.ofNullable(found.get(read.pulse()))
-                            .map(row -> row.getInstant("reported_at")));
+                Optional<Row> pulseRow = Optional.ofNullable(found.get(read.pulse()));
+                read.beat().complete(pulseRow.map(row -> row.getInstant("reported_at")));
               }
             });
   }
@@ -245,12 +244,13 @@ public final class SubscriptionInstancesTable {
             statements.get(LEASE).bind((int) time.toSeconds(), next, name, REPLAYS, before),
             "change the lease for replays of subscription '%s'",
             name)
-        .thenApply(
-            result ->
-                result.wasApplied()
-                    || (result.getColumnDefinitions().contains("owner")
-                        && Objects.equals(
-                            next, requireNonNull(result.one(), "row").getUuid("owner"))));
+        .thenApply(result -> result.wasApplied() || isHeldAlready(result, next));
+  }
+
+  /** An earlier attempt of a refused write may have been applied. */
+  private static boolean isHeldAlready(AsyncResultSet refusal, @Nullable UUID holder) {
+    return refusal.getColumnDefinitions().contains("owner")
+        && Objects.equals(holder, requireNonNull(refusal.one(), "row").getUuid("owner"));
   }
 
   private CompletionStage<AsyncResultSet> send(

@@ -18,20 +18,17 @@ import java.util.function.Supplier;
 
 /**
  * Encrypts all keys of subjects with a new master key, for {@link
- * io.holdfast.eventstore.Subjects#reencryptKeys}. A store with only the former master key could add
+ * io.holdfast.eventstore.Subjects#reencryptKeys}. A node with only the former master key could add
  * a key behind the scan, which would be lost with that master key. So the order is:
  *
  * <ol>
- *   <li>Encrypt the test key of the {@link MasterKeyCheck}. Such a store now fails to create keys.
- *   <li>Wait for the keys that it has sent already.
+ *   <li>Encrypt the test key of the {@link MasterKeyCheck}. Such a node now fails to create keys.
+ *   <li>Wait for the keys that it has sent already. Their appends fail, but the keys stay.
  *   <li>Scan all keys. Skip those that cannot be decrypted, and report them at the end.
  * </ol>
  */
 final class KeyRotation {
-  /**
-   * Delay before the scan, for keys that such a store has already sent to Cassandra. Their appends
-   * fail, but the keys stay. This is Cassandra's default write timeout.
-   */
+  /** The wait of step 2: Cassandra's default write timeout. */
   private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
 
   private static final int MAX_NAMED = 10;
@@ -42,13 +39,13 @@ final class KeyRotation {
   @GuardedBy("this")
   private final List<String> skippedSubjects = new ArrayList<>();
 
-  private long keys;
+  private long keys; // Needs no lock: one thread counts a page, and pages follow each other.
 
   @GuardedBy("this")
   private long skipped;
 
   @GuardedBy("this")
-  private String reason = "";
+  private String lastFailure = "";
 
   private KeyRotation(SubjectKeyStore store, KeyCipher cipher) {
     this.store = store;
@@ -60,11 +57,11 @@ final class KeyRotation {
     KeyRotation rotation = new KeyRotation(store, cipher);
     return store
         .read(MASTER_KEY_CHECK)
-        .thenCompose(check -> check.map(rotation::lockOut).orElse(completedFuture(null)))
+        .thenCompose(check -> check.map(rotation::lockOutNodes).orElse(completedFuture(null)))
         .thenCompose(done -> rotation.scan(store.readAll()));
   }
 
-  private CompletionStage<Void> lockOut(StoredKey check) {
+  private CompletionStage<Void> lockOutNodes(StoredKey check) {
     return cipher
         .decrypt(check)
         .thenCompose(secret -> replace(check, secret))
@@ -91,7 +88,7 @@ final class KeyRotation {
         .thenCompose(replaced -> replaced);
   }
 
-  /** If the key has changed meanwhile, the subject was erased, or another node does the same. */
+  /** Leaves a key that has changed meanwhile: it was erased, or another node has encrypted it. */
   private CompletionStage<Boolean> replace(StoredKey key, byte[] secret) {
     return cipher
         .encrypt(key.subject(), secret)
@@ -99,7 +96,7 @@ final class KeyRotation {
   }
 
   private synchronized CompletionStage<Boolean> skip(StoredKey key, Throwable failure) {
-    reason = String.valueOf(Stages.unwrap(failure).getMessage());
+    lastFailure = String.valueOf(Stages.unwrap(failure).getMessage());
     if (skipped++ < MAX_NAMED) {
       skippedSubjects.add(key.subject());
     }
@@ -117,6 +114,6 @@ final class KeyRotation {
                     skipped,
                     keys,
                     skippedSubjects,
-                    reason)));
+                    lastFailure)));
   }
 }

@@ -23,8 +23,8 @@ public final class Imprint {
   /** An object, its recorded parts, and the objects of which it is a part. */
   private record Node(Object object, List<?> parts, List<Node> owners) {}
 
-  private final Parts parts;
-  private final List<Node> nodes = new ArrayList<>();
+  private final Parts inspector;
+  private final List<Node> nodes = new ArrayList<>(); // The roots come first.
   private final IdentityHashMap<Object, Node> byObject = new IdentityHashMap<>(2);
   private final List<Object> skipped = new ArrayList<>();
   private boolean isMutable;
@@ -32,10 +32,11 @@ public final class Imprint {
   /** The class of an object that cannot be inspected, copied or restored. */
   private volatile @Nullable Class<?> unknownClass;
 
-  Imprint(Parts parts, Collection<?> roots, Predicate<Object> isSkipped) {
-    this.parts = parts;
-    roots.forEach(root -> add(root, null, isSkipped));
-    for (int i = 0; i < nodes.size(); i++) {
+  /** Objects that match {@code isSkipped} are not inspected, but listed in {@link #skipped}. */
+  Imprint(Parts inspector, Collection<?> roots, Predicate<Object> isSkipped) {
+    this.inspector = inspector;
+    roots.forEach(root -> add(root, /* owner= */ null, isSkipped));
+    for (int i = 0; i < nodes.size(); i++) { // Breadth first: add() extends the list.
       Node owner = nodes.get(i);
       owner.parts().forEach(part -> add(part, owner, isSkipped));
     }
@@ -56,7 +57,7 @@ public final class Imprint {
       } else if (isSkipped.test(object)) {
         skipped.add(object);
         return;
-      } else if (!parts.knows(object)) {
+      } else if (!inspector.knows(object)) {
         unknownClass = object.getClass();
         return;
       }
@@ -64,7 +65,7 @@ public final class Imprint {
       nodes.add(node);
       byObject.put(object, node);
       isMutable |= Parts.isMutable(object);
-      if (JdkParts.isWritableView(object)) {
+      if (JdkParts.isWritableView(object)) { // A change through a subList, say, cannot be undone.
         isMutable = true;
         unknownClass = object.getClass();
       }
@@ -93,13 +94,13 @@ public final class Imprint {
   void reportUnknown() {
     Class<?> type = unknownClass;
     if (type != null) {
-      parts.report(type);
+      inspector.report(type);
     }
   }
 
   void reportChanges() {
-    if (isMutable && !parts.hasReportedChange(nodes.get(0).object().getClass())) {
-      var unused = changed(); // Only for its warning.
+    if (isMutable && !inspector.hasReportedChange(nodes.get(0).object().getClass())) {
+      var unused = findAndReportChanges();
     }
   }
 
@@ -113,7 +114,7 @@ public final class Imprint {
   }
 
   /** Finds the objects that were changed in place, and warns, because others may share them. */
-  private List<Node> changed() {
+  private List<Node> findAndReportChanges() {
     List<Node> changed =
         isMutable
             ? nodes.stream()
@@ -121,14 +122,14 @@ public final class Imprint {
                 .toList()
             : List.of();
     if (!changed.isEmpty()) {
-      parts.reportChange(nodes.get(0).object().getClass());
+      inspector.reportChange(nodes.get(0).object().getClass());
     }
     return changed;
   }
 
   /** An action that undoes the changes up to now. */
   Runnable undoing() {
-    List<Node> changed = changed();
+    List<Node> changed = findAndReportChanges();
     return () -> {
       // Inner objects come first, because a set or a map needs their hash codes.
       for (int i = changed.size() - 1; i >= 0; i--) {
@@ -157,20 +158,15 @@ public final class Imprint {
     if (!hasChanged()) {
       return state;
     }
-    Imprint later = new Imprint(parts, Collections.singleton(state), part -> false);
+    Imprint later = new Imprint(inspector, Collections.singleton(state), part -> false);
+    Predicate<Object> wasChanged =
+        part -> byObject.containsKey(part) && isChanged(byObject.get(part));
     try {
-      return later
-          .new Copy(
-              part -> {
-                Node node = byObject.get(part);
-                return node != null && isChanged(node);
-              },
-              /* isEvolved= */ true)
-          .of(state);
+      return later.new Copy(wasChanged, /* isEvolved= */ true).of(state);
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
       throw new IllegalStateException(
           "%s has changed a state that all streams share, and that cannot be copied; %s"
-              .formatted(parts.decider().getName(), Parts.REMEDY),
+              .formatted(inspector.decider().getName(), Parts.REMEDY),
           e);
     }
   }
@@ -214,22 +210,21 @@ public final class Imprint {
         // A view hides its collection, so look for the only one with the same elements.
         List<Node> shown =
             toCopy.values().stream()
-                .filter(
-                    other ->
-                        JdkParts.mayShow(node.object(), other.object())
-                            && Parts.areSame(node.parts(), other.parts()))
+                .filter(other -> JdkParts.mayShow(node.object(), other.object()))
+                .filter(other -> Parts.areSame(node.parts(), other.parts()))
                 .toList();
         if (shown.size() != 1) {
           throw new InstantiationException("a view does not tell which collection it shows");
         }
         return JdkParts.readOnly(of(shown.get(0).object()));
       }
-      Object blank = Parts.blank(node.object());
+      Object blank = Parts.blank(node.object()); // null for records and read-only collections
       if (blank != null) {
         copyByOriginal.put(node.object(), blank); // Its parts may refer to it.
       }
       List<@Nullable Object> copies = new ArrayList<>();
       for (Object part : node.parts()) {
+        // An inner class's outer object may be the decider, so this reference causes no copy.
         copies.add(
             part instanceof Parts.Outer outer
                 ? new Parts.Outer(copyByOriginal.getOrDefault(outer.object(), outer.object()))

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>The append gets a conflict. {@link #takeBack} restores [a] for the next decision.
  * </ol>
  *
- * <p>Changes to {@link Constants}, which the state <em>borrows</em> from all streams, are always
- * undone.
+ * <p>A state may <em>borrow</em> {@link Constants}, which all streams share. {@link
+ * Constants#guarding} gives their imprint to one function at a time, and undoes its changes.
  */
 final class UndeclaredState<S> implements HeldState<S> {
   private final S state;
   private final Constants constants;
   private volatile @Nullable Contents contents;
 
-  /** Undoes {@link #afterNew}. A shareable state needs none. */
+  /** Undoes {@link #afterNew}. Null for a shareable state; a no-op for an uncopyable one. */
   private @Nullable Runnable undo;
 
   /** The state without its constants, and the constants in it that can be changed. */
@@ -72,18 +73,21 @@ final class UndeclaredState<S> implements HeldState<S> {
           try {
             // New events may contain parts of the state, which change before they are written.
             R result = function.apply(state);
-            return imprint(result)
-                .copy(
-                    result,
-                    part -> before.own().has(part) || borrowed.has(part) || JdkParts.isView(part));
+            Predicate<Object> mayBeOfState =
+                part -> before.own().has(part) || borrowed.has(part) || JdkParts.isView(part);
+            return imprintToCopy(result).copy(result, mayBeOfState);
           } finally {
             before.own().undoing().run();
           }
         });
   }
 
-  private Imprint imprint(@Nullable Object value) {
+  private Imprint imprintToCopy(@Nullable Object value) {
     return new Imprint(constants.parts, Collections.singleton(value), constants::keepsIdentity);
+  }
+
+  private <T> T deepCopy(T value) {
+    return imprintToCopy(value).copy(value, part -> true);
   }
 
   @Override
@@ -92,7 +96,7 @@ final class UndeclaredState<S> implements HeldState<S> {
     if (now.borrowed().isEmpty()) {
       return now.own().isMutable() ? now.own().copy(state, part -> true) : state;
     }
-    return constants.guarding(now.borrowed(), unused -> imprint(state).copy(state, part -> true));
+    return constants.guarding(now.borrowed(), unused -> deepCopy(state));
   }
 
   @Override
@@ -126,8 +130,7 @@ final class UndeclaredState<S> implements HeldState<S> {
   @Override
   public <E> HeldState<S> afterNew(List<E> events, BiFunction<S, E, S> evolve) {
     // A state may keep a part of an event, and change it before the event is written.
-    List<E> copies =
-        events.stream().map(event -> imprint(event).copy(event, part -> true)).toList();
+    List<E> copies = events.stream().map(this::deepCopy).toList();
     try {
       return evolved(copies, evolve);
     } finally {
@@ -141,7 +144,7 @@ final class UndeclaredState<S> implements HeldState<S> {
   public boolean takeBack() {
     if (undo == null) {
       return true;
-    } else if (!contents().own().isComplete()) {
+    } else if (!isCopyable()) {
       return false;
     }
     undo.run();

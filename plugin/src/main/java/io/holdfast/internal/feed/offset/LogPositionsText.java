@@ -20,14 +20,10 @@ final class LogPositionsText {
 
   static String format(LogPositions logPositions) {
     SortedMap<Long, String> logs = new TreeMap<>();
-    logPositions
-        .positions()
-        .forEach((writer, position) -> logs.put(writer, writer + "." + position));
-    logPositions
-        .unread()
-        .ranges()
-        .forEach(
-            (first, last) -> logs.put(first, first + (first.equals(last) ? ".1" : "-" + last)));
+    logPositions.positions().forEach((writer, row) -> logs.put(writer, writer + "." + row));
+    // A single unread log is written as one that continues at row 1.
+    var unread = logPositions.unread().ranges();
+    unread.forEach((from, to) -> logs.put(from, from + (from.equals(to) ? ".1" : "-" + to)));
     StringBuilder text = new StringBuilder();
     text.append(logPositions.nextWriter());
     if (!logs.isEmpty()) {
@@ -51,11 +47,12 @@ final class LogPositionsText {
 
   static LogPositions parse(String text) {
     String[] parts = text.split(AWAITED, -1);
-    LogPositions positions = positions(parts[0]);
+    LogPositions positions = parseWithoutAwaited(parts[0]);
     return positions.awaiting(
         Arrays.stream(parts).skip(1).map(entry -> awaited(entry, positions)).toList());
   }
 
+  /** An awaited entry must be in a row that the reader has reached. */
   private static EntryPlace awaited(String text, LogPositions positions) {
     String[] parts = text.split("\\.", -1);
     EntryPlace entry =
@@ -71,33 +68,31 @@ final class LogPositionsText {
   }
 
   /** Parses a string such as {@code 7:2.40,4-5@2.3.17}. The writers' numbers must ascend. */
-  private static LogPositions positions(String text) {
+  private static LogPositions parseWithoutAwaited(String text) {
     int at = text.indexOf('@');
     String logs = at < 0 ? text : text.substring(0, at);
     int colon = logs.indexOf(':');
     long nextWriter = positiveNumber(colon < 0 ? logs : logs.substring(0, colon));
     NumberRanges unread = NumberRanges.EMPTY;
-    SortedMap<Long, Long> positions = new TreeMap<>();
-    long lastWriter = 0;
+    SortedMap<Long, Long> nextRows = new TreeMap<>();
+    long previousWriter = 0;
     for (String log : colon < 0 ? new String[0] : logs.substring(colon + 1).split(",", -1)) {
       boolean isRange = log.indexOf('-') >= 0;
       String[] parts = log.split(isRange ? "-" : "\\.", -1);
       long writer = positiveNumber(parts[0]);
-      long positionOrLastWriter = positiveNumber(parts[1]);
-      if (parts.length != 2 || writer <= lastWriter) {
+      long last = isRange ? positiveNumber(parts[1]) : writer;
+      long nextRow = isRange ? LogRow.FIRST_POSITION : positiveNumber(parts[1]);
+      if (parts.length != 2 || writer <= previousWriter || last < writer || last >= nextWriter) {
         throw new IllegalArgumentException(log);
       }
-      lastWriter = isRange ? positionOrLastWriter : writer;
-      if (lastWriter < writer || lastWriter >= nextWriter) {
-        throw new IllegalArgumentException(log);
-      }
-      if (isRange || positionOrLastWriter == LogRow.FIRST_POSITION) {
-        unread = unread.with(writer, lastWriter);
+      previousWriter = last;
+      if (nextRow == LogRow.FIRST_POSITION) {
+        unread = unread.with(writer, last);
       } else {
-        positions.put(writer, positionOrLastWriter);
+        nextRows.put(writer, nextRow);
       }
     }
-    LogPositions logPositions = new LogPositions(nextWriter, unread, positions, null);
+    LogPositions logPositions = new LogPositions(nextWriter, unread, nextRows, null);
     if (at < 0) {
       return logPositions;
     }

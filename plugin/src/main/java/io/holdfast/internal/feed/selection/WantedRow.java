@@ -8,7 +8,7 @@ import java.util.List;
  * Events that a reader wants, and that are read together: those of a log row, or those of a stream.
  *
  * @param after the offset after all of them
- * @param parts at least one, in the order of the entries
+ * @param parts for each wanted entry, in order, the events that are still to read; at least one
  * @param copies how many entries of the log row have a <em>copy</em>, a cache of their events that
  *     is read for the whole row. Unwanted entries count, too; 0 if no part has one
  */
@@ -17,7 +17,7 @@ public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts
     this(offsets, after, parts, 0);
   }
 
-  /** Makes the offsets between the events of a row. */
+  /** Makes the offset after any event but the row's last. */
   public interface Offsets {
     FeedOffset after(EntryPart part, long sequenceNr);
   }
@@ -31,8 +31,8 @@ public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts
   }
 
   /**
-   * How far this row takes its reader ahead. Copies that the reader does not want count, too, so
-   * that readers with different filters stay close enough to share pages.
+   * The weight of this row in the limit for reading ahead. Unwanted copies count, too, so that
+   * readers with different filters stay close enough to share pages.
    */
   public long size() {
     return Math.max(events(), Math.max(parts.size(), copies));

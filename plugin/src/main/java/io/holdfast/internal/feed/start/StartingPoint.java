@@ -50,18 +50,18 @@ public record StartingPoint(
   /** A writer decides its last row after some 10 ms. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
-  CompletionStage<FeedSnapshot> await(FeedSnapshot place) {
-    return await(place, (writer, row) -> completedFuture(null));
+  CompletionStage<FeedSnapshot> await(FeedSnapshot ends) {
+    return await(ends, (writer, row) -> completedFuture(null));
   }
 
   /** Waits for the open rows, and passes those that stay open to {@code ifOpen}. */
   private CompletionStage<FeedSnapshot> await(
-      FeedSnapshot place, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
+      FeedSnapshot ends, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
     Moment began = clocks.now();
     return Stages.all(
-            place.positions().entrySet(),
+            ends.positions().entrySet(),
             log -> awaitRows(log.getKey(), log.getValue(), began, ifOpen))
-        .thenApply(done -> place);
+        .thenApply(done -> ends);
   }
 
   private CompletionStage<Void> awaitRows(
@@ -72,7 +72,7 @@ public record StartingPoint(
     return new Polling(clocks, new Backoff(FIRST_PAUSE, limit), limit, Runnable::run)
         .until(
             began,
-            () -> readOpen(writer, end - 1, end, LogRow.FIRST_POSITION),
+            () -> readOpen(writer, end - 1, end, /* firstKept= */ LogRow.FIRST_POSITION),
             open -> open.stream().allMatch(this::isOld))
         .thenCompose(open -> Stages.tryEach(open, row -> ifOpen.apply(writer, row)));
   }
@@ -88,19 +88,16 @@ public record StartingPoint(
    * entry before the positions is in its stream, or is logged again after them, or is {@linkplain
    * LogPositions#awaited awaited}.
    */
-  public CompletionStage<LogPositions> find(FeedSnapshot place, EntryVerdicts verdicts) {
+  public CompletionStage<LogPositions> find(FeedSnapshot ends, EntryVerdicts verdicts) {
     Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
-    return await(
-            place,
-            (writer, row) -> {
-              long number = place.writers().numberOf(writer).orElseThrow();
-              return Stages.tryEach(
-                  placesIn(number, row),
-                  entry ->
-                      mayArrive(writer, row, entry.index(), verdicts)
-                          .thenApply(may -> may && awaited.add(entry)));
-            })
-        .thenApply(waited -> place.logPositions().awaiting(awaited));
+    BiFunction<UUID, LogRow, CompletionStage<Void>> collectAwaited =
+        (writer, row) ->
+            Stages.tryEach(
+                placesIn(ends.writers().numberOf(writer).orElseThrow(), row),
+                entry ->
+                    mayArrive(writer, row, entry.index(), verdicts)
+                        .thenApply(mustAwait -> mustAwait && awaited.add(entry)));
+    return await(ends, collectAwaited).thenApply(waited -> ends.logPositions().awaiting(awaited));
   }
 
   /** Whether the reader must await an entry's event, because it can be neither found nor voided. */
@@ -117,6 +114,7 @@ public record StartingPoint(
                 batch.isPresent()
                     ? completedFuture(Verdict.VALID)
                     : verdicts.decide(writer, row, index))
+        // A missing event may still come, so ask again. The verdicts delay repeated reads.
         .thenCompose(
             verdict ->
                 verdict == Verdict.MISSING
@@ -131,13 +129,10 @@ public record StartingPoint(
   }
 
   /**
-   * The open rows before an end. Each row says how far the log is decided, so the search begins at
-   * the last row and goes back to there.
-   *
-   * @param from the first row to read
-   * @param first the rows before this position are deleted
+   * The open rows before an end. Each row says how far the log is decided, so the search reads the
+   * rows from {@code from} on, and then goes back to there, but not before {@code firstKept}.
    */
-  private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long first) {
+  private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long firstKept) {
     return readFrom(writer, from, new ArrayList<>())
         .thenCompose(
             rows -> {
@@ -145,9 +140,9 @@ public record StartingPoint(
                 return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
               }
               long decidedTo =
-                  Math.max(first, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
+                  Math.max(firstKept, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
               return decidedTo < from
-                  ? readOpen(writer, decidedTo, end, first)
+                  ? readOpen(writer, decidedTo, end, firstKept)
                   : completedFuture(
                       rows.stream()
                           .filter(row -> row.position() >= decidedTo && row.position() < end)

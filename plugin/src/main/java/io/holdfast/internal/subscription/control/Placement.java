@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Spreads instances evenly over nodes, by rendezvous hashing with bounded loads, so that most stay
- * where they are when a node comes or goes.
+ * Spreads instances evenly over nodes, by rendezvous hashing: each goes to the node that has room
+ * and the highest hash with it. So most stay where they are when a node comes or goes.
  */
 final class Placement {
   private Placement() {}
@@ -22,15 +22,15 @@ final class Placement {
     Map<String, Integer> loads = new HashMap<>();
     List<String> placed = new ArrayList<>();
     for (int instance = 0; instance < instances; instance++) {
-      int max = instance < share * nodes.size() ? share : share + 1;
-      long key = (long) (subscription.hashCode() + instance) << Integer.SIZE;
+      boolean isRemainder = instance >= share * nodes.size();
+      int maxLoad = isRemainder ? share + 1 : share;
+      long seed = (long) (subscription.hashCode() + instance) << Integer.SIZE;
+      Comparator<String> byHash =
+          Comparator.comparingLong(node -> new SplittableRandom(seed + node.hashCode()).nextLong());
       String best =
           nodes.stream()
-              .filter(node -> loads.getOrDefault(node, 0) < max)
-              .max(
-                  Comparator.<String>comparingLong(
-                          node -> new SplittableRandom(key + node.hashCode()).nextLong())
-                      .thenComparing(Comparator.naturalOrder()))
+              .filter(node -> loads.getOrDefault(node, 0) < maxLoad)
+              .max(byHash.thenComparing(Comparator.naturalOrder()))
               .orElseThrow();
       loads.merge(best, 1, Integer::sum);
       placed.add(best);

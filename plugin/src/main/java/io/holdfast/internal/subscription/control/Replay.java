@@ -31,14 +31,15 @@ import org.slf4j.LoggerFactory;
 /**
  * One replay of parked events, one after the other. An event goes to the handler if its instance
  * has passed it, it still has rows, no event must precede it, and it awaits no newer build. After a
- * success its rows are removed. {@link ParkedRows} explains the sign of a row's attempts.
+ * success its rows are removed. An event has a row for each time that it was parked. A row's
+ * attempts are 0 if it has not failed, negative while it is retried, and positive once given up.
  */
 final class Replay {
   static final ReplayedEvents NONE = new ReplayedEvents(0, 0, 0);
 
   private static final ReplayedEvents HANDLED = new ReplayedEvents(1, 0, 0);
-  private static final ReplayedEvents GONE = new ReplayedEvents(0, 1, 0);
-  private static final ReplayedEvents FAILED = new ReplayedEvents(0, 0, 1);
+  private static final ReplayedEvents DELETED = new ReplayedEvents(0, 1, 0);
+  private static final ReplayedEvents STAYS = new ReplayedEvents(0, 0, 1);
   private static final Logger LOG = LoggerFactory.getLogger(ParkedEvents.class);
   private static final Comparator<ParkedEvent> IN_STREAM =
       Comparator.comparing(ParkedEvent::version).thenComparing(event -> event.part().orElse(-1));
@@ -50,17 +51,17 @@ final class Replay {
   private final Selection selection;
   private final boolean keepsOrder;
 
-  /** Whether the replay stands in for the instance, so that an event has several attempts. */
-  private final boolean retries;
+  /** Whether this is an instance's own replay under {@code parkStream}, which retries failures. */
+  private final boolean isRetrying;
 
   /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
   private final Map<String, Long> emptyBelow = new HashMap<>();
 
   /** The streams whose further events must stay parked. */
-  private final Set<String> held = new HashSet<>();
+  private final Set<String> blockedStreams = new HashSet<>();
 
   Replay(LocalSubscription local, Subscription definition, ReplayLease lease, boolean retries) {
-    this.retries = retries;
+    this.isRetrying = retries;
     this.local = local;
     this.definition = definition;
     this.lease = lease;
@@ -96,7 +97,8 @@ final class Replay {
    */
   private void requireMayGoOn(Subscription now) {
     lease.check();
-    if (!local.build().countsIn(now)) {
+    boolean runsAnotherBuild = !local.build().countsIn(now);
+    if (runsAnotherBuild) {
       Build.Stored stored = local.storedBuild(now).orElseThrow();
       if (!local.build().covers(stored.build())) {
         throw lease.unavailable(
@@ -122,23 +124,24 @@ final class Replay {
   private CompletionStage<ReplayedEvents> replayIfNext(
       ParkedEvent parked, List<ParkedEvent> ownRows) {
     return isNext(parked)
-        .thenCompose(isNext -> isNext ? handleOrDefer(parked, ownRows) : completedFuture(FAILED));
+        .thenCompose(isNext -> isNext ? handleOrDefer(parked, ownRows) : completedFuture(STAYS));
   }
 
   private CompletionStage<ReplayedEvents> handleOrDefer(
       ParkedEvent parked, List<ParkedEvent> ownRows) {
     return selection
         .defers(parked.streamId(), parked.version())
-        .thenCompose(
-            defers ->
-                !defers
-                    ? handle(parked, ownRows)
-                    : ParkedRows.isRetried(parked)
-                        ? replaceRows(parked, ownRows, /* attempts= */ 0, selection.reason())
-                        : completedFuture(FAILED));
+        .thenCompose(awaitsBuild -> awaitsBuild ? defer(parked, ownRows) : handle(parked, ownRows));
   }
 
-  /** An event that the handler has never had may have been deferred for another filter. */
+  /** Leaves an event to a newer build. If it is still retried, a new row ends the retries. */
+  private CompletionStage<ReplayedEvents> defer(ParkedEvent parked, List<ParkedEvent> ownRows) {
+    return ParkedRows.isRetried(parked)
+        ? replaceRows(parked, ownRows, /* attempts= */ 0, selection.reason())
+        : completedFuture(STAYS);
+  }
+
+  /** Filters an event again that has never failed: it may be parked for another build alone. */
   private CompletionStage<List<FeedEvent>> read(ParkedEvent parked) {
     return parked.attempts() == 0
         ? selection.selected(parked.streamId(), parked.version(), parked.offset())
@@ -148,15 +151,13 @@ final class Replay {
   /** Reads again if the subject is erased: a node without instances may still cache the key. */
   private CompletionStage<List<FeedEvent>> readUnerased(ParkedEvent parked) {
     CompletionStage<List<FeedEvent>> first = read(parked);
-    return local
-        .handling()
-        .erasures()
-        .map(
-            erasures ->
-                first
-                    .thenCompose(erasures::areStale)
-                    .thenCompose(isStale -> isStale ? read(parked) : first))
-        .orElse(first);
+    var erasures = local.handling().erasures();
+    if (erasures.isEmpty()) {
+      return first;
+    }
+    return first
+        .thenCompose(erasures.get()::areStale)
+        .thenCompose(isStale -> isStale ? read(parked) : first);
   }
 
   private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> ownRows) {
@@ -181,24 +182,26 @@ final class Replay {
       ParkedEvent parked, List<ParkedEvent> ownRows, List<FeedEvent> parts) {
     ProgressStore store = local.progress();
     List<FeedEvent> wanted = selection.forHandler(parts);
-    return (retries ? store.retry(parked, wanted) : store.replay(parked, wanted))
+    return (isRetrying ? store.retry(parked, wanted) : store.replay(parked, wanted))
         .thenCompose(
             commit ->
                 commit instanceof ProgressStore.Commit.Refused refused
                     ? keepParked(parked, ownRows, refused.blame(), refused.cause())
-                    : remove(ownRows).thenApply(done -> parts.isEmpty() ? GONE : HANDLED));
+                    : remove(ownRows).thenApply(done -> parts.isEmpty() ? DELETED : HANDLED));
   }
 
   private CompletionStage<Boolean> isNext(ParkedEvent event) {
     String stream = event.streamId();
-    if (!keepsOrder || held.contains(stream)) {
-      return completedFuture(!keepsOrder);
+    if (!keepsOrder) {
+      return completedFuture(true);
+    } else if (blockedStreams.contains(stream)) {
+      return completedFuture(false);
     }
     return rows.ofStream(stream, emptyBelow.getOrDefault(stream, 1L), event.version())
         .thenApply(
             parked -> {
               if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
-                held.add(stream);
+                blockedStreams.add(stream);
                 return false;
               }
               emptyBelow.put(stream, event.version());
@@ -219,15 +222,15 @@ final class Replay {
     int attempts = (retried == null ? 0 : local.retries().attempts(retried)) + (counts ? 1 : 0);
     boolean wasGivenUp = ownRows.stream().allMatch(row -> row.attempts() > 0);
     boolean hasAttemptsLeft = blame == Blame.EVENT && attempts < local.settings().maxAttempts();
-    boolean isAutomatic = retries || retried != null;
+    boolean isAutomatic = isRetrying || retried != null;
     boolean isRetriedAgain = !wasGivenUp && isAutomatic && (!counts || hasAttemptsLeft);
     String error = FailureText.of(failure);
-    if (retries) {
+    if (isRetrying) {
       local.meters().failed();
     }
     if (isRetriedAgain && retried != null) {
-      local.retries().failed(retried, attempts, error);
-      return completedFuture(FAILED);
+      local.retries().failed(retried, attempts, error); // Only in memory.
+      return completedFuture(STAYS);
     }
     LOG.warn(
         "Subscription '{}' failed again at event {} of stream '{}', which {}",
@@ -237,7 +240,7 @@ final class Replay {
         isRetriedAgain ? "is retried" : "stays parked",
         failure);
     return wasGivenUp || !counts
-        ? completedFuture(FAILED)
+        ? completedFuture(STAYS)
         : replaceRows(parked, ownRows, isRetriedAgain ? -attempts : attempts, error);
   }
 
@@ -254,7 +257,7 @@ final class Replay {
                 parked.parkedAt(),
                 local.node().ids().get()))
         .thenCompose(done -> remove(ownRows))
-        .thenApply(done -> FAILED);
+        .thenApply(done -> STAYS);
   }
 
   private CompletionStage<Void> remove(List<ParkedEvent> ownRows) {

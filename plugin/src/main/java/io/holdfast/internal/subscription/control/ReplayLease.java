@@ -43,7 +43,7 @@ final class ReplayLease {
   /** When the last request was sent that has confirmed the lease. */
   private volatile Moment confirmed;
 
-  private volatile boolean isOver;
+  private volatile boolean mustStop;
 
   private ReplayLease(LocalSubscription local) {
     this.local = local;
@@ -52,13 +52,13 @@ final class ReplayLease {
     this.confirmed = began;
   }
 
-  /** Runs a replay with the lease. The shutdown of the node waits for it. */
+  /** Runs a replay with the lease. The node's shutdown tells it to stop, and waits for it. */
   static <T> CompletionStage<T> during(
       LocalSubscription local, Function<ReplayLease, CompletionStage<T>> replay) {
     ReplayLease lease = new ReplayLease(local);
-    Runnable stop = () -> lease.isOver = true;
+    Runnable stop = () -> lease.mustStop = true;
     if (!local.begin(stop)) {
-      return failedFuture(lease.ended());
+      return failedFuture(lease.nodeStopping());
     }
     return lease
         .acquire()
@@ -86,17 +86,18 @@ final class ReplayLease {
     return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
         .<Boolean>until(
             began,
-            () -> retrying.run(takeIfFree, (failures, last) -> failures <= MAX_FAILURES && !isOver),
-            isHeld -> isHeld || isOver)
+            () -> retrying.run(takeIfFree, (failed, last) -> failed <= MAX_FAILURES && !mustStop),
+            isHeld -> isHeld || mustStop)
         .exceptionally(
             failure -> {
-              throw SubscriptionFailures.of(local.name(), Stages.unwrap(failure), false);
+              Throwable cause = Stages.unwrap(failure);
+              throw SubscriptionFailures.of(local.name(), cause, /* isChange= */ false);
             })
         .thenAccept(
             isHeld -> {
               if (!isHeld) {
-                throw isOver
-                    ? ended()
+                throw mustStop
+                    ? nodeStopping()
                     : unavailable(
                         "another replay has been running for more than %s s; try again later"
                             .formatted(MAX_WAIT.toSeconds()));
@@ -111,7 +112,7 @@ final class ReplayLease {
     renewUntil(result);
     return result
         .handle((value, failure) -> Done.getInstance())
-        .thenCompose(ended -> local.store().lease(local.name(), id, null, LIFETIME))
+        .thenCompose(ended -> local.store().lease(local.name(), id, /* next= */ null, LIFETIME))
         // If the release fails, the lease expires by itself.
         .exceptionally(failure -> false)
         .thenCompose(released -> result);
@@ -128,16 +129,16 @@ final class ReplayLease {
             });
   }
 
-  /** Throws an {@link UnavailableException} if no further event may be replayed. */
+  /** Throws an {@link UnavailableException} if the node stops, or the lease is about to expire. */
   void check() {
-    if (isOver) {
-      throw ended();
+    if (mustStop) {
+      throw nodeStopping();
     } else if (clocks.remaining(LIFETIME.minus(RENEWAL), confirmed).isZero()) {
       throw unavailable("the replay could not renew its lease in Cassandra; try again");
     }
   }
 
-  private UnavailableException ended() {
+  private UnavailableException nodeStopping() {
     return unavailable("this node is stopping; replay the remaining events on another one");
   }
 

@@ -10,16 +10,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's handler has failed. The text of its exception can be anything, and reading it
- * can fail. {@link java.util.concurrent.CompletableFuture} reads the text when it wraps an
- * exception, and would then never complete. The text of this exception can always be read.
+ * A failure of the application's handler, with its {@link Blame} and a text that is safe to use.
+ * The original text may quote personal data ({@link #at}), and reading it may throw. A {@code
+ * CompletableFuture} reads the text when it wraps an exception, and would then never complete.
  */
 @SuppressWarnings("OverrideThrowableToString") // Its message is already the text of another one.
 public final class HandlerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int MAX_CAUSES = 20;
 
-  /** The reason of a failure. */
+  /** The reason of a failure. It says whether the attempt counts towards parking the event. */
   public enum Blame {
     /** Perhaps an event. The attempt counts. */
     EVENT,
@@ -32,7 +32,7 @@ public final class HandlerException extends RuntimeException {
   private final Blame blame;
 
   private HandlerException(String text, @Nullable Throwable cause, Blame blame) {
-    super(text, cause, false, false);
+    super(text, cause, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.blame = blame;
   }
 
@@ -42,10 +42,9 @@ public final class HandlerException extends RuntimeException {
       return known;
     }
     try {
-      return new HandlerException(
-          String.valueOf(isOfLedger(cause) ? cause.getMessage() : cause.toString()),
-          cause,
-          blame(cause));
+      // A ledger's message is written for the status, and needs no class name.
+      String text = isOfLedger(cause) ? cause.getMessage() : cause.toString();
+      return new HandlerException(String.valueOf(text), cause, blame(cause));
     } catch (RuntimeException | StackOverflowError e) {
       return new HandlerException(
           cause.getClass().getName() + ", whose message cannot be had: " + e.getClass().getName(),
@@ -80,22 +79,22 @@ public final class HandlerException extends RuntimeException {
   static HandlerException withheld(Throwable failure) {
     HandlerException whole = of(failure);
     Throwable thrown = whole.getCause();
-    if (thrown == null
-        || thrown instanceof HandlerCalls.GivenUpException
-        || (isOfLedger(thrown) && thrown.getCause() == null)) {
+    if (thrown == null || hasOnlyHoldfastsText(thrown)) {
       return whole;
     }
     return new HandlerException(WithheldFailures.describe(thrown), null, whole.blame);
   }
 
+  private static boolean hasOnlyHoldfastsText(Throwable thrown) {
+    return thrown instanceof HandlerCalls.GivenUpException
+        || (isOfLedger(thrown) && thrown.getCause() == null);
+  }
+
   /** The failure of a transaction after which the offset could not be read. */
   public HandlerException followedBy(HandlerException reading) {
-    return new HandlerException(
-        toString().equals(reading.toString())
-            ? toString()
-            : "%s; and the handler cannot read its offset: %s".formatted(this, reading),
-        reading,
-        Blame.OUTAGE);
+    String both = "%s; and the handler cannot read its offset: %s".formatted(this, reading);
+    boolean isSameText = toString().equals(reading.toString());
+    return new HandlerException(isSameText ? toString() : both, reading, Blame.OUTAGE);
   }
 
   /** The blame for this failure, or the given one if the call has timed out or was interrupted. */

@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * is one step at a time. Its result is the next input of the {@link InstanceMachine}.
  *
  * <p>A step that finds the instance's view outdated, as after a restore or an erasure, returns
- * {@code DISPLACED}. A {@code List<Delivery> event} has the parts of one stored event.
+ * {@code DISPLACED}, and the instance opens its store and the feed again. A {@code List<Delivery>
+ * event} has the parts of one stored event.
  *
  * <p>Most events go from {@link #offer} straight to {@link #handle}. If an event cannot be handled
  * here, or its stream may have <em>rows</em> (parked events in Cassandra), it takes a detour:
@@ -101,8 +102,8 @@ final class EventSteps {
   }
 
   /**
-   * If the store cannot be opened, a restore may bring erased data back, so the report of erasures
-   * is retracted.
+   * A store that cannot be opened may be restored, with erased data in it. So the instance then
+   * retracts its report of the erasures that it has handled.
    */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
     return session
@@ -133,45 +134,46 @@ final class EventSteps {
   }
 
   /** Notices a restore or a rebuild even without events, passes erasures, and starts replays. */
-  CompletionStage<InstanceInput> inspect(Effect.Inspect order) {
-    return queues.look().thenCompose(listed -> inspectStore(listed, order));
+  CompletionStage<InstanceInput> inspect(Effect.Inspect step) {
+    return queues.look().thenCompose(listed -> inspectStore(listed, step));
   }
 
   private CompletionStage<InstanceInput> inspectStore(
-      Optional<List<ParkedEvent>> listed, Effect.Inspect order) {
+      Optional<List<ParkedEvent>> listed, Effect.Inspect step) {
     return session
-        .current(order.offset())
+        .current(step.offset())
         .thenCompose(
             position -> {
-              // A restored store may list a parked event whose row is gone.
+              // A restored store may name a parked event whose row is gone. Only some inspections
+              // list the rows.
               boolean isInPlace =
                   position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
               return isInPlace
                   ? afterErasures(
-                      followErasures(order), () -> replayDue(listed.orElse(List.of()), order))
+                      followErasures(step), () -> replayDue(listed.orElse(List.of()), step))
                   : completedFuture(DISPLACED);
             });
   }
 
-  private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect order) {
-    return order.orders().definition().paused()
+  private Optional<CompletionStage<Boolean>> followErasures(Effect.Inspect step) {
+    return step.orders().definition().paused()
         ? Optional.empty()
-        : erasures.map(steps -> steps.follow(order.orders().generation(), order.offset()));
+        : erasures.map(erasure -> erasure.follow(step.orders().generation(), step.offset()));
   }
 
-  private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect order) {
+  private CompletionStage<InstanceInput> replayDue(List<ParkedEvent> listed, Effect.Inspect step) {
     // During a rebuild, a replay would search the feed for events that the instance reaches anyway.
     // So an event is replayed only if the instance has passed it, or has stopped moving.
-    boolean standsStill = order.offset().equals(inspectedAt);
-    inspectedAt = order.offset();
+    boolean standsStill = step.offset().equals(inspectedAt);
+    inspectedAt = step.offset();
     Predicate<ParkedEvent> isReached =
-        row -> standsStill || PassedOffsets.hasPassed(order.offset(), row);
+        row -> standsStill || PassedOffsets.hasPassed(step.offset(), row);
     Predicate<ParkedEvent> isBackoffOver =
         row -> !ParkedRows.isRetried(row) || local.retries().isDue(row);
     return WaitReason.dueQueues(
-            order.orders().definition().paused() ? List.of() : listed,
+            step.orders().definition().paused() ? List.of() : listed,
             local.build().keepsOrder(),
-            order.orders().selection())
+            step.orders().selection())
         .thenApply(
             due -> {
               List<ParkedEvent> events =
@@ -197,7 +199,7 @@ final class EventSteps {
     }
   }
 
-  /** Passes the first of some events: all that go straight to the handler, or else a single one. */
+  /** Handles the leading events that need no detour. If there are none, the first one takes it. */
   CompletionStage<InstanceInput> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
@@ -238,7 +240,7 @@ final class EventSteps {
           .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
     // A late transaction may move that offset, so the row stays until our own one is committed. A
-    // receipt without a part stands for all parts.
+    // receipt in that transaction says that the event is applied; without a part, all its parts.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
@@ -347,10 +349,11 @@ final class EventSteps {
         ? completedFuture(known)
         : again
             .get()
-            .thenApply(now -> isGoneOrErased(now) ? partsLike(known, now) : known)
+            .thenApply(now -> isGoneOrErased(now) ? offeredParts(known, now) : known)
             .exceptionally(failure -> known);
   }
 
+  /** A deleted event has no parts, and so matches. */
   private static boolean isGoneOrErased(List<FeedEvent> parts) {
     return parts.stream()
         .map(FeedEvent::event)
@@ -358,7 +361,7 @@ final class EventSteps {
   }
 
   /** A redacted event may still be split, and a handler of single events is offered one part. */
-  private List<FeedEvent> partsLike(List<FeedEvent> known, List<FeedEvent> now) {
+  private List<FeedEvent> offeredParts(List<FeedEvent> known, List<FeedEvent> now) {
     int offered = known.get(0).event().part();
     return local.handling().maxEvents() != EventHandling.ONE_BY_ONE
         ? now
@@ -374,34 +377,36 @@ final class EventSteps {
           : DISPLACED;
     }
     // While the node stops, the handler may lack something that has stopped already.
-    return Backlog.isSingle(events)
-            && !local.isNodeStopping()
-            && rule(events).afterFailure(refused.blame(), offer.attempts() + 1, refused.error())
-                instanceof WaitRule.Park park
-        ? mustPark(events, park.reason())
-        : new InstanceInput.Refused(events, refused.blame() != Blame.OUTAGE, refused.error());
+    if (Backlog.isSingle(events) && !local.isNodeStopping()) {
+      var next = rule(events).afterFailure(refused.blame(), offer.attempts() + 1, refused.error());
+      if (next instanceof WaitRule.Park park) {
+        return mustPark(events, park.reason());
+      }
+    }
+    boolean isTheirFault = refused.blame() != Blame.OUTAGE;
+    return new InstanceInput.Refused(events, isTheirFault, refused.error());
   }
 
   /** Confirms the build, as a later one might handle the event. Then parks it, and moves on. */
-  CompletionStage<InstanceInput> park(Effect.Park order) {
-    List<Delivery> event = order.parking().event();
-    Optional<ParkedEvent> newRow = order.parking().row();
+  CompletionStage<InstanceInput> park(Effect.Park step) {
+    List<Delivery> event = step.parking().event();
+    Optional<ParkedEvent> newRow = step.parking().row();
     return local
-        .confirm(order.orders().selection())
+        .confirm(step.orders().selection())
         .thenCompose(
-            isConfirmed ->
-                !isConfirmed
-                    ? completedFuture(DISPLACED)
-                    : newRow
-                        .map(queues::add)
-                        .orElse(completedFuture(null))
-                        .thenCompose(stored -> passParked(event)))
+            isConfirmed -> isConfirmed ? storeAndPass(newRow, event) : completedFuture(DISPLACED))
         .exceptionally(
             failure -> {
               String reason = newRow.map(row -> row.error() + "; ").orElse("");
               String cause = FailureText.of(Stages.unwrap(failure));
               return refused(event, "%sit cannot be parked yet: %s".formatted(reason, cause));
             });
+  }
+
+  private CompletionStage<InstanceInput> storeAndPass(
+      Optional<ParkedEvent> newRow, List<Delivery> event) {
+    var stored = newRow.map(queues::add).orElse(completedFuture(null));
+    return stored.thenCompose(done -> passParked(event));
   }
 
   private CompletionStage<InstanceInput> passParked(List<Delivery> event) {
