@@ -64,7 +64,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
 
   private final @Nullable JournalParts parts;
   private @Nullable ReplayRequest lastReplayRequest;
-  private Cancellable maintenance = Cancellable.alreadyCancelled();
+  private Cancellable maintenanceTimer = Cancellable.alreadyCancelled();
 
   /**
    * @param config the journal's section of the configuration
@@ -113,7 +113,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     parts().maintenance().start();
     DowningCheck.warnIfMissing(context().system());
     context().system().eventStream().subscribe(self(), UnsettledStream.class);
-    maintenance =
+    maintenanceTimer =
         context()
             .system()
             .scheduler()
@@ -133,7 +133,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
   @Override
   public void postStop() throws Exception {
     if (refusal == null) {
-      maintenance.cancel();
+      maintenanceTimer.cancel();
       parts().maintenance().stop();
     }
     super.postStop();
@@ -146,16 +146,13 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
         .match(StateWrite.class, write -> write.run(parts().writer()))
         .match(PartsRequest.class, request -> request.result().complete(parts()))
         .match(UnsettledStream.class, stream -> parts().maintenance().cutOffClaims().add(stream))
-        .match(ActorIdentity.class, ReplayBackpressure::onIdentity)
+        .match(ActorIdentity.class, ReplayBackpressure::onIdentity) // An actor has taken a page.
         .matchEquals(Maintain.INSTANCE, ignored -> parts().maintenance().run())
         .build()
         .onMessage();
   }
 
-  /**
-   * Only for callers of the plugin's SPI. Requests of actors take another way, see {@link
-   * #aroundReceive}.
-   */
+  /** Only for callers of the plugin's SPI. {@link #aroundReceive} takes the writes of actors. */
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
@@ -164,6 +161,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     return ScalaFutures.of(parts().writes().write(all));
   }
 
+  /** Writes bypass Pekko's handling, which costs a timer and a change of threads for each. */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
     if (refusal != null) {
@@ -177,14 +175,12 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     }
     ReplayRequest replay = ReplayRequest.of(message);
     if (replay != null) {
-      lastReplayRequest = replay;
+      lastReplayRequest = replay; // Pekko does not tell a journal for which actor it replays.
     }
     super.aroundReceive(receive, message);
   }
 
-  /**
-   * Pekko calls this method while it receives a request to replay, and calls the replay afterwards.
-   */
+  /** Pekko calls this while it receives {@link #lastReplayRequest}, and replays afterwards. */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     return ScalaFutures.of(

@@ -59,6 +59,9 @@ final class RoundTripCheck {
   private static final String NO_CREATOR =
       "it has no constructor that Jackson would use; make it a record, compile its only constructor with -parameters, or annotate a constructor"
           + " with @JsonCreator and its parameters with @JsonProperty";
+  private static final String NO_TYPE_IDS =
+      "it is abstract, and its JSON would not say of which class it is; annotate it with"
+          + " @JsonTypeInfo and @JsonSubTypes";
   private static final Set<JsonTypeInfo.Id> IDS_BY_NAME =
       Set.of(JsonTypeInfo.Id.NAME, JsonTypeInfo.Id.SIMPLE_NAME);
 
@@ -67,7 +70,7 @@ final class RoundTripCheck {
   private final DeserializationContext deserializers;
   private final Set<JavaType> checked = new HashSet<>();
   private boolean hasOpenTypes;
-  private @Nullable JavaType event;
+  private @Nullable JavaType rootType;
   private @Nullable String loss;
 
   RoundTripCheck(ObjectMapper mapper) {
@@ -81,8 +84,8 @@ final class RoundTripCheck {
   /** Throws {@link IllegalArgumentException} if such an event could be written but not read. */
   void check(String eventType, Class<?> payloadClass) {
     try {
-      event = mapper.constructType(payloadClass);
-      checkType(event, null, null, payloadClass.getSimpleName());
+      rootType = mapper.constructType(payloadClass);
+      checkType(rootType, /* preset= */ null, /* presetIds= */ null, payloadClass.getSimpleName());
     } catch (IOException | IllegalArgumentException e) {
       String reason =
           e instanceof JsonMappingException failure ? failure.getOriginalMessage() : e.getMessage();
@@ -93,10 +96,7 @@ final class RoundTripCheck {
     }
   }
 
-  /**
-   * Where and why a written event would lose values without an error. Stored events of such a class
-   * can be read.
-   */
+  /** Where and why writing would silently lose values. Stored events can still be read. */
   Optional<String> loss() {
     return Optional.ofNullable(loss);
   }
@@ -120,49 +120,49 @@ final class RoundTripCheck {
   }
 
   /**
-   * @param known the deserializer at this place; {@code null} for the one of the type
-   * @param knownIds distinguishes the classes at this place; {@code null} if the type decides
+   * Checks one place in the event. A preset may differ between places with the same type.
+   *
+   * @param preset the deserializer of the property or container; {@code null} for that of the type
+   * @param presetIds likewise, the reader of the type ids that tell subclasses apart
    * @param path the path from the event to this place
    */
   private void checkType(
       JavaType type,
-      @Nullable JsonDeserializer<?> known,
-      @Nullable TypeDeserializer knownIds,
+      @Nullable JsonDeserializer<?> preset,
+      @Nullable TypeDeserializer presetIds,
       String path)
       throws IOException {
     JsonDeserializer<?> deserializer =
-        known == null ? deserializers.findContextualValueDeserializer(type, null) : known;
+        preset == null ? deserializers.findContextualValueDeserializer(type, null) : preset;
     hasOpenTypes |= !readsEveryValue(type, deserializer);
     if (type.isContainerType() || type.isReferenceType()) {
-      boolean hasOwnDeserializer =
-          !(deserializer instanceof ContainerDeserializerBase<?>)
-              && !(deserializer instanceof ReferenceTypeDeserializer<?>);
-      if (!hasOwnDeserializer && (known != null || checked.add(type))) {
+      boolean isStandardContainer =
+          deserializer instanceof ContainerDeserializerBase<?>
+              || deserializer instanceof ReferenceTypeDeserializer<?>;
+      if (isStandardContainer && (preset != null || checked.add(type))) {
         checkContents(type, deserializer, path);
       }
       return;
     }
     TypeDeserializer ids =
-        knownIds == null ? deserializers.getConfig().findTypeDeserializer(type) : knownIds;
+        presetIds == null ? deserializers.getConfig().findTypeDeserializer(type) : presetIds;
     if (ids != null) {
       checkIds(type, ids, path);
     }
+    checkClass(type, deserializer, /* hasIds= */ ids != null, path);
+  }
+
+  private void checkClass(
+      JavaType type, JsonDeserializer<?> deserializer, boolean hasIds, String path)
+      throws IOException {
     if (deserializer instanceof UnsupportedTypeDeserializer) {
       throw refused(path, type, "Jackson reads it with a module only; add that with module(…)");
-    } else if (deserializer instanceof AbstractDeserializer) {
-      if (ids == null) {
-        throw refused(
-            path,
-            type,
-            LanguageModules.missing(mapper, type.getRawClass())
-                .orElse(
-                    "it is abstract, and its JSON would not say of which class it is; annotate it with"
-                        + " @JsonTypeInfo and @JsonSubTypes"));
-      }
+    } else if (deserializer instanceof AbstractDeserializer && !hasIds) {
+      throw refused(path, type, missingModuleOr(NO_TYPE_IDS, type));
     } else if (deserializer instanceof BeanDeserializerBase
-        && ids == null
+        && !hasIds
         && type.getRawClass().isSealed()
-        && !type.equals(event)) { // The event's type determines its class.
+        && !type.equals(rootType)) { // The event's type determines its class.
       noteLoss(
           path,
           type,
@@ -180,13 +180,12 @@ final class RoundTripCheck {
     }
     JavaType content = type.getContentType();
     if (content.getValueHandler() == null) {
-      checkType(
-          content,
+      JsonDeserializer<?> preset =
           deserializer instanceof ContainerDeserializerBase<?> container
               ? container.getContentDeserializer()
-              : null,
-          content.getTypeHandler(),
-          path + (type.isReferenceType() ? "" : "[]"));
+              : null;
+      String contentPath = path + (type.isReferenceType() ? "" : "[]");
+      checkType(content, preset, content.getTypeHandler(), contentPath);
     } else {
       hasOpenTypes = true; // The elements have a deserializer of their own.
     }
@@ -202,8 +201,7 @@ final class RoundTripCheck {
     if (!creator.canCreateUsingDefault()
         && !creator.canCreateFromObjectWith()
         && !creator.canCreateUsingDelegate()) {
-      throw refused(
-          path, type, LanguageModules.missing(mapper, type.getRawClass()).orElse(NO_CREATOR));
+      throw refused(path, type, missingModuleOr(NO_CREATOR, type));
     }
     hasOpenTypes |= !createsEveryObject(type.getRawClass(), creator);
     Set<String> written = new HashSet<>();
@@ -242,7 +240,7 @@ final class RoundTripCheck {
                         && !field.isAnnotationPresent(JsonIgnore.class));
   }
 
-  /** Whether all objects of a class are created by the constructor that Jackson uses, or none. */
+  /** Whether Jackson passes no arguments, or uses the constructor that all objects go through. */
   private static boolean createsEveryObject(Class<?> type, ValueInstantiator creator) {
     AnnotatedWithParams used = creator.getWithArgsCreator();
     if (used == null) {
@@ -275,16 +273,16 @@ final class RoundTripCheck {
 
   /** Checks that each class of a sealed type is found by the id that is written for it. */
   private void checkIds(JavaType type, TypeDeserializer ids, String path) throws IOException {
-    if (!type.getRawClass().isSealed() || !knowsIds(ids)) {
+    if (!type.getRawClass().isSealed() || !hasFixedIds(ids)) {
       hasOpenTypes = true;
       return;
     }
-    TypeSerializer writer = serializers.findTypeSerializer(type);
+    TypeSerializer idWriter = serializers.findTypeSerializer(type);
     boolean byName = IDS_BY_NAME.contains(ids.getTypeIdResolver().getMechanism());
     for (Class<?> subclass : concreteClasses(type.getRawClass()).toList()) {
       JavaType subtype = deserializers.constructSpecializedType(type, subclass);
-      if (byName && writer != null) {
-        String id = writer.getTypeIdResolver().idFromValueAndType(null, subclass);
+      if (byName && idWriter != null) {
+        String id = idWriter.getTypeIdResolver().idFromValueAndType(null, subclass);
         JavaType read = ids.getTypeIdResolver().typeFromId(deserializers, id);
         if (read == null || read.getRawClass() != subclass) {
           throw refused(
@@ -307,7 +305,7 @@ final class RoundTripCheck {
    * Whether each class has one id. Otherwise a property of the object may be the id, an unknown id
    * may stand for a default class, or the application's code finds the class.
    */
-  private static boolean knowsIds(TypeDeserializer ids) {
+  private static boolean hasFixedIds(TypeDeserializer ids) {
     return ids.getTypeInclusion() != JsonTypeInfo.As.EXISTING_PROPERTY
         && ids.getDefaultImpl() == null
         && ids.getTypeIdResolver().getMechanism() != JsonTypeInfo.Id.CUSTOM;
@@ -329,8 +327,8 @@ final class RoundTripCheck {
   private static boolean hasOwnToString(Class<?> type) {
     try {
       Method toString = type.getMethod("toString");
-      boolean isRecordsOwn = type.isRecord() && Modifier.isFinal(toString.getModifiers());
-      return type.isArray() || (toString.getDeclaringClass() != Object.class && !isRecordsOwn);
+      boolean isGenerated = type.isRecord() && Modifier.isFinal(toString.getModifiers());
+      return type.isArray() || (toString.getDeclaringClass() != Object.class && !isGenerated);
     } catch (NoSuchMethodException e) {
       return true; // An interface does not tell.
     }
@@ -349,6 +347,10 @@ final class RoundTripCheck {
     return Modifier.isAbstract(type.getModifiers())
         ? subclasses
         : Stream.concat(Stream.of(type), subclasses);
+  }
+
+  private String missingModuleOr(String reason, JavaType type) {
+    return LanguageModules.missing(mapper, type.getRawClass()).orElse(reason);
   }
 
   private static IllegalArgumentException refused(String path, JavaType type, String reason) {

@@ -48,9 +48,15 @@ import java.util.concurrent.atomic.AtomicReference;
  *   <li>{@link #exclusively} serves replays of parked events, and <em>handovers</em>, in which the
  *       number of instances changes. {@link #rebuild} empties the read model.
  * </ul>
+ *
+ * <p>This class also guards Holdfast's tables. {@link #prepare} creates and checks them. Their
+ * <em>stamp</em> consists of numbers from the database's catalog, which change when a restore
+ * replaces the tables. The {@link OffsetMemory} knows whether an offset has ever been seen: {@code
+ * remember} notes that, and from then on {@code check} fails if the database has no offsets.
  */
 final class Database {
-  private interface Runner {
+  /** Runs work with the locks and limits of one kind of transaction, and throws its failure. */
+  private interface Execution {
     void run(Work work) throws Exception;
   }
 
@@ -59,11 +65,11 @@ final class Database {
   private final Transaction.Binding binding;
   private final OffsetMemory memory;
   private final ConflictQueue turns = new ConflictQueue();
-  private final AnswerLimits answers = new AnswerLimits();
+  private final AnswerLimits answerLimits = new AnswerLimits();
   private final DatabaseFacts facts = new DatabaseFacts();
 
   /** The instances whose last batch has ended with a cancelled statement of the handler. */
-  private final Set<Integer> cancelled = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> timedOutInstances = ConcurrentHashMap.newKeySet();
 
   @GuardedBy("this")
   private Future<?> upgrade = CompletableFuture.completedFuture(null);
@@ -101,12 +107,12 @@ final class Database {
    * stores their stamp, so that other nodes trust them, too. {@link OffsetMemory#watch} calls this.
    */
   void followRestore() {
-    Work stamp =
+    Work checkAndStamp =
         transaction -> {
           transaction.ledger().contents(); // Fails while the rule suspects a restore.
           new RestoreEvidence(transaction.ledger()).storeStamp();
         };
-    if (isInDoubt() && attemptPlain(stamp).isEmpty()) {
+    if (isInDoubt() && attemptPlain(checkAndStamp).isEmpty()) {
       facts.restores.stampStored();
     }
   }
@@ -116,7 +122,7 @@ final class Database {
     Optional<Failure> failure = attemptPlain(t -> LedgerSchema.requireReadable(t.ledger()));
     if (failure.isPresent()
         && (!failure.get().hasConnection() || SqlFailures.isConflict(failure.get().cause()))) {
-      throw classify(failure.get(), bookkeeping());
+      throw classify(failure.get(), plainLimits());
     }
     return failure.isEmpty();
   }
@@ -134,6 +140,7 @@ final class Database {
         transaction -> {
           LedgerSchema.requireFit(transaction.ledger());
           if (definition.createsTables()) {
+            // In MariaDB and MySQL, a restore replaces this table first, and so reveals itself.
             LedgerSchema.addFirstTable(transaction.ledger());
           }
         };
@@ -146,7 +153,7 @@ final class Database {
     if (failure.isPresent()) {
       throw mayBegin && lacksTable(failure.get())
           ? LedgerSchema.unreadable(failure.get().cause())
-          : classify(failure.get(), bookkeeping());
+          : classify(failure.get(), plainLimits());
     }
   }
 
@@ -167,7 +174,8 @@ final class Database {
 
   /**
    * Mends the tables of an earlier release. That may take longer than any caller waits, so all
-   * share one attempt on a thread of its own. If it fails, the next check names the statements.
+   * share one attempt on a thread of its own. If it fails, the next check tells the operator which
+   * statements to run.
    */
   private synchronized Future<?> upgrade() {
     if (upgrade.isDone()) {
@@ -187,7 +195,7 @@ final class Database {
     boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
     Failure failure = attemptPlain(query).orElse(null);
     if (failure != null && !(willCreateTables && lacksTable(failure))) {
-      throw classify(failure, bookkeeping());
+      throw classify(failure, plainLimits());
     }
     return requireNonNull(found.get());
   }
@@ -196,7 +204,7 @@ final class Database {
   void write(Work work) throws Exception {
     Optional<Failure> failure = attemptPlain(work);
     if (failure.isPresent()) {
-      throw classify(failure.get(), bookkeeping());
+      throw classify(failure.get(), plainLimits());
     }
   }
 
@@ -212,7 +220,7 @@ final class Database {
    * @throws LostRaceException if the caller should try again at once
    */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
-    judgingTimeouts(change.instance(), work, tried -> runBesideOthers(change, instances, tried));
+    judgingTimeouts(change.instance(), work, tried -> runBatch(change, instances, tried));
   }
 
   /**
@@ -228,11 +236,11 @@ final class Database {
    *       always waits a little, so there the server's count of lock waits must also be unchanged.
    * </ol>
    */
-  private void judgingTimeouts(int instance, Work work, Runner through) throws Exception {
-    boolean avoidsLocks = cancelled.remove(instance);
+  private void judgingTimeouts(int instance, Work work, Execution execution) throws Exception {
+    boolean avoidsLocks = timedOutInstances.remove(instance);
     long lockWaits = avoidsLocks ? unpreventedLockWaits() : 0;
     try {
-      through.run(
+      execution.run(
           transaction -> {
             if (avoidsLocks) {
               transaction.ledger().dialect().waitForNoLock();
@@ -243,7 +251,7 @@ final class Database {
       if (e instanceof OutageException || !SqlFailures.isCancelled(e)) {
         throw e;
       }
-      cancelled.add(instance);
+      timedOutInstances.add(instance);
       throw avoidsLocks && unpreventedLockWaits() == lockWaits
           ? e
           : new OutageException(e.toString(), e);
@@ -256,32 +264,45 @@ final class Database {
     return count.get();
   }
 
-  private void runBesideOthers(OffsetChange change, int instances, Work work) throws Exception {
+  private void runBatch(OffsetChange change, int instances, Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
       run(change.instance(), limits, advancing(change, work));
-    } else if (turns.areTaken() || runMeetsConflict(limits, change, work)) {
-      Work inTurn =
-          transaction -> {
-            transaction.ledger().lockOffset(0); // Nodes take turns at the row of instance 0.
-            advancing(change, work).run(transaction);
-          };
-      turns.take(exclusive().lock(), () -> run(change.instance(), limits, inTurn));
+    } else if (turns.areTaken()) {
+      runInTurn(limits, change, work);
+    } else {
+      boolean isCommitted = tryConcurrently(limits, change, work);
+      if (!isCommitted) {
+        runInTurn(limits, change, work);
+      }
     }
     memory.remember();
   }
 
-  /** Runs a batch beside those of other instances, and tells whether they were in its way. */
-  private boolean runMeetsConflict(WaitLimits limits, OffsetChange change, Work work)
+  private void runInTurn(WaitLimits limits, OffsetChange change, Work work) throws Exception {
+    Work inTurn =
+        transaction -> {
+          transaction.ledger().lockOffset(0); // Nodes take turns at the row of instance 0.
+          advancing(change, work).run(transaction);
+        };
+    turns.take(exclusiveLimits().lock(), () -> run(change.instance(), limits, inTurn));
+  }
+
+  /**
+   * Runs a batch beside those of other instances. Returns false if it has conflicted with them
+   * after it had locked its own offset. Batches then take turns for a while.
+   */
+  private boolean tryConcurrently(WaitLimits limits, OffsetChange change, Work work)
       throws Exception {
     Work impatient =
         transaction -> {
           transaction.ledger().dialect().noticeDeadlocksEarly();
           work.run(transaction);
         };
-    Optional<Failure> failure = attemptFor(change.instance(), limits, advancing(change, impatient));
+    Optional<Failure> failure =
+        attemptApplication(change.instance(), limits, advancing(change, impatient));
     if (failure.isEmpty()) {
-      return false;
+      return true;
     }
     Exception cause = failure.get().cause();
     if (!failure.get().hasOffset()
@@ -289,7 +310,7 @@ final class Database {
       throw classifyOrRace(failure.get(), limits);
     }
     turns.conflicted();
-    return true;
+    return false;
   }
 
   /** Adds the change of an offset to some work. A first offset is refused if all have vanished. */
@@ -312,14 +333,14 @@ final class Database {
   /** Runs a transaction for an event that is set aside. The work must lock an offset. */
   void retry(Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofRetry(definition.handlerTimeout());
-    Runner limited = tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried);
+    Execution limited = tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried);
     LostRaceException.retrying(() -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, limited));
   }
 
   private void runAlone(Work work) throws Exception {
     run(
         AnswerLimits.ALL_INSTANCES,
-        exclusive(),
+        exclusiveLimits(),
         transaction -> {
           Ledger ledger = transaction.ledger();
           // The lock misses rows that a restore has replaced while it waited.
@@ -337,7 +358,7 @@ final class Database {
       throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
     }
     WaitLimits limits = WaitLimits.ofRebuild(definition.handlerTimeout());
-    Failure failure = attemptFor(AnswerLimits.ALL_INSTANCES, limits, work).orElse(null);
+    Failure failure = attemptApplication(AnswerLimits.ALL_INSTANCES, limits, work).orElse(null);
     if (failure == null) {
       memory.remember();
       return;
@@ -363,28 +384,32 @@ final class Database {
   }
 
   private void run(int instance, WaitLimits limits, Work work) throws Exception {
-    Optional<Failure> failure = attemptFor(instance, limits, work);
+    Optional<Failure> failure = attemptApplication(instance, limits, work);
     if (failure.isPresent()) {
       throw classifyOrRace(failure.get(), limits);
     }
   }
 
-  /** A transaction that may run the application's code. */
-  private Optional<Failure> attemptFor(int instance, WaitLimits usual, Work work) {
-    return answers.attempt(instance, usual, limits -> attempt(runner, limits, work));
+  /**
+   * A transaction that may run the application's code. If the database does not answer in time, the
+   * instance's next attempt waits twice as long.
+   */
+  private Optional<Failure> attemptApplication(int instance, WaitLimits usual, Work work) {
+    return answerLimits.attempt(instance, usual, limits -> attempt(runner, limits, work));
   }
 
   /** A transaction with only Holdfast's own statements. */
   private Optional<Failure> attemptPlain(Work work) {
-    return attempt(PlainTransactions::run, bookkeeping(), work);
+    return attempt(PlainTransactions::run, plainLimits(), work);
   }
 
   private Optional<Failure> attempt(TransactionRunner through, WaitLimits limits, Work work) {
     Transaction transaction = new Transaction(definition, binding, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
-      // The handler may have committed the Transaction's mark, as with CREATE TABLE. The instance
-      // would take that changed offset for a restore, and never count the failure.
+      // A transaction locks its offset by writing a mark into it. The handler may have committed
+      // that, as with CREATE TABLE. The instance would take the changed offset for a restore, and
+      // never count the failure.
       transaction
           .removalOfMark()
           .ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
@@ -392,11 +417,16 @@ final class Database {
     return failure;
   }
 
+  /** Like {@link #classify}, but tells the caller to retry at once if it has only lost a race. */
   private Exception classifyOrRace(Failure failure, WaitLimits limits) {
     Exception classified = classify(failure, limits);
     return SqlFailures.isLostRace(failure.cause()) ? new LostRaceException(classified) : classified;
   }
 
+  /**
+   * The exception to throw. Without {@link Failure#hasOffset}, the transaction has failed before it
+   * had locked its offset, so the lock or table in question is one of Holdfast's.
+   */
   private Exception classify(Failure failure, WaitLimits limits) {
     Exception cause = failure.cause();
     if (cause instanceof OutageException
@@ -440,8 +470,10 @@ final class Database {
     if (!memory.hasHadOffset()) {
       return LedgerSchema.unreadable(cause);
     }
-    facts.restores.doubt();
-    RestoreRule.Trust before = facts.restores.trust();
+    facts.restores.doubt(); // From now on, followRestore checks the tables.
+    // Only the tables that were trusted before the probe may count as vanished, because a rebuild
+    // may create new ones meanwhile.
+    RestoreRule.Trust trustBeforeProbe = facts.restores.trust();
     Work probe = t -> t.ledger().dialect().column("SELECT 1 FROM holdfast_offsets WHERE 1 = 0");
     boolean lacksOffsets = attemptPlain(probe).map(Database::lacksTable).orElse(false);
     if (!lacksOffsets) {
@@ -450,7 +482,7 @@ final class Database {
               + cause.getMessage(),
           null);
     }
-    facts.restores.vanished(before);
+    facts.restores.vanished(trustBeforeProbe);
     return OffsetMemory.missing();
   }
 
@@ -459,18 +491,18 @@ final class Database {
    */
   private String confrontHolders(WaitLimits limits) {
     List<String> found = new ArrayList<>();
-    Optional<Failure> unknown =
+    Optional<Failure> failure =
         attemptPlain(transaction -> found.addAll(transaction.ledger().confrontHolders(limits)));
-    return unknown.isPresent() || found.isEmpty()
+    return failure.isPresent() || found.isEmpty()
         ? "another transaction"
         : String.join(" and ", found);
   }
 
-  private WaitLimits bookkeeping() {
+  private WaitLimits plainLimits() {
     return WaitLimits.ofBookkeeping(definition.handlerTimeout());
   }
 
-  private WaitLimits exclusive() {
+  private WaitLimits exclusiveLimits() {
     return WaitLimits.ofExclusive(definition.handlerTimeout());
   }
 }

@@ -19,7 +19,7 @@ final class KeepAlive {
   private final Duration interval;
 
   @GuardedBy("this")
-  private CompletableFuture<Void> pause = new CompletableFuture<>();
+  private CompletableFuture<Void> timer = new CompletableFuture<>();
 
   @GuardedBy("this")
   private boolean isOver;
@@ -30,10 +30,11 @@ final class KeepAlive {
     this.interval = limits.silence().dividedBy(3);
   }
 
+  /** Schedules the next statement. */
   synchronized void start() {
-    // The driver lets the statement wait for that of the application, so it needs its own thread.
-    pause = Stages.after(interval, HandlerCalls.threads()).toCompletableFuture();
-    pause.minimalCompletionStage().thenRun(this::send);
+    // The statement blocks while one of the application runs, so it needs a thread of its own.
+    timer = Stages.after(interval, HandlerCalls.threads()).toCompletableFuture();
+    timer.minimalCompletionStage().thenRun(this::send);
   }
 
   private synchronized void send() {
@@ -50,6 +51,6 @@ final class KeepAlive {
   /** Waits for a statement in flight, because the connection goes back to its pool. */
   synchronized void stop() {
     isOver = true;
-    pause.complete(null);
+    timer.complete(null); // Releases the timer. This calls send, which now does nothing.
   }
 }

@@ -44,6 +44,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A <em>replay</em> applies a parked event, and locks all offsets. A <em>retry</em> does so for
  * an event that still has attempts left, and locks only the offset of its instance. This class
  * decides what a transaction does; {@link Database} runs it, and classifies its failure.
+ *
+ * <p>Two guards notice the restore of a backup. Once a node has seen an offset, the {@link
+ * OffsetMemory} forbids new tables ({@code mayBegin}), and fails reads without offsets ({@code
+ * check}). And a stored <em>stamp</em> identifies the tables, so that replaced ones are recognized.
  */
 final class LedgerTransactions implements LedgerStore {
   private static final CompletionStage<Done> DONE = completedStage(Done.getInstance());
@@ -54,20 +58,20 @@ final class LedgerTransactions implements LedgerStore {
 
   private final Definition definition;
   private final Database database;
-  private final OffsetMemory memory;
+  private final OffsetMemory offsetMemory;
 
   /** By instance. A transaction takes its entry out, because it may run on after a timeout. */
-  private final Map<Integer, Versions> remembered = new ConcurrentHashMap<>();
+  private final Map<Integer, Versions> cachedVersions = new ConcurrentHashMap<>();
 
   /** The retry in flight of each instance. Batches wait for it, or it would lose each race. */
   private final Map<Integer, CountDownLatch> retries = new ConcurrentHashMap<>();
 
   private volatile @Nullable Host attached;
 
-  LedgerTransactions(Definition definition, Database database, OffsetMemory memory) {
+  LedgerTransactions(Definition definition, Database database, OffsetMemory offsetMemory) {
     this.definition = definition;
     this.database = database;
-    this.memory = memory;
+    this.offsetMemory = offsetMemory;
   }
 
   @Override
@@ -78,7 +82,7 @@ final class LedgerTransactions implements LedgerStore {
 
   @Override
   public void meet(OffsetWitnesses witnesses) {
-    memory.meet(witnesses);
+    offsetMemory.meet(witnesses);
   }
 
   @Override
@@ -93,12 +97,12 @@ final class LedgerTransactions implements LedgerStore {
 
   @Override
   public CompletionStage<Contents> open(int instance) throws Exception {
-    database.prepare(memory.mayBegin(database));
+    database.prepare(offsetMemory.mayBegin(database));
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
           transaction.ledger().lockOffset(instance);
-          found.complete(memory.check(transaction.ledger()::contents));
+          found.complete(offsetMemory.check(transaction.ledger()::contents));
           new RestoreEvidence(transaction.ledger()).storeStamp();
         });
     return found;
@@ -111,7 +115,7 @@ final class LedgerTransactions implements LedgerStore {
     // Without events, only the offset moves: in an idle instance, or in a change of their number.
     if (batch.events().isEmpty()) {
       if (change.before().isEmpty()) {
-        database.prepare(memory.mayBegin(database)); // A handover may come before any open.
+        database.prepare(offsetMemory.mayBegin(database)); // A handover may come before any open.
       }
       database.move(change, transaction -> {});
     } else {
@@ -171,11 +175,12 @@ final class LedgerTransactions implements LedgerStore {
       database.batch(change, share.instances(), afterSummary(share, step));
       return;
     }
-    Versions known = remembered.get(share.instance());
+    Versions known = cachedVersions.get(share.instance());
     if (known == null || !known.haveRoomFor(share)) {
-      database.move(
-          new OffsetChange(change.instance(), change.before(), change.before().get()),
-          afterSummary(share, Effects::applyNothing));
+      OffsetChange sameOffset =
+          new OffsetChange(change.instance(), change.before(), change.before().get());
+      Step storeEmptyRow = Effects::applyNothing;
+      database.move(sameOffset, afterSummary(share, storeEmptyRow));
     }
     database.batch(change, share.instances(), withoutSummary(share, step));
   }
@@ -184,7 +189,8 @@ final class LedgerTransactions implements LedgerStore {
     return transaction -> {
       Ledger ledger = transaction.ledger();
       Ledger.Summary stored = ledger.summary(share);
-      Versions versions = Versions.of(ledger, share, stored, remembered.remove(share.instance()));
+      Versions versions =
+          Versions.of(ledger, share, stored, cachedVersions.remove(share.instance()));
       Effects effects =
           new Effects(transaction, versions, stored.hasParked(), definition.handler());
       run(step, share, effects);
@@ -193,7 +199,7 @@ final class LedgerTransactions implements LedgerStore {
 
   private Transaction.Work withoutSummary(Ledger.Share share, Step step) {
     return transaction -> {
-      Versions versions = remembered.remove(share.instance());
+      Versions versions = cachedVersions.remove(share.instance());
       if (versions == null
           || !versions.haveRoomFor(share)
           || !versions.areCurrent(transaction.ledger())) {
@@ -211,7 +217,7 @@ final class LedgerTransactions implements LedgerStore {
     try {
       step.run(effects);
     } finally {
-      remembered.put(share.instance(), effects.versions());
+      cachedVersions.put(share.instance(), effects.versions());
     }
   }
 
@@ -222,6 +228,7 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           Ledger ledger = transaction.ledger();
           requireUnerased(parts);
+          // Moves all instances' rows of versions to holdfast_streams, which outdates their caches.
           Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
           new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler())
               .replay(stream, version, parts);
@@ -245,12 +252,7 @@ final class LedgerTransactions implements LedgerStore {
     try {
       database.retry(
           transaction -> {
-            Optional<OffsetChange> same =
-                transaction
-                    .ledger()
-                    .lockOffset(share.instance())
-                    .map(text -> new OffsetChange(share.instance(), Optional.of(text), text))
-                    .filter(change -> shareOf(change).equals(share));
+            Optional<OffsetChange> same = lockOffsetOf(share, transaction.ledger());
             hasOffset.set(same.isPresent());
             if (same.isPresent()) {
               requireUnerased(parts);
@@ -264,10 +266,22 @@ final class LedgerTransactions implements LedgerStore {
     return hasOffset.get() ? DONE : replay(stream, version, parts);
   }
 
+  /**
+   * Returns a change that leaves the locked offset as it is. Empty if the offset is missing, or
+   * belongs to another number of instances.
+   */
+  private static Optional<OffsetChange> lockOffsetOf(Ledger.Share share, Ledger ledger)
+      throws Exception {
+    return ledger
+        .lockOffset(share.instance())
+        .map(text -> new OffsetChange(share.instance(), Optional.of(text), text))
+        .filter(change -> shareOf(change).equals(share));
+  }
+
   @Override
   public CompletionStage<?> replaceOffsets(
       Map<Integer, String> before, Map<Integer, String> changed) throws Exception {
-    database.prepare(memory.mayBegin(database));
+    database.prepare(offsetMemory.mayBegin(database));
     database.exclusively(
         transaction -> {
           Ledger ledger = transaction.ledger();
@@ -283,8 +297,9 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   /**
-   * Each instance gets a row, so that no transaction that expects none can commit. Instances notice
-   * the new offsets at their next transaction, which fails, or when they next read them.
+   * Empties the read model, and moves its offsets back. Each instance gets an offset, so that no
+   * transaction that expects none can commit. Instances notice the new offsets at their next
+   * transaction, which fails, or when they next read them.
    */
   void rebuild(Optional<FeedOffset> from, JdbcWork clear) {
     Host host = requireNonNull(attached);
@@ -293,14 +308,16 @@ final class LedgerTransactions implements LedgerStore {
           Ledger ledger = transaction.ledger();
           RestoreEvidence evidence = new RestoreEvidence(ledger);
           if (ledger.lockOffsets().isEmpty()) {
+            // Tables without offsets can be trusted, because this rebuild fills them.
             ledger.dialect().facts.restores.adopt(evidence);
           }
-          LedgerSchema.requireRestored(ledger);
+          LedgerSchema.requireRestored(ledger); // Fails during a restore.
           List<String> offsets = Blocking.await(host.beginnings(from));
           for (int instance = 0; instance < offsets.size(); instance++) {
             ledger.overwriteOffset(instance, offsets.get(instance));
           }
           transaction.call(clear);
+          // Removes the parked events from Cassandra. Fails if the number of instances changes.
           Blocking.await(host.rebuilding(offsets.size(), ledger.contents().parked()));
           ledger.forgetEvents();
           evidence.storeStamp();

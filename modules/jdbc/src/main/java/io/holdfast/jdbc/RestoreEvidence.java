@@ -22,6 +22,10 @@ import java.util.TreeMap;
  *
  * <p>The stamp has no table of its own. Each part is stored like the version of a stream, in a row
  * of {@code holdfast_streams}, under a key that no stream has. Earlier releases ignore these rows.
+ *
+ * <p>MariaDB and MySQL also have the <em>first table</em>, whose name makes a restore replace it
+ * before all others. It stores its own part of the stamp, because {@code holdfast_streams} is empty
+ * for a moment during a restore. All read models use that one copy, the {@link #sharedStamp}.
  */
 record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
   private static final Set<String> STAMP_KEYS =
@@ -55,7 +59,9 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
 
   /** Stores the stamp of the tables, which the rule must have allowed in this transaction. */
   void storeStamp() throws SQLException {
-    Map<String, Long> stamp = ledger.dialect().facts.restores.trust().tables().stamp();
+    RestoreRule rule = ledger.dialect().facts.restores;
+    Tables allowed = rule.trust().tables();
+    Map<String, Long> stamp = allowed.stamp();
     // A database without stamps, such as H2, needs neither a read nor a write.
     Map<String, Long> stored = stamp.isEmpty() ? stamp : storedStamp();
     if (!stored.equals(stamp)) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.spring;
 
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +32,10 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  *   <li>Spring stops its executors: {@link #tasksDone}.
  *   <li>Pekko hands the streams over, and ends.
  * </ol>
+ *
+ * <p>{@link SubscriptionsEnd} calls {@link #beginShutdown} before step 1, and {@link
+ * #stopSubscriptions} after it. If the actor system ends by itself, this class reports the
+ * application as broken.
  */
 final class ApplicationLifecycle implements SmartLifecycle {
   /** Below the phases of the web server and of Spring's executors, whose last tasks may append. */
@@ -61,6 +66,15 @@ final class ApplicationLifecycle implements SmartLifecycle {
   @Override
   public void start() {
     running = true;
+    interleaveShutdowns();
+    subscriptions.start();
+    system
+        .getWhenTerminated()
+        .whenCompleteAsync((done, failure) -> reportUnexpectedEnd(), afterEnd);
+  }
+
+  /** Makes Pekko wait for steps 1 and 3. Step 2 is done with the system's end at the latest. */
+  private void interleaveShutdowns() {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
@@ -77,10 +91,6 @@ final class ApplicationLifecycle implements SmartLifecycle {
     system
         .getWhenTerminated()
         .whenComplete((done, failure) -> subscriptionsDone.complete(Done.getInstance()));
-    subscriptions.start();
-    system
-        .getWhenTerminated()
-        .whenCompleteAsync((done, failure) -> reportUnexpectedEnd(), afterEnd);
   }
 
   /**
@@ -108,6 +118,7 @@ final class ApplicationLifecycle implements SmartLifecycle {
   CompletionStage<Done> stopSubscriptions() {
     beginShutdown();
     requestsDone.complete(Done.getInstance());
+    // Before the start or after the stop, there is nothing to wait for.
     return running ? subscriptionsDone : requestsDone;
   }
 
@@ -134,13 +145,16 @@ final class ApplicationLifecycle implements SmartLifecycle {
    * any more.
    */
   private void awaitTasks() {
-    context.getBeansOfType(ExecutorConfigurationSupport.class, false, false).values().stream()
+    singletons(ExecutorConfigurationSupport.class).stream()
         .filter(ExecutorConfigurationSupport::isRunning)
         .forEach(ExecutorConfigurationSupport::shutdown);
-    context
-        .getBeansOfType(SimpleAsyncTaskExecutor.class, false, false)
-        .values()
-        .forEach(SimpleAsyncTaskExecutor::close);
+    singletons(SimpleAsyncTaskExecutor.class).forEach(SimpleAsyncTaskExecutor::close);
+  }
+
+  private <T> Collection<T> singletons(Class<T> type) {
+    return context
+        .getBeansOfType(type, /* includeNonSingletons= */ false, /* allowEagerInit= */ false)
+        .values();
   }
 
   @Override

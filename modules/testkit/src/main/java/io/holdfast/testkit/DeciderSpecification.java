@@ -66,25 +66,33 @@ public final class DeciderSpecification<C, S, E> {
    *     immutable
    */
   public Then<C, S, E> when(C command) {
-    HeldState<S> before =
-        HeldState.of(
-                decider.initialState(),
-                decider.statePolicy(),
-                decider::initialState,
-                decider.getClass(),
-                given.isEmpty() ? decider.getClass() : given.get(0).getClass())
-            .afterNew(given, this::evolve);
+    HeldState<S> before = initialState().afterNew(given, this::evolve);
     List<E> events;
     try {
-      events =
-          List.copyOf(
-              before.<List<E>>show(
-                  state ->
-                      checked("decide", command, state, () -> decider.decide(command, state))));
+      events = List.copyOf(before.<List<E>>show(state -> decide(command, state)));
     } catch (RuntimeException refusal) {
       return new Then<>(this, command, before.state(), List.of(), refusal);
     }
     return new Then<>(this, command, before.afterNew(events, this::evolve).state(), events, null);
+  }
+
+  /**
+   * Holds the state under the decider's policy, as a command service does. {@link
+   * HeldState#afterNew} folds events without changing them. {@link HeldState#show} passes the state
+   * to a function, whose changes to it do not last.
+   */
+  private HeldState<S> initialState() {
+    Class<?> eventType = given.isEmpty() ? decider.getClass() : given.get(0).getClass();
+    return HeldState.of(
+        decider.initialState(),
+        decider.statePolicy(),
+        decider::initialState,
+        decider.getClass(),
+        eventType);
+  }
+
+  private List<E> decide(C command, S state) {
+    return checked("decide", command, state, () -> decider.decide(command, state));
   }
 
   private S evolve(S state, E event) {
@@ -96,7 +104,7 @@ public final class DeciderSpecification<C, S, E> {
     if (!(decider.statePolicy() instanceof StatePolicy.Immutable<?>)) {
       return call.get();
     }
-    Imprint before = Imprint.of(state, decider.getClass());
+    Imprint before = Imprint.of(state, decider.getClass()); // Records all its contents.
     R result;
     try {
       result = call.get();

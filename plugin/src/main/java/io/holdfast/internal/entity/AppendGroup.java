@@ -4,7 +4,6 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.attempt.AttemptReply;
-import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.RecordedEvent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,16 +35,14 @@ final class AppendGroup implements InFlight {
 
   /** The answer to an append if the write succeeds, and the stream's version after that append. */
   private record Answer(PendingAppend append, StreamState.Decision decision, long version) {
-    /**
-     * Whether the write contains events of this append. Other appends were only decided at a
-     * version that the write leads to.
-     */
+    /** Whether the write has events of this append. Others only depend on its version. */
     boolean isInTheWrite() {
       return decision instanceof StreamState.Append
           && !append.events().isEmpty()
           && !append.isTrial();
     }
 
+    /** Whether it can be decided anew. A part cannot, once it is prepared or has its decision. */
     boolean isWithoutEffect(boolean nothingStored) {
       TransactionPart ownPart = append.part();
       if (ownPart != null && append.isInTransaction()) {
@@ -54,6 +51,7 @@ final class AppendGroup implements InFlight {
       return nothingStored || !isInTheWrite();
     }
 
+    /** Outside a transaction, an append with no events in the write is only told to try again. */
     void fail(StreamReply.ToWrite reply) {
       send(isInTheWrite() || append.isInTransaction() ? reply : NOT_CONFIRMED);
     }
@@ -74,7 +72,7 @@ final class AppendGroup implements InFlight {
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
   private long bytes;
-  private long nameBytes;
+  private long nameBytes; // Of the types and tags.
   private @Nullable EventSearch search;
   private boolean needsRecentIds;
 
@@ -108,7 +106,7 @@ final class AppendGroup implements InFlight {
     AppendGroup group =
         new AppendGroup(state.version(), timestampMillis, settings.appendTryTimeout(), comparison);
     while (pending.peek() instanceof PendingAppend next && group.hasRoom(next, settings)) {
-      if (!admits.test(next) || !group.add(next, state)) {
+      if (!admits.test(next) || !group.decideAndAdd(next, state)) {
         break;
       }
       pending.poll();
@@ -127,7 +125,7 @@ final class AppendGroup implements InFlight {
   }
 
   /** Returns false if the append cannot be decided before storage is read. */
-  private boolean add(PendingAppend append, StreamState state) {
+  private boolean decideAndAdd(PendingAppend append, StreamState state) {
     boolean freshIds = append.freshIds();
     EarlierAttempts earlier =
         new EarlierAttempts(state, append.events(), append.expectedVersion(), append.earlier());
@@ -148,26 +146,25 @@ final class AppendGroup implements InFlight {
       return false;
     }
     if (decision instanceof StreamState.Append && !append.isTrial()) {
-      part = append.part();
-      state.append(append.events(), freshIds, timestampMillis);
-      for (EventData event : append.events()) {
-        events.add(new RecordedEvent(event, timestampMillis));
-      }
-      bytes += append.bytes();
-      nameBytes += append.nameBytes();
+      addToWrite(append, state);
     }
     answers.add(new Answer(append, decision, state.version()));
     return true;
+  }
+
+  private void addToWrite(PendingAppend append, StreamState state) {
+    part = append.part();
+    state.append(append.events(), append.freshIds(), timestampMillis);
+    append.events().forEach(event -> events.add(new RecordedEvent(event, timestampMillis)));
+    bytes += append.bytes();
+    nameBytes += append.nameBytes();
   }
 
   boolean isEmpty() {
     return answers.isEmpty();
   }
 
-  /**
-   * The search that the next append needs. It may concern events of this group, so it can begin
-   * only if the group is empty.
-   */
+  /** The next append's search. It may concern this group's events, so it needs an empty group. */
   Optional<EventSearch> search() {
     return Optional.ofNullable(search);
   }
@@ -217,7 +214,7 @@ final class AppendGroup implements InFlight {
       } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
         append.answer(new AttemptReply.Untraceable(untraceable.reason()));
       } else if (append.part() != null && append.isTrial()) {
-        append.part().fits();
+        append.part().fits(); // A trial has a part, but no transaction.
       } else {
         answer.send(new StreamReply.Appended(answer.version(), timestampMillis));
       }

@@ -59,7 +59,7 @@ final class EventIndex {
 
   private long version;
 
-  /** Names are dropped with the recent events, until some condition has reached further back. */
+  /** Whether names outlive the recent events. Set once a condition has needed older events. */
   private boolean keepsOldNames;
 
   /** Begins at the stream's present version, and knows nothing of the events up to there. */
@@ -81,13 +81,14 @@ final class EventIndex {
     return (int) (eventVersion % recent.length);
   }
 
-  /** Call this in the order of versions. */
+  /** Also evicts the oldest names, and raises {@link #namesAbove}. Call it in version order. */
   private void noteLastVersion(Name name, long lastVersion) {
     lastVersions.remove(name);
     lastVersions.put(name, lastVersion);
     for (Iterator<Long> oldest = lastVersions.values().iterator(); oldest.hasNext(); ) {
       long seenAt = oldest.next();
-      if (lastVersions.size() <= maxNames && (keepsOldNames || seenAt > version - recent.length)) {
+      boolean isWanted = keepsOldNames || seenAt > version - recent.length;
+      if (lastVersions.size() <= maxNames && isWanted) {
         return;
       }
       namesAbove = seenAt;
@@ -108,7 +109,7 @@ final class EventIndex {
     }
     Map<Name, Long> newer = new LinkedHashMap<>(lastVersions);
     List<Name> older = new ArrayList<>(search.names().keySet());
-    Collections.reverse(older);
+    Collections.reverse(older); // A search lists the highest version first.
     lastVersions.clear();
     namesAbove = search.namesAbove();
     older.forEach(name -> noteLastVersion(name, search.names().getOrDefault(name, 0L)));

@@ -14,24 +14,25 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 final class SystemEnd implements StreamReader.End {
   /** For each missing answer, an action that fails it. */
-  private final Set<Runnable> missing = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> failActions = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean hasCome;
+  private volatile boolean hasSystemEnded;
 
+  /** Returns at once, and acts when the system has ended. */
   void await(ActorSystem<?> system, Runnable beforeAnswersFail) {
     system
         .getWhenTerminated()
         .whenCompleteAsync(
             (done, failure) -> {
-              hasCome = true;
+              hasSystemEnded = true;
               beforeAnswersFail.run();
-              missing.forEach(Runnable::run);
+              failActions.forEach(Runnable::run);
             },
             SharedThreads.workers());
   }
 
   boolean hasCome() {
-    return hasCome;
+    return hasSystemEnded;
   }
 
   @Override
@@ -40,10 +41,10 @@ final class SystemEnd implements StreamReader.End {
         () ->
             answer.completeExceptionally(
                 new IllegalStateException("the actor system has ended before an answer came"));
-    missing.add(fail);
-    if (hasCome) {
+    failActions.add(fail);
+    if (hasSystemEnded) {
       fail.run();
     }
-    return answer.whenComplete((done, failure) -> missing.remove(fail));
+    return answer.whenComplete((done, failure) -> failActions.remove(fail));
   }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts events between their API form and their serialized form. Thread-safe if the serializer
- * and the id generator are.
+ * and the id generator are. With {@link ActorPayloads}, Pekko decodes persistent actors' events.
  *
  * @param encryption {@code null} if no payload is encrypted for a subject. Otherwise, only a codec
  *     from {@link #toEncode} or {@link #toDecode} has the keys
@@ -77,10 +77,8 @@ record EventCodec(
     try {
       return ErrorsAsExceptions.call(
           () -> {
-            List<TypedPayload> payloads = new ArrayList<>(events.size());
-            for (NewEvent<?> event : events) {
-              payloads.add(new TypedPayload(typeOf(event), event.payload()));
-            }
+            List<TypedPayload> payloads =
+                events.stream().map(one -> new TypedPayload(typeOf(one), one.payload())).toList();
             return subjects.toWrite(payloads).thenApply(this::with);
           });
     } catch (Exception e) { // a serializer may throw any exception
@@ -109,14 +107,11 @@ record EventCodec(
         event.id() == null
             ? requireNonNull(idGenerator.nextId(), "the id generator returned null")
             : event.id();
-    return new EventData(
-        id,
-        type,
+    SerializedPayload payload =
         written == null
             ? serializer.serialize(type, event.payload())
-            : written.computeIfAbsent(event, first -> serializer.serialize(type, first.payload())),
-        MetadataJson.write(event.metadata()),
-        event.tags());
+            : written.computeIfAbsent(event, first -> serializer.serialize(type, first.payload()));
+    return new EventData(id, type, payload, MetadataJson.write(event.metadata()), event.tags());
   }
 
   private String typeOf(NewEvent<?> event) {
@@ -135,8 +130,8 @@ record EventCodec(
 
   /** The subject for whom an event would be encrypted. */
   Optional<String> subjectOf(NewEvent<?> event) {
-    return serializer instanceof WithholdingSerializer subjects
-        ? subjects.subjectOf(typeOf(event), event.payload())
+    return serializer instanceof WithholdingSerializer withSubjects
+        ? withSubjects.subjectOf(typeOf(event), event.payload())
         : Optional.empty();
   }
 
@@ -149,7 +144,7 @@ record EventCodec(
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
     if (serializer instanceof ActorPayloads) {
       return Stages.all(events, event -> requireNonNull(event.payloads()))
-          .handle((done, unreadable) -> this);
+          .handle((done, unreadable) -> this); // decode reports the failure, at its event.
     }
     return encryption == null
         ? completedFuture(this)
@@ -173,8 +168,8 @@ record EventCodec(
       EventMetadata metadata = MetadataJson.read(data.metadata());
       String subject = SubjectPayloads.subjectOf(data.payload());
       if (subject != null
-          && serializer instanceof SubjectSerializer keys
-          && keys.redacts(subject, data.payload())) {
+          && serializer instanceof SubjectSerializer decrypting
+          && decrypting.redacts(subject, data.payload())) {
         metadata = metadata.with(EventMetadata.REDACTED, subject);
       }
       CompletableFuture<List<TypedPayload>> ofActor = versioned.payloads();
@@ -184,9 +179,10 @@ record EventCodec(
               : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
       List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
       for (TypedPayload read : payloads) {
+        int part = events.size();
         events.add(
             new StreamDomainEvent<>(
-                PartIds.of(data.id(), streamId, versioned.version(), events.size()),
+                PartIds.of(data.id(), streamId, versioned.version(), part),
                 streamId,
                 read.type(),
                 versioned.version(),

@@ -15,24 +15,23 @@ import java.util.List;
  * @param begin where the reader has begun; it gets no parts before that
  */
 record FeedEvents(TypeSelection types, FeedPosition begin) {
-  List<FeedEvent> of(EventCodec ready, FeedItem item) {
+  List<FeedEvent> of(EventCodec codecWithKeys, FeedItem item) {
     List<StreamDomainEvent<?>> parts =
-        types.decode(ready, item.streamId(), item.event(), item.offset());
+        types.decode(codecWithKeys, item.streamId(), item.event(), item.offset());
     int bytes = item.event().event().data().sizeInBytes();
-    int used = begin.usedParts(item.streamId(), item.offset());
-    if (parts.size() == 1 && used == 0) {
-      return List.of(new FeedEvent(parts.get(0), item.offset(), true, bytes));
+    int partsToSkip = begin.usedParts(item.streamId(), item.offset());
+    if (parts.size() == 1 && partsToSkip == 0) {
+      return List.of(new FeedEvent(parts.get(0), item.offset(), /* last= */ true, bytes));
     }
     FeedPosition after = FeedPosition.of(item.offset());
     List<FeedEvent> events = new ArrayList<>(parts.size());
     for (int i = 0; i < parts.size(); i++) {
       StreamDomainEvent<?> event = parts.get(i);
-      int part = event.part();
+      int part = event.part(); // Differs from i if the filter of types has left parts out.
       boolean isLast = i == parts.size() - 1;
-      if (part >= used) {
-        events.add(
-            new FeedEvent(
-                event, isLast ? after : after.afterPart(item.streamId(), part), isLast, bytes));
+      if (part >= partsToSkip) {
+        FeedPosition offset = isLast ? after : after.afterPart(item.streamId(), part);
+        events.add(new FeedEvent(event, offset, isLast, bytes));
       }
     }
     return events;

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param actors deserializes the event of an actor; {@code null} for a reader of an event store
  */
 record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayload>>> actors) {
+  /** The adapter gets each event and its manifest, after Pekko's serializer and event adapters. */
   static RowEvents ofActors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
     return new RowEvents(
         row ->
@@ -39,7 +40,7 @@ record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayloa
   }
 
   boolean takes(EventRow row) {
-    return (row.content() instanceof StreamEvent) == (actors == null);
+    return row.content() instanceof StreamEvent ? actors == null : actors != null;
   }
 
   /** Says who has written the rows that the reader does not take, and how to read them. */
@@ -60,7 +61,8 @@ record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayloa
           UUID.nameUUIDFromBytes((row.sequenceNr() + ":" + row.persistenceId()).getBytes(UTF_8));
       SerializedPayload payload =
           new SerializedPayload("application/octet-stream", actor.event().bytes());
-      EventData data = new EventData(id.toString(), row.type(), payload, null, row.tags());
+      EventData data =
+          new EventData(id.toString(), row.type(), payload, /* metadata= */ null, row.tags());
       return new VersionedEvent(
           row.sequenceNr(), new RecordedEvent(data, row.timestampMillis()), actors.apply(row));
     }

@@ -20,10 +20,9 @@ import java.util.function.Supplier;
  * the rows of subscriptions. An operation that such a release could not follow fails with effect
  * {@code NONE}. Thread-safe.
  *
- * <p>{@link CassandraSubscriptions} asks before it writes. For example, an upcaster splits event 7
+ * <p>{@link CassandraSubscriptions} asks before it writes. For example, an upcaster splits an event
  * into three parts, and two are handled. A release for schema version 7 cannot parse that offset
- * <em>within an event</em>. So the offset before event 7 is stored, and a restart repeats two
- * parts.
+ * <em>within an event</em>. So the offset before it is stored, and a restart repeats two parts.
  */
 final class WayBack {
   private final CassandraStorage storage;
@@ -39,7 +38,7 @@ final class WayBack {
   /** Completes with the offset if a subscription may begin there. */
   CompletionStage<FeedOffset> allowBeginning(FeedOffset offset) {
     FeedPosition position = FeedPosition.of(offset);
-    if (position.merged().isPresent()) {
+    if (position.merged().isPresent()) { // It combines the offsets of several slice ranges.
       return require(SchemaVersion::rescales, "a merged offset").thenApply(done -> offset);
     }
     return position.isWithinEvent()
@@ -50,7 +49,7 @@ final class WayBack {
   /**
    * The offset to store as progress. It may be an earlier one, so that events are delivered again.
    *
-   * @param isFinal whether other instances continue there, so that it must name its awaited entries
+   * @param isFinal whether other instances take over there. They need its awaited entries, too
    * @param stored reads the offset that counts so far
    */
   CompletionStage<FeedOffset> ofProgress(
@@ -67,7 +66,7 @@ final class WayBack {
                 may
                     ? completedFuture(offset)
                     : FeedPosition.of(offset)
-                        .beforeEvent()
+                        .beforeEvent() // Empty for the first event of a stream.
                         .map(CompletableFuture::<FeedOffset>completedStage)
                         .orElseGet(stored));
   }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * The list of all writers, as far as it has been read. It only grows. Thread-safe.
  *
  * <p>A writer is <em>living</em> until its log ends, and <em>finished</em> once it also needs no
- * more sweep. A node begins with a <em>summary</em>: one late entry, and all unfinished ones before
- * it. {@link EarlierWriters} reads the others on demand.
+ * more sweep. A node begins with a stored <em>summary</em>: the entry that was the last one then,
+ * and all unfinished ones before it. {@link EarlierWriters} reads the others on demand.
  */
 public final class KnownWriters {
   private final Map<Long, RegisteredWriter> byNumber = new ConcurrentHashMap<>();
@@ -66,7 +66,7 @@ public final class KnownWriters {
     return living(RegisteredWriter.FIRST_NUMBER, Long.MAX_VALUE);
   }
 
-  /** Adds entries of the list. Returns whether this changed anything. */
+  /** Adds the next entries, and updates unfinished ones. True if a writer is new or has ended. */
   synchronized boolean add(List<RegisteredWriter> found) {
     boolean changed = false;
     for (RegisteredWriter writer : found) {
@@ -88,7 +88,7 @@ public final class KnownWriters {
   private void put(RegisteredWriter writer) {
     long number = writer.number();
     byNumber.put(number, writer);
-    numbers.merge(writer.id(), number, Math::max);
+    numbers.merge(writer.id(), number, Math::max); // A writer replaces a deleted entry.
     if (writer.end().isEmpty()) {
       living.add(number);
     } else {

@@ -15,19 +15,15 @@ public interface LogReads {
    */
   CompletionStage<List<LogRow>> readLog(UUID writer, long from);
 
-  /** Like {@link #readLog(UUID, long)}, but reads at most this many rows, from 1. */
+  /** Like {@link #readLog(UUID, long)}, but with a limit, which must be positive. */
   CompletionStage<List<LogRow>> readLog(UUID writer, long from, int maxRows);
 
-  /** Where a log begins. Rows from there on are never deleted. */
+  /** Where a log begins now. Retention deletes only rows before that. */
   CompletionStage<LogBegin> readLogBegin(UUID writer);
 
-  /** Whether {@link WriterStorage#recordUnlogged} was called for the batch. */
+  /** Whether a record says that the batch may be stored, but is not acknowledged in its log. */
   CompletionStage<Boolean> isUnlogged(LogEntry batch);
 
-  /**
-   * The stored batch that ends with this sequence number.
-   *
-   * @return empty if there is no such row
-   */
+  /** The stored batch that ends with this sequence number; empty if there is no such row. */
   CompletionStage<Optional<StoredBatch>> readBatch(String persistenceId, long lastSequenceNr);
 }

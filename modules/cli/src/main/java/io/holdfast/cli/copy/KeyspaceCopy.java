@@ -114,7 +114,10 @@ final class KeyspaceCopy {
                   source,
                   source.keyspace()::scanLatestSnapshots,
                   latest -> copySnapshot(from, to, latest)));
-      passes.forEach(pass -> runner.run(pass, new BitSet(), () -> false, to::maintain));
+      Runnable heartbeat = to::maintain;
+      for (Pass pass : passes) {
+        runner.run(pass, /* done= */ new BitSet(), /* isEnough= */ () -> false, heartbeat);
+      }
     }
   }
 
@@ -127,16 +130,16 @@ final class KeyspaceCopy {
   /** An erased subject is erased in the target as well, which may have its key from before. */
   private void copyKey(SubjectKeyStore keys, ErasureLog erasures, StoredKey key) {
     String id = "subject " + key.subject();
-    tryTo(
+    retryOrNote(
         id,
         () -> {
           if (key.subject().startsWith(ErasureLog.PREFIX)) {
-            return; // The target numbers its erasures itself.
+            return; // No key, but a row of the log. The target numbers its erasures itself.
           } else if (key.isErased()) {
             Answers.get(erasures.erase(key.subject()));
             return;
           }
-          StoredKey stored = Answers.get(keys.create(key));
+          StoredKey stored = Answers.get(keys.create(key)); // An existing key stays.
           if (stored.isErased()) {
             addProblem(id, "it is erased in the target, so its events cannot be read there");
           } else if (!Objects.equals(stored.createdAt(), key.createdAt())
@@ -151,10 +154,10 @@ final class KeyspaceCopy {
 
   private void copyStream(StreamCopy copy, StoredStream stream) {
     if (stream.owner().isEmpty()) {
-      return;
+      return; // The stream has a row, but was never created.
     }
     String id = stream.persistenceId();
-    tryTo(
+    retryOrNote(
         id,
         () -> {
           Outcome outcome = copy.run(id);
@@ -168,7 +171,7 @@ final class KeyspaceCopy {
   }
 
   /** Retries after a failure. The last failure becomes the id's problem, and other ids go on. */
-  private void tryTo(String id, Runnable copy) {
+  private void retryOrNote(String id, Runnable copy) {
     for (int attempt = 1; ; attempt++) {
       try {
         copy.run();
@@ -202,9 +205,9 @@ final class KeyspaceCopy {
   private void deleteSnapshots(WritingNode to, StoredSnapshot copied) {
     String id = copied.persistenceId();
     if (problems.containsKey(id) || source.owner(id).isEmpty()) {
-      return; // not a copy
+      return; // The target's stream is no copy of one in the source.
     }
-    tryTo(
+    retryOrNote(
         id,
         () -> {
           long latest = latestSnapshotNr(source, id);
@@ -224,17 +227,17 @@ final class KeyspaceCopy {
     if (problems.containsKey(id)) {
       return;
     }
-    tryTo(
+    retryOrNote(
         id,
         () -> {
           Optional<StreamOwnership> owner = target.owner(id);
-          long highest =
+          long lastEventNr =
               owner.isEmpty()
                   ? Long.MAX_VALUE
                   : target.get(keyspace -> keyspace.readHighestSequenceNr(id, owner.get()));
-          long found = latestSnapshotNr(target, id);
-          if (found < Math.min(highest, latest.sequenceNr())) {
-            SnapshotCriteria missing = SnapshotCriteria.between(found + 1, highest);
+          long copiedNr = latestSnapshotNr(target, id);
+          if (copiedNr < Math.min(lastEventNr, latest.sequenceNr())) {
+            SnapshotCriteria missing = SnapshotCriteria.between(copiedNr + 1, lastEventNr);
             Answers.get(from.snapshots().load(id, missing, row -> save(to, row)));
           }
         });

@@ -23,6 +23,7 @@ abstract class NameCommand extends SubscriptionCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
   @Mixin SqlOptions sql = new SqlOptions();
 
+  /** A half deleted or renamed subscription is accepted, so that a second run can finish. */
   @Override
   final boolean needsService() {
     return false;
@@ -30,23 +31,29 @@ abstract class NameCommand extends SubscriptionCommand {
 
   @Override
   final int run(LocalNode node) {
-    return sql.with(
-        rows -> {
-          SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(rows));
-          confirmation.require(question(), this::tell);
-          try {
-            Answers.get(change(names), TIMEOUT);
-          } catch (RejectedException refused) {
-            throw new IllegalArgumentException(refused.getMessage(), refused);
-          } catch (UnknownOutcomeException unfinished) {
-            tell(String.valueOf(unfinished.getMessage()));
-            return ExitCode.FAILED;
-          }
-          print(
-              new ChangeCommand.Changed(name(), change()),
-              out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), change()));
-          return ExitCode.FINE;
-        });
+    return sql.with(named -> confirmAndChange(node, named));
+  }
+
+  /**
+   * Returns the exit code.
+   *
+   * @param named Holdfast's rows in the database at {@code --jdbc-url}; empty without that option
+   */
+  private int confirmAndChange(LocalNode node, Optional<LedgerRows> named) {
+    SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(named));
+    confirmation.require(question(), this::tell);
+    try {
+      Answers.get(change(names), TIMEOUT);
+    } catch (RejectedException refused) {
+      throw new IllegalArgumentException(refused.getMessage(), refused);
+    } catch (UnknownOutcomeException unfinished) {
+      tell(String.valueOf(unfinished.getMessage()));
+      return ExitCode.FAILED;
+    }
+    print(
+        new ChangeCommand.Changed(name(), change()),
+        out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), change()));
+    return ExitCode.FINE;
   }
 
   /** The subscription's progress in SQL, to be changed too; by default at {@code --jdbc-url}. */
@@ -57,8 +64,9 @@ abstract class NameCommand extends SubscriptionCommand {
   /** The change and its effect, as a sentence. */
   abstract String question();
 
+  /** Carries the change out. */
   abstract CompletionStage<Void> change(SubscriptionNames names);
 
-  /** The change, as a participle. */
+  /** The word for the finished change in the output, such as "deleted". */
   abstract String change();
 }

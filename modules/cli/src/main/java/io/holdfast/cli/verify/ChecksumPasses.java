@@ -36,18 +36,22 @@ record ChecksumPasses(Reads reads, Findings findings) {
         name, reads, scan, range -> reads.forEachPage(range, page -> page.forEach(check)));
   }
 
+  /** The scan does not have a snapshot's bytes, so this reads them. */
   private void checkSnapshot(StoredSnapshot snapshot) {
     if (reads.get(keyspace -> keyspace.isChanged(snapshot))) {
       add(FindingKind.CHANGED_SNAPSHOT, snapshot.persistenceId(), snapshot.sequenceNr(), "");
     }
   }
 
-  private void checkStreamSnapshot(Optional<SerializedSnapshot.Key> checked) {
-    checked
+  /** Only the row of a checksum gives the key of a snapshot to read; other rows give none. */
+  private void checkStreamSnapshot(Optional<SerializedSnapshot.Key> keyOfRow) {
+    keyOfRow
         .filter(key -> reads.get(keyspace -> keyspace.isChanged(key)))
-        .ifPresent(key -> add(FindingKind.IGNORED_SNAPSHOT, key.streamId(), 0, key.name()));
+        .ifPresent(
+            key -> add(FindingKind.IGNORED_SNAPSHOT, key.streamId(), /* number= */ 0, key.name()));
   }
 
+  /** The scan itself compares states, and gives an empty result for each intact one. */
   private void noteState(Optional<DurableStateRow> changed) {
     changed.ifPresent(
         state -> add(FindingKind.CHANGED_STATE, state.persistenceId(), state.revision(), ""));

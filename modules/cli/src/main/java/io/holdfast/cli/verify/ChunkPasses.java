@@ -6,6 +6,7 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader.StoredChunks;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,9 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds orphaned chunks: parts of a large snapshot whose own row does not exist. The first pass
- * notes all snapshots that have chunks. The second one reads of which snapshots chunks are stored.
- * A snapshot that is deleted between the two is known, so its chunks are no finding.
+ * Finds orphaned chunks: parts of a large snapshot whose own row does not exist. The pass {@link
+ * #note} adds the ids of all large snapshots to the filter {@code stored}. Then {@link #compare}
+ * scans the chunks for ids that the filter lacks. A snapshot that is deleted between the two passes
+ * is in the filter, so its chunks are no finding.
  */
 final class ChunkPasses {
   /**
@@ -25,6 +27,8 @@ final class ChunkPasses {
    * longer than this, which is {@code gc_grace_seconds} of new tables.
    */
   private static final Duration MIN_AGE = Duration.ofDays(10);
+
+  private static final TokenRange WHOLE_RING = TokenRange.part(0, 1);
 
   private final Reads reads;
   private final Knowledge knowledge;
@@ -44,7 +48,7 @@ final class ChunkPasses {
         reads.keyspace()::scanSnapshots,
         range -> {
           if (hasChunks()) {
-            reads.forEachPage(range, page -> page.forEach(this::note));
+            reads.forEachPage(range, page -> page.forEach(this::noteIfLarge));
           }
         });
   }
@@ -53,13 +57,13 @@ final class ChunkPasses {
   private synchronized boolean hasChunks() {
     Boolean known = anyChunks;
     if (known == null) {
-      known = !reads.get(keyspace -> keyspace.scanChunks(TokenRange.part(0, 1)).next()).isEmpty();
+      known = !reads.get(keyspace -> keyspace.scanChunks(WHOLE_RING).next()).isEmpty();
       anyChunks = known;
     }
     return known;
   }
 
-  private void note(StoredSnapshot snapshot) {
+  private void noteIfLarge(StoredSnapshot snapshot) {
     if (snapshot.chunks() > 0) {
       knowledge.stored().add(KeyFilter.snapshot(snapshot.id()));
     }
@@ -67,36 +71,33 @@ final class ChunkPasses {
 
   Pass compare() {
     return Pass.overRanges(
-        "Snapshot chunks",
-        reads,
-        reads.keyspace()::scanChunks,
-        range -> {
-          Instant cutoff = Instant.now().minus(MIN_AGE);
-          List<StoredChunks> suspects = new ArrayList<>();
-          reads.forEachPage(
-              range,
-              page -> {
-                for (StoredChunks chunks : page) {
-                  if (chunks.savedAt().isBefore(cutoff)
-                      && !knowledge.stored().mayHave(KeyFilter.snapshot(chunks.snapshotId()))) {
-                    suspects.add(chunks);
-                  }
-                }
-              });
-          knowledge.findings().addAll(reads.confirm(suspects, this::check));
-        });
+        "Snapshot chunks", reads, reads.keyspace()::scanChunks, this::compareRange);
+  }
+
+  private void compareRange(TableScan<StoredChunks> range) {
+    Instant cutoff = Instant.now().minus(MIN_AGE);
+    List<StoredChunks> suspects = new ArrayList<>();
+    reads.forEachPage(
+        range,
+        page -> page.stream().filter(chunks -> isSuspect(chunks, cutoff)).forEach(suspects::add));
+    knowledge.findings().addAll(reads.confirm(suspects, this::checkAgain));
+  }
+
+  private boolean isSuspect(StoredChunks chunks, Instant cutoff) {
+    return chunks.savedAt().isBefore(cutoff)
+        && !knowledge.stored().mayHave(KeyFilter.snapshot(chunks.snapshotId()));
   }
 
   /** The chunks of a snapshot that is being deleted vanish a moment later. */
-  private List<Finding> check(StoredChunks chunks) {
+  private List<Finding> checkAgain(StoredChunks chunks) {
     return reads.get(keyspace -> keyspace.countChunks(chunks.snapshotId())) == 0
         ? List.of()
         : List.of(
             new Finding(
                 FindingKind.ORPHANED_CHUNKS,
                 chunks.snapshotId().toString(),
-                0,
-                0,
+                /* first= */ 0,
+                /* last= */ 0,
                 "saved at " + chunks.savedAt()));
   }
 }

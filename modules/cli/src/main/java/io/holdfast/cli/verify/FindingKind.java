@@ -3,7 +3,10 @@ package io.holdfast.cli.verify;
 
 import java.util.Locale;
 
-/** The faults that a keyspace can have. */
+/**
+ * The faults that a keyspace can have. Each has a level, a subject, and three strings for the
+ * report: the unit of its numbers, its meaning, and its remedy.
+ */
 public enum FindingKind {
   MISSING_EVENTS(
       Level.DAMAGE,
@@ -11,27 +14,27 @@ public enum FindingKind {
       "event",
       "Acknowledged events have no rows, and were not deleted. Reads of the stream fail there, or"
           + " end too early.",
-      Remedy.RESTORE + Remedy.RESTORED),
+      Remedy.RESTORE_EVENTS + Remedy.IF_RESTORED),
   PARTIAL_BATCH(
       Level.DAMAGE,
       Subject.STREAM,
       "event",
       "These events of a batch have no rows, and others of the same batch do. Reads of the stream"
           + " fail there.",
-      Remedy.RESTORE + Remedy.RESTORED),
+      Remedy.RESTORE_EVENTS + Remedy.IF_RESTORED),
   INCOMPLETE_EVENTS(
       Level.DAMAGE,
       Subject.STREAM,
       "event",
       "The row lacks columns that it was written with. Reads of the stream fail there.",
-      Remedy.RESTORE),
+      Remedy.RESTORE_EVENTS),
   CHANGED_EVENTS(
       Level.DAMAGE,
       Subject.STREAM,
       "event",
       "The row is not as Holdfast wrote it. If it does not match its checksum, reads of the stream"
           + " fail there. A row of an earlier build has no checksum, and is read as it is.",
-      "Compare the event with a backup, and restore it (docs/recovery.md, Damaged" + " streams)."),
+      "Compare the event with a backup, and restore it (docs/recovery.md, Damaged streams)."),
   EPOCHS_OUT_OF_ORDER(
       Level.DAMAGE,
       Subject.STREAM,
@@ -47,7 +50,7 @@ public enum FindingKind {
       "event",
       "The row in 'streams' knows no owner that can have written this event there. One of the"
           + " tables was restored without the other, or changed by hand.",
-      "Stop all nodes of Holdfast, and restore all tables of one backup." + Remedy.RESTORED),
+      "Stop all nodes of Holdfast, and restore all tables of one backup." + Remedy.IF_RESTORED),
   MISPLACED_EVENTS(
       Level.DAMAGE,
       Subject.STREAM,
@@ -62,9 +65,9 @@ public enum FindingKind {
       "The stream has events, and no row in 'streams'. The next writer would take it for a new"
           + " stream, and overwrite its events.",
       "Stop what writes to the stream. "
-          + Remedy.repair("streams")
+          + Remedy.nodetoolOrElse("streams")
           + "restore its row in 'streams' from a backup."
-          + Remedy.RESTORED),
+          + Remedy.IF_RESTORED),
   UNLOGGED_BATCH(
       Level.DAMAGE,
       Subject.STREAM,
@@ -79,15 +82,15 @@ public enum FindingKind {
       "row",
       "The writer log lacks rows. Readers of the feed fail there, or never get the"
           + " events that these rows name.",
-      Remedy.repair("commit_log")
+      Remedy.nodetoolOrElse("commit_log")
           + "let readers begin later, with FeedOffset.since."
-          + Remedy.RESTORED),
+          + Remedy.IF_RESTORED),
   MISSING_WRITER(
       Level.DAMAGE,
       Subject.TABLE,
       "number",
       "The list of writers has a gap. Readers of the feed do not find the writers after it.",
-      Remedy.repair("writers")
+      Remedy.nodetoolOrElse("writers")
           + "run `holdfast repair`, which knows the writer if no other one is missing; or start a"
           + " node, which takes the free number."),
   UNLISTED_WRITER(
@@ -97,7 +100,7 @@ public enum FindingKind {
       "The writer has a log, and is not on the list of writers. Readers of the feed do not"
           + " find its events.",
       "A writer that is still running returns to the list within a minute. "
-          + Remedy.repair("writers")
+          + Remedy.nodetoolOrElse("writers")
           + "run `holdfast repair`, which knows its number if no other writer is missing; or restore"
           + " 'writers' from a backup."),
   SNAPSHOT_BEYOND_STREAM(
@@ -107,7 +110,7 @@ public enum FindingKind {
       "The snapshot is of an event that the stream does not have. The actor would recover to a"
           + " state without history. Nothing is lost if the snapshot was imported, or if an"
           + " earlier build saved it after a rejected event.",
-      Remedy.repair("events")
+      Remedy.nodetoolOrElse("events")
           + "restore the events from a backup, or keep the snapshot: the actor continues after it."
           + " `holdfast repair --stopped --give-up-snapshots ID` deletes it, and its state is lost."),
   MISSING_CHUNKS(
@@ -116,14 +119,16 @@ public enum FindingKind {
       "snapshot",
       "Parts of the snapshot are missing. The actor does not recover, unless snapshot-is-optional"
           + " is on.",
-      Remedy.repair("snapshot_chunks") + Remedy.DISCARD + " Otherwise restore it from a backup."),
+      Remedy.nodetoolOrElse("snapshot_chunks")
+          + Remedy.DISCARD_SNAPSHOT
+          + " Otherwise restore it from a backup."),
   CHANGED_SNAPSHOT(
       Level.DAMAGE,
       Subject.STREAM,
       "snapshot",
       "The snapshot does not match its checksum. An actor that loads it does not recover, unless"
           + " snapshot-is-optional is on.",
-      "Restore it from a backup, or " + Remedy.DISCARD),
+      "Restore it from a backup, or " + Remedy.DISCARD_SNAPSHOT),
   CHANGED_STATE(
       Level.DAMAGE,
       Subject.STREAM,
@@ -138,7 +143,7 @@ public enum FindingKind {
       "event",
       "The event is encrypted for a subject that was not erased, and 'subject_keys' does not have"
           + " the subject's key. The event cannot be read.",
-      Remedy.repair("subject_keys")
+      Remedy.nodetoolOrElse("subject_keys")
           + "restore 'subject_keys' from the latest backup, without emptying it first"
           + " (docs/erasure.md, Keys in backups)."),
   OFFSET_BEYOND_LOG(
@@ -162,14 +167,14 @@ public enum FindingKind {
       "event",
       "The events are deleted, and still take space: a deletion is in progress, or a node died before"
           + " it had deleted their rows. No reader gets them.",
-      "Nothing. The next node that takes the stream over deletes them." + Remedy.NOW),
+      "Nothing. The next node that takes the stream over deletes them." + Remedy.OR_REPAIR_NOW),
   UNCLEARED_EVENTS(
       Level.LEFTOVER,
       Subject.STREAM,
       "event",
       "A node died while it took the stream over, before it had deleted these rows of the owner"
           + " before. They are not part of the stream, and no reader gets them.",
-      "Nothing. The next node that takes the stream over deletes them." + Remedy.NOW),
+      "Nothing. The next node that takes the stream over deletes them." + Remedy.OR_REPAIR_NOW),
   UNADOPTED_BATCH(
       Level.LEFTOVER,
       Subject.STREAM,
@@ -179,7 +184,7 @@ public enum FindingKind {
           + " moment than the events.",
       "Nothing. After a node's death, the next write to the stream or a sweep decides whether the"
           + " events are part of it, and then the feed has them."
-          + Remedy.NOW),
+          + Remedy.OR_REPAIR_NOW),
   IGNORED_SNAPSHOT(
       Level.LEFTOVER,
       Subject.STREAM,
@@ -193,7 +198,7 @@ public enum FindingKind {
       "",
       "The writer gave no sign of life for more than three days, and its log was not ended. Readers"
           + " of the feed ask for news of it again and again.",
-      "Start a node. It ends such logs within an hour or two." + Remedy.NOW),
+      "Start a node. It ends such logs within an hour or two." + Remedy.OR_REPAIR_NOW),
   ORPHANED_CHUNKS(
       Level.LEFTOVER,
       Subject.SNAPSHOT,
@@ -239,20 +244,22 @@ public enum FindingKind {
     }
   }
 
+  /** Phrases that several remedies share. */
   private static final class Remedy {
-    static final String RESTORE =
-        repair("events")
+    static final String RESTORE_EVENTS =
+        nodetoolOrElse("events")
             + "restore the partition from a backup (docs/recovery.md, Damaged streams). If a stream's"
             + " last events are lost for good, run `holdfast repair --stopped --give-up-events ID`.";
-    static final String DISCARD =
+    static final String DISCARD_SNAPSHOT =
         "stop all nodes of Holdfast, and run `holdfast repair --stopped`. It deletes the snapshot if"
             + " events can rebuild its state, or with `--give-up-snapshots ID`.";
-    static final String NOW = " `holdfast repair` does it at once.";
-    static final String RESTORED =
+    static final String OR_REPAIR_NOW = " `holdfast repair` does it at once.";
+    static final String IF_RESTORED =
         " If the keyspace was restored from a backup that was made while nodes ran, run `holdfast"
             + " repair --restored`.";
 
-    static String repair(String table) {
+    /** Ends in the middle of a sentence, which the caller completes with the next thing to try. */
+    static String nodetoolOrElse(String table) {
       return "Run `nodetool repair --full KEYSPACE %s` on every node, and verify again. If that does not help, "
           .formatted(table);
     }

@@ -66,20 +66,27 @@ final class SnapshotPass {
    * @param owner empty if the actor's events are in another journal
    */
   private Optional<Finding> check(StoredSnapshot snapshot, Optional<StreamOwnership> owner) {
-    // The stream's row vouches for the numbers up to its head or its deletion. Only a later
-    // snapshot needs a read of the stream's end, which a changed event may hide.
-    if (owner.isPresent()
-        && !findings.hasChangedEvents(snapshot.persistenceId())
-        && snapshot.sequenceNr() > owner.get().settledTo()) {
-      String id = snapshot.persistenceId();
-      long stored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner.get()));
-      long highest = KeptDeletions.usedTo(stored, owner.get().properties());
-      // A deletion meanwhile may have hidden the stream's end. It would have changed the row.
-      if (snapshot.sequenceNr() > highest && reads.owner(id).equals(owner)) {
-        return finding(
-            FindingKind.SNAPSHOT_BEYOND_STREAM, snapshot, "the stream ends at " + highest);
-      }
+    return owner.flatMap(row -> checkStreamEnd(snapshot, row)).or(() -> checkChunks(snapshot));
+  }
+
+  private Optional<Finding> checkStreamEnd(StoredSnapshot snapshot, StreamOwnership owner) {
+    String id = snapshot.persistenceId();
+    if (findings.hasChangedEvents(id)) {
+      return Optional.empty(); // A changed event may hide the stream's end.
     }
+    if (snapshot.sequenceNr() <= owner.settledTo()) {
+      return Optional.empty(); // The row vouches for the numbers up to its head or its deletion.
+    }
+    long stored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner));
+    // Deleted numbers count, even if a restore has lost their events.
+    long highest = KeptDeletions.usedTo(stored, owner.properties());
+    // A deletion meanwhile may have hidden the stream's end. It would have changed the row.
+    return snapshot.sequenceNr() > highest && reads.owner(id).equals(Optional.of(owner))
+        ? finding(FindingKind.SNAPSHOT_BEYOND_STREAM, snapshot, "the stream ends at " + highest)
+        : Optional.empty();
+  }
+
+  private Optional<Finding> checkChunks(StoredSnapshot snapshot) {
     int chunks =
         snapshot.chunks() == 0 ? 0 : reads.get(keyspace -> keyspace.countChunks(snapshot.id()));
     return chunks == snapshot.chunks()

@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes sure that the tables exist, have our version and have the settings that all nodes use. All
  * that is {@linkplain Addition missing} is added or, with {@code schema.create = off}, refused. A
- * keyspace that breaks the guarantees is refused as well.
+ * keyspace that breaks the guarantees is refused as well: the methods {@code check…} collect their
+ * findings in a {@link SchemaCheck}, and {@link #logOrRefuse} acts on them. The parameter {@code
+ * datacenter} says whose replicas make a quorum; it is empty if those of all data centres do.
  */
 public final class SchemaSetup {
   /**
@@ -64,7 +66,7 @@ public final class SchemaSetup {
   private final ReplicationWatch replication;
   private final Schema schema;
   private final SetupRequests requests;
-  private final StoredSettings stored;
+  private final StoredSettings storedSettings;
   private volatile InLimits inLimits = InLimits.USUAL;
 
   public SchemaSetup(
@@ -78,7 +80,7 @@ public final class SchemaSetup {
     this.replication = replication;
     this.schema = new Schema(settings);
     this.requests = new SetupRequests(session, settings);
-    this.stored = new StoredSettings(requests, settings);
+    this.storedSettings = new StoredSettings(requests, settings);
   }
 
   /**
@@ -95,19 +97,19 @@ public final class SchemaSetup {
   private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
     // The watch begins before the check, so that it notices each change that the check misses.
     replication.countReplicasIn(datacenter);
-    SchemaCheck check = new SchemaCheck(settings);
-    return check(check, datacenter)
+    SchemaCheck findings = new SchemaCheck(settings);
+    return check(findings, datacenter)
         .thenCompose(
             keyspace -> {
-              report(check); // throws before anything is created
-              return complete(keyspace, datacenter);
+              logOrRefuse(findings); // throws before anything is created
+              return completeSchema(keyspace, datacenter);
             })
         .thenCompose(done -> readLock(heldLock))
         .thenCompose(
             lock ->
-                stored
-                    .agree(datacenter)
-                    .thenApply(found -> new Found(adviseToChangeVersion(found), lock)));
+                storedSettings
+                    .agree(datacenter) // Stores missing settings, and fails if others differ.
+                    .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
   }
 
   /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */
@@ -124,27 +126,27 @@ public final class SchemaSetup {
             });
   }
 
-  private Map<String, String> adviseToChangeVersion(Map<String, String> found) {
-    int version = SchemaVersion.of(found).number();
+  private Map<String, String> adviseToChangeVersion(Map<String, String> stored) {
+    int version = SchemaVersion.of(stored).number();
     if (version < Schema.VERSION) {
       LOG.info(
           "Keyspace {} has schema version {}, so {}. When all nodes have this build, run `holdfast schema migrate`",
           settings.keyspace(),
           version,
-          SchemaVersion.of(found).limits());
+          SchemaVersion.of(stored).limits());
     }
-    return found;
+    return stored;
   }
 
-  private CompletionStage<Void> complete(Keyspace keyspace, Optional<String> datacenter) {
+  private CompletionStage<Void> completeSchema(Keyspace keyspace, Optional<String> datacenter) {
     return existing()
         // If another node has just created these tables, some Cassandra nodes do not know them yet.
         .thenCompose(existing -> awaitTables(existing.keySet()).thenApply(agreed -> existing))
         .thenCompose(
             existing ->
-                storedIn(existing, datacenter)
+                readCheckedSettings(existing, datacenter)
                     .thenCompose(
-                        found -> addMissing(keyspace, existing.keySet(), found, datacenter)));
+                        stored -> addMissing(keyspace, existing.keySet(), stored, datacenter)));
   }
 
   private CompletionStage<Void> awaitTables(Set<String> names) {
@@ -156,9 +158,9 @@ public final class SchemaSetup {
   private CompletionStage<Void> addMissing(
       Keyspace keyspace,
       Set<String> existing,
-      Map<String, String> found,
+      Map<String, String> stored,
       Optional<String> datacenter) {
-    List<Addition> missing = Addition.missing(settings, existing, found, keyspace.unrecorded());
+    List<Addition> missing = Addition.missing(settings, existing, stored, keyspace.unrecorded());
     if (missing.isEmpty()) {
       return completedFuture(null);
     }
@@ -174,8 +176,8 @@ public final class SchemaSetup {
     // more changes. Below, null restores the configured value.
     session.setSchemaMetadataEnabled(false);
     return completedFuture(keyspace)
-        .thenCompose(known -> known.exists() ? completedFuture(known) : newKeyspace(datacenter))
-        .thenApply(made -> Addition.missing(settings, existing, found, made.unrecorded()))
+        .thenCompose(known -> known.exists() ? completedFuture(known) : createAndCheck(datacenter))
+        .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
         .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
         .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
         .thenCompose(agreed -> checkNewTables())
@@ -215,38 +217,39 @@ public final class SchemaSetup {
               for (Row row : rows) {
                 String table = String.valueOf(row.getString("table_name"));
                 existing.put(table, "");
-                existing.put(
-                    table + "." + row.getString("column_name"),
-                    String.valueOf(row.getString("type")));
+                String column = table + "." + row.getString("column_name");
+                existing.put(column, String.valueOf(row.getString("type")));
               }
               return existing;
             });
   }
 
   /** Checks the settings, because nothing must be added to the tables of another version. */
-  private CompletionStage<Map<String, String>> storedIn(
+  private CompletionStage<Map<String, String>> readCheckedSettings(
       Map<String, String> existing, Optional<String> datacenter) {
-    return existing.containsKey(SettingsTable.DEFINITION.name())
-        ? stored
-            .read()
-            .thenApply(
-                found -> {
-                  stored.checkFound(found, datacenter);
-                  LostDatacenters.refuseLost(session, settings.keyspace(), found);
-                  return found;
-                })
-        : completedFuture(Map.of());
+    if (!existing.containsKey(SettingsTable.DEFINITION.name())) {
+      return completedFuture(Map.of());
+    }
+    return storedSettings
+        .read()
+        .thenApply(
+            stored -> {
+              storedSettings.checkFound(stored, datacenter);
+              LostDatacenters.refuseLost(session, settings.keyspace(), stored);
+              return stored;
+            });
   }
 
   /** Creates the keyspace, and checks it: another node may have been faster, with other options. */
-  private CompletionStage<Keyspace> newKeyspace(Optional<String> datacenter) {
+  private CompletionStage<Keyspace> createAndCheck(Optional<String> datacenter) {
     SchemaCheck check = new SchemaCheck(settings);
     return createKeyspace(datacenter)
+        // The nodes list the keyspace itself among its tables.
         .thenCompose(done -> requests.awaitTables(Set.of(settings.keyspace())))
         .thenCompose(agreed -> checkKeyspace(check, datacenter))
         .thenApply(
             keyspace -> {
-              report(check);
+              logOrRefuse(check);
               if (!keyspace.exists()) {
                 throw new StorageException(
                     "keyspace '%s' was created, but not all Cassandra nodes know it yet"
@@ -299,6 +302,7 @@ public final class SchemaSetup {
                     .thenApply(done -> keyspace));
   }
 
+  /** Accord, the transactions of Cassandra 6, would override the write times of the fence. */
   private CompletionStage<Void> checkAccord(SchemaCheck check) {
     Set<String> ours = schema.createTables().keySet();
     return requests
@@ -323,18 +327,15 @@ public final class SchemaSetup {
   /** Cassandra may have given new tables to Accord. */
   private CompletionStage<Void> checkNewTables() {
     SchemaCheck check = new SchemaCheck(settings);
-    return checkAccord(check).thenAccept(done -> report(check));
+    return checkAccord(check).thenAccept(done -> logOrRefuse(check));
   }
 
   private CompletionStage<Keyspace> checkKeyspace(SchemaCheck check, Optional<String> datacenter) {
     String where = " WHERE keyspace_name = '%s'".formatted(settings.keyspace());
     return requests
         .rows("SELECT comment FROM system_schema.tables" + where + " AND table_name = 'settings'")
-        .thenApply(
-            tables ->
-                tables.stream()
-                    .findFirst()
-                    .flatMap(table -> SettingsTable.recordedReplication(table.getString(0))))
+        .thenApply(tables -> tables.stream().findFirst())
+        .thenApply(row -> row.flatMap(one -> SettingsTable.recordedReplication(one.getString(0))))
         .thenCompose(
             recorded ->
                 requests
@@ -342,7 +343,7 @@ public final class SchemaSetup {
                     .thenApply(
                         rows ->
                             rows.isEmpty()
-                                ? new Keyspace(false, schema.newReplication())
+                                ? new Keyspace(/* exists= */ false, schema.newReplication())
                                 : checkOptions(check, rows.get(0), recorded, datacenter)));
   }
 
@@ -414,12 +415,12 @@ public final class SchemaSetup {
     return requests.awaited();
   }
 
-  /** The limits that {@link #run} has found. */
+  /** The most keys that a query may have after {@code IN}, as {@link #run} has found them. */
   public InLimits inLimits() {
     return inLimits;
   }
 
-  private void report(SchemaCheck check) {
+  private void logOrRefuse(SchemaCheck check) {
     check.warnings().forEach(LOG::warn);
     if (!check.tunings().isEmpty()) {
       LOG.info(

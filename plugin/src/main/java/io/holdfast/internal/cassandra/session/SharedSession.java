@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends requests on a session of the application. Such a session seldom has a throttler, and then
  * its driver fails every request above the capacity of a connection. So the requests take turns
- * before they reach the driver. Thread-safe.
+ * before they reach the driver. It also warns of harmful settings of the session. Thread-safe.
  */
 public final class SharedSession {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSession.class);
@@ -38,11 +38,11 @@ public final class SharedSession {
             settings.maxConcurrentRequests(),
             settings.maxQueuedRequests(),
             settings.path("cassandra"));
-    warnOfFaults((InternalDriverContext) session.getContext());
+    warnOfDriverBugs((InternalDriverContext) session.getContext());
   }
 
-  /** See {@link BoundedFrames} and {@link RequestQueue}. */
-  private static void warnOfFaults(InternalDriverContext driver) {
+  /** Holdfast's own sessions avoid these with {@link BoundedFrames} and {@link RequestQueue}. */
+  private static void warnOfDriverBugs(InternalDriverContext driver) {
     if (driver.getProtocolVersion() == DefaultProtocolVersion.V5
         && !(driver.getFrameCodec() instanceof BoundedFrames)) {
       LOG.warn(
@@ -76,12 +76,12 @@ public final class SharedSession {
   public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
     Turn turn = new Turn();
     turns.register(turn);
-    return (turn.isDone() ? turn : limited(turn))
+    return (turn.isDone() ? turn : withTimeout(turn))
         .thenCompose(delayed -> session.executeAsync(statement))
         .whenComplete((rows, failure) -> turns.end(turn));
   }
 
-  private CompletableFuture<Boolean> limited(Turn turn) {
+  private CompletableFuture<Boolean> withTimeout(Turn turn) {
     return Stages.translated(
         Stages.limited(maxWaitForTurn, turn, SharedThreads.workers()),
         failure ->

@@ -23,7 +23,10 @@ import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code snapshot_chunks}, with a partition for each large snapshot. */
+/**
+ * The table {@code snapshot_chunks}, with a partition for each large snapshot. Each save has a new
+ * id, so the write times are fixed: a deletion (2) hides even a late insert (1).
+ */
 public final class SnapshotChunksTable {
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -44,7 +47,7 @@ public final class SnapshotChunksTable {
       DEFINITION.statement(
           "SELECT payload FROM %s.snapshot_chunks WHERE snapshot_id = ? AND chunk_nr = ?");
 
-  /** Only the keys, since the chunks of all snapshots are large. */
+  /** Lists a snapshot's chunks, without their large payloads. */
   public static final TableStatement SCAN =
       DEFINITION.scan("SELECT chunk_nr FROM %s.snapshot_chunks WHERE snapshot_id = ?");
 
@@ -79,10 +82,8 @@ public final class SnapshotChunksTable {
             chunk -> {
               int from = chunk * chunkSize;
               ByteString slice = bytes.slice(from, Math.min(from + chunkSize, bytes.size()));
-              return send(
-                  "save a snapshot of",
-                  persistenceId,
-                  statements.get(INSERT).bind(id, chunk, slice.asByteBuffer()));
+              BoundStatement insert = statements.get(INSERT).bind(id, chunk, slice.asByteBuffer());
+              return send("save a snapshot of", persistenceId, insert);
             })
         .whenComplete(
             (done, failure) -> {
@@ -96,7 +97,7 @@ public final class SnapshotChunksTable {
   /**
    * All chunks joined; empty if one is missing.
    *
-   * @param room grows for all chunks when the size of the first one, which is the largest, is known
+   * @param room the load's reserved memory. It grows once the first, largest chunk shows the size
    */
   CompletionStage<Optional<ByteString>> read(
       String persistenceId, UUID id, int chunks, Reservation room) {
@@ -119,7 +120,7 @@ public final class SnapshotChunksTable {
             });
   }
 
-  /** A load must hold nothing while it waits for room, so it then drops the first chunk. */
+  /** Grows at once, or else waits. A waiting load must hold nothing, so it drops its chunk. */
   private static CompletionStage<Void> grow(
       Reservation room, @Nullable ByteBuffer[] found, long bytes) {
     if (room.resize(Need.of(bytes))) {

@@ -22,7 +22,7 @@ import javax.crypto.SecretKey;
  * Encrypts each payload with the key of its <em>subject</em>, the person whom it is about. {@link
  * SubjectEncryption} creates one for each operation, with the keys loaded. After a subject is
  * erased, readers get the payload's <em>redacted form</em>, a stored copy without personal data, or
- * else an {@link ErasedPayload}. Thread-safe if the other serializer and the function are.
+ * else an {@link ErasedPayload}. Thread-safe if the arguments of its constructor are.
  */
 public final class SubjectSerializer implements EventSerializer {
   /** The loaded keys, as the serializer that encrypts wants them. */
@@ -44,7 +44,7 @@ public final class SubjectSerializer implements EventSerializer {
   private final EventSerializer plain;
   private final Loaded loaded;
   private final EventSerializer encrypting;
-  private final BiFunction<String, Object, Optional<SerializedPayload>> redacted;
+  private final BiFunction<String, Object, Optional<SerializedPayload>> redactedFormOf;
 
   /** Writes no redacted forms. Throws if the library that encrypts is not on the class path. */
   SubjectSerializer(
@@ -57,12 +57,13 @@ public final class SubjectSerializer implements EventSerializer {
   SubjectSerializer(
       EventSerializer plain,
       BiFunction<String, Object, Optional<String>> subjectOf,
-      BiFunction<String, Object, Optional<SerializedPayload>> redacted,
+      BiFunction<String, Object, Optional<SerializedPayload>> redactedFormOf,
       Map<String, SubjectKey> keys) {
     Tink.require();
-    this.redacted = redacted;
+    this.redactedFormOf = redactedFormOf;
     this.plain = plain;
     this.loaded = new Loaded(subjectOf, keys);
+    // The plain serializer's failures may quote personal data, so their messages are withheld.
     this.encrypting = EncryptingEventSerializer.of(WithholdingSerializer.ofSubject(plain), loaded);
   }
 
@@ -75,10 +76,10 @@ public final class SubjectSerializer implements EventSerializer {
   public SerializedPayload serialize(String type, Object payload) {
     Optional<String> subject = loaded.subjectOf().apply(type, payload);
     SubjectKey key = subject.isEmpty() ? null : loaded.keys().get(subject.get());
-    Optional<SerializedPayload> form = redacted.apply(type, payload);
+    Optional<SerializedPayload> form = redactedFormOf.apply(type, payload);
     if (key != null && key.isErased()) {
       if (form.isPresent() && form.get().means(plain.serialize(type, payload))) {
-        return form.get(); // It has no personal data.
+        return form.get(); // Redacting has changed nothing, so it has no personal data.
       }
       throw new SerializationException(
           "subject '%s' was erased, and nothing more can be stored for it; give new data another subject"
@@ -124,9 +125,9 @@ public final class SubjectSerializer implements EventSerializer {
     } else if (stored.redacted().isPresent()) {
       return plain.deserialize(type, stored.redacted().get());
     }
-    int schemaVersion = EncryptedForms.jsonVersion(payload);
+    int schemaVersion = EncryptedForms.jsonVersion(payload); // 0 unless it is JSON
     return schemaVersion > 0 && plain.drops(type, schemaVersion)
-        ? List.of()
+        ? List.of() // The serializer hides such events, and an erasure must not reveal them.
         : List.of(new TypedPayload(type, new ErasedPayload(subject)));
   }
 }

@@ -90,7 +90,7 @@ final class JdkParts {
   /** Whether the object is an array, or a container of the JDK that this class can read. */
   static boolean has(Object object) {
     return object.getClass().isArray()
-        || (!ObjectFields.hasOnlyOwnFields(object.getClass())
+        || (!ObjectFields.hasOnlyOwnFields(object.getClass()) // Else reflection sees all its data.
             && (object instanceof Collection<?>
                 || object instanceof Map<?, ?>
                 || object instanceof Optional<?>
@@ -122,6 +122,7 @@ final class JdkParts {
             .anyMatch(kind -> kind.isInstance(view) && kind.isInstance(other));
   }
 
+  /** Whether {@link #fill} must not be used. This includes all views, even writable ones. */
   static boolean isReadOnly(Object object) {
     String name = object.getClass().getName();
     return object instanceof Optional<?>
@@ -140,7 +141,7 @@ final class JdkParts {
           .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
           .toList();
     }
-    Collection<?> elements = ObjectFields.elements(object);
+    Collection<?> elements = ObjectFields.elements(object); // null for an array of primitives
     return elements != null
         ? elements
         : IntStream.range(0, Array.getLength(object)).mapToObj(i -> Array.get(object, i)).toList();
@@ -169,7 +170,7 @@ final class JdkParts {
     }
   }
 
-  /** A container to fill. It has the same order, and the same class if code can name that class. */
+  /** A container for {@link #fill} to overwrite, with the same order and, if possible, class. */
   static Object blank(Object like) throws ReflectiveOperationException {
     Class<?> type = like.getClass();
     if (type.isArray()) {
@@ -179,7 +180,7 @@ final class JdkParts {
     } else if (like instanceof Cloneable) {
       return ObjectFields.jdkBase(type).getMethod("clone").invoke(like);
     } else if (like instanceof PriorityQueue<?> queue) {
-      return new PriorityQueue<>(queue);
+      return new PriorityQueue<>(queue); // A copy keeps the comparator.
     } else if (like instanceof Queue<?>) {
       return type.getConstructor(Collection.class).newInstance(like);
     } else if (Modifier.isPublic(type.getModifiers()) && !type.isMemberClass()) {
@@ -189,7 +190,7 @@ final class JdkParts {
     } else if (like instanceof Set<?>) {
       return like instanceof SortedSet<?> set ? new TreeSet<>(set) : new LinkedHashSet<>();
     }
-    return new ArrayList<>();
+    return new ArrayList<>(); // No code can name the original's class, so any list will do.
   }
 
   static Object readOnly(Object object) {

@@ -53,10 +53,10 @@ public final class EntryVerdicts {
   private final Map<EntryKey, Inquiry> inquiries =
       Collections.synchronizedMap(new RecentEntries<>(MAX_REMEMBERED));
 
-  /** Shares the reads of {@link #readAllLanes}. */
+  /** Shares the reads of {@link #readAllLanes}. Each finds at most one row, weighed by entries. */
   private final SharedPages<RowKey, List<LogRow>> wholeRows;
 
-  private final Moment created;
+  private final Moment created; // Any read of a whole row since then may be shared.
 
   public EntryVerdicts(FenceStorage<?> storage, Clocks clocks, Duration retryDelay) {
     this.storage = storage;
@@ -86,15 +86,14 @@ public final class EntryVerdicts {
    */
   public CompletionStage<Optional<List<Verdict>>> decideRow(
       UUID writer, LogRow row, IntPredicate isNeeded) {
-    Verdict[] verdicts = new Verdict[row.entries().size()];
-    Arrays.fill(verdicts, Verdict.VOID);
-    List<Integer> needed = IntStream.range(0, verdicts.length).filter(isNeeded).boxed().toList();
+    int entries = row.entries().size();
+    List<Integer> needed = IntStream.range(0, entries).filter(isNeeded).boxed().toList();
     return readAllLanes(writer, row)
         .thenCompose(
-            rows ->
-                rows.isEmpty()
+            found ->
+                found.isEmpty()
                     ? clocks.pause(retryDelay).thenApply(passed -> Optional.<List<Verdict>>empty())
-                    : decideEntries(writer, rows.get(0), needed, verdicts));
+                    : decideEntries(writer, found.get(0), needed, entries));
   }
 
   /** A reader may have only some lanes of a row. Only a read of all makes the row durable. */
@@ -106,7 +105,9 @@ public final class EntryVerdicts {
   }
 
   private CompletionStage<Optional<List<Verdict>>> decideEntries(
-      UUID writer, LogRow row, List<Integer> needed, Verdict[] verdicts) {
+      UUID writer, LogRow row, List<Integer> needed, int entries) {
+    Verdict[] verdicts = new Verdict[entries];
+    Arrays.fill(verdicts, Verdict.VOID);
     return Stages.tryEach(
             needed, i -> decide(writer, row, i).thenAccept(found -> verdicts[i] = found))
         .thenApply(done -> Optional.of(List.of(verdicts)));

@@ -10,7 +10,7 @@ import java.util.UUID;
 
 /** Work that the {@link InstanceMachine} asks for, and the {@link InstanceRunner} carries out. */
 sealed interface Effect {
-  /** Work that ends with one input. An instance has one step in flight at a time. */
+  /** Work whose result returns as one {@link InstanceInput}. Only one is in flight at a time. */
   sealed interface Step extends Effect {}
 
   /** Takes the instance's row, so that no earlier owner can store an offset. */
@@ -23,9 +23,10 @@ sealed interface Effect {
   record Inspect(Orders orders, FeedOffset offset) implements Step {}
 
   /**
-   * Passes the first of some events to the handler, unless they must wait.
+   * Passes events from the front of a list to the handler, unless they must wait.
    *
-   * @param from the offset before them
+   * @param orders the subscription's stored definition, and what it means on this node
+   * @param from the offset before the events
    * @param attempts the failures that count against the first event
    * @param failures all failures since an event was passed
    */
@@ -55,7 +56,7 @@ sealed interface Effect {
   /** Stores the progress in the instance's row. */
   record Report(InstanceProgress progress, boolean isIdle) implements Effect {}
 
-  /** Keeps an idle instance's report fresh, without writing its row. */
+  /** Keeps an idle report fresh without writing the row. It may also check who owns the row. */
   record Beat(UUID pulse, boolean checksOwner) implements Effect {}
 
   /** Sends a signal after a delay, in place of an earlier one of its kind. */
@@ -73,6 +74,6 @@ sealed interface Effect {
   /** Logs and counts a failure after which the instance tries again. */
   record Warn(String operation, String error) implements Effect {}
 
-  /** Ends the instance. It is replaced if one for the next definition follows on this node. */
+  /** Ends the instance. After a handover, a new one replaces it, unless it was told to stop. */
   record End(boolean isReplaced) implements Effect {}
 }

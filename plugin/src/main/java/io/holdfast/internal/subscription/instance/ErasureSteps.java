@@ -30,18 +30,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Calls {@code onErased} in one instance for each <em>subject</em> (a person) whose key was
- * destroyed; see {@link ErasureHandling}. Each method is a part of one of its steps. A result of
- * false means that the instance must open its store again.
+ * destroyed, and reports the progress in a row; see {@link ErasureHandling}. The instance's steps
+ * call these methods. A result of false means that the instance must open its store again.
  *
  * <p>The <em>mark</em> is the erasure up to which all callbacks have succeeded. If one fails, that
- * erasure is the <em>obstacle</em>, and the mark stays before it. The callback still runs for the
- * later subjects, so that their data need not wait. It runs again when the mark reaches them. For
- * example, of the erasures 4–6, only 5 fails. The mark stays at 4. When a retry of 5 succeeds, 6
- * runs again.
+ * erasure is the <em>obstacle</em>, and the mark stays before it. Later callbacks still run, so
+ * that their subjects need not wait, and run again when the mark reaches them. For example, of the
+ * erasures 4–6, only 5 fails. The mark stays at 4. When a retry of 5 succeeds, 6 runs again.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
-  private static final int MAX_OF_STEP = 200;
+  private static final int MAX_PER_STEP = 200;
 
   private static final int MAX_ERASED_SUBJECTS = 10_000;
 
@@ -53,14 +52,14 @@ final class ErasureSteps {
   private final LocalSubscription local;
   private final ErasureHandling erasures;
   private final Session session;
-  private final ErasureReport report;
+  private final ErasureReport reportRow;
   private final UUID owner;
 
   /** The subjects that were erased while the feed was open. */
   private final Set<String> erasedSubjects = new HashSet<>();
 
   /** Later erasures that have failed, too. Each retry of the obstacle also retries one of them. */
-  private final Deque<Entry> failed = new ArrayDeque<>();
+  private final Deque<Entry> laterFailures = new ArrayDeque<>();
 
   private volatile @Nullable Obstacle obstacle;
 
@@ -79,32 +78,33 @@ final class ErasureSteps {
     this.local = local;
     this.erasures = erasures;
     this.session = session;
-    this.report = new ErasureReport(local.store(), local.name(), instance);
+    this.reportRow = new ErasureReport(local.store(), local.name(), instance);
     this.owner = owner;
   }
 
   /** Finds the mark. Call it after the session is open, and before the feed is. */
   CompletionStage<Boolean> open(UUID generation) {
     return asOwner(
-        () -> findMark(generation).thenCompose(found -> asOwner(() -> report(generation))));
+        () -> findMark(generation).thenCompose(found -> asOwner(() -> reportMark(generation))));
   }
 
   /** Runs a step only as the instance's owner, so that a former one leaves the report alone. */
   private CompletionStage<Boolean> asOwner(Supplier<CompletionStage<Boolean>> step) {
-    return ifInPlace(local.store().isOwner(local.name(), report.instance(), owner), step);
+    return ifTrue(local.store().isOwner(local.name(), reportRow.instance(), owner), step);
   }
 
   private CompletionStage<Void> findMark(UUID generation) {
-    return report
-        .take(generation, owner)
+    return reportRow
+        .take(generation, owner) // Reads the reported mark, and shuts former owners out.
         .thenCompose(
             found -> {
               reported = found;
-              return erasures.log().verified(session.erased().or(() -> found).orElse(Mark.NONE));
+              Mark stored = session.erased().or(() -> found).orElse(Mark.NONE);
+              return erasures.log().verified(stored); // NONE if a restore has lost its entry.
             })
         .thenAccept(
             verified -> {
-              moveTo(verified);
+              setMark(verified);
               erasedSubjects.clear();
               erasures.forgetKeys().accept(any -> true); // Another node may have moved the mark.
             });
@@ -123,10 +123,11 @@ final class ErasureSteps {
 
   /** Takes the report back while the handler's database is away, because it may be restored. */
   CompletionStage<Boolean> retract(UUID generation) {
-    moveTo(Mark.NONE);
+    setMark(Mark.NONE);
     return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
         ? completedFuture(true)
-        : asOwner(() -> report.take(generation, owner).thenCompose(taken -> report(generation)));
+        : asOwner(
+            () -> reportRow.take(generation, owner).thenCompose(taken -> reportMark(generation)));
   }
 
   /** Names the erasure that holds the mark up. Thread-safe. */
@@ -137,34 +138,29 @@ final class ErasureSteps {
   /** Runs the callback for the erasures that are due. */
   CompletionStage<Boolean> follow(UUID generation, FeedOffset offset) {
     Moment began = local.clocks().now();
+    CompletionStage<Long> lastNr = erasures.log().last();
     CompletionStage<Boolean> followed =
-        erasures
-            .log()
-            .last()
-            .thenCompose(
-                last ->
-                    ifInPlace(
-                        retryObstacle(offset), () -> followUpTo(offset, last, MAX_OF_STEP, began)));
-    return ifInPlace(followed, () -> report(generation))
+        lastNr.thenCompose(
+            last ->
+                ifTrue(retryObstacle(offset), () -> runUntried(offset, last, MAX_PER_STEP, began)));
+    return ifTrue(followed, () -> reportMark(generation))
         // Opening again empties the set, which bounds its memory.
-        .thenApply(isInPlace -> isInPlace && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
+        .thenApply(goesOn -> goesOn && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
   }
 
-  private CompletionStage<Boolean> followUpTo(
+  private CompletionStage<Boolean> runUntried(
       FeedOffset offset, long last, int left, Moment began) {
     Supplier<CompletionStage<Boolean>> rest =
         () ->
             left == 1 || isOver(local.settings().pollInterval(), began)
                 ? completedFuture(true)
-                : followUpTo(offset, last, left - 1, began);
-    return erasures
-        .log()
-        .next(lastTriedNr, last)
-        .thenCompose(
-            next ->
-                next.isEmpty()
-                    ? completedFuture(true)
-                    : ifInPlace(callBack(next.get(), obstacle == null, offset), rest));
+                : runUntried(offset, last, left - 1, began);
+    CompletionStage<Optional<Entry>> untried = erasures.log().next(lastTriedNr, last);
+    return untried.thenCompose(
+        next ->
+            next.isEmpty()
+                ? completedFuture(true)
+                : ifTrue(runCallback(next.get(), /* movesMark= */ obstacle == null, offset), rest));
   }
 
   private CompletionStage<Boolean> retryObstacle(FeedOffset offset) {
@@ -172,67 +168,73 @@ final class ErasureSteps {
     if (first == null || !isOver(local.settings().backoff(first.attempts()), first.at())) {
       return completedFuture(true);
     }
-    return ifInPlace(
-        callBack(first.erasure(), /* isNext= */ true, offset),
-        () -> failed.isEmpty() ? completedFuture(true) : callBack(failed.remove(), false, offset));
+    return ifTrue(
+        runCallback(first.erasure(), /* movesMark= */ true, offset),
+        () ->
+            laterFailures.isEmpty()
+                ? completedFuture(true)
+                : runCallback(laterFailures.remove(), /* movesMark= */ false, offset));
   }
 
   private boolean isOver(Duration time, Moment since) {
     return local.clocks().remaining(time, since).isZero();
   }
 
-  /** Runs the callback. Only the erasure that is next after the mark may move the mark. */
-  private CompletionStage<Boolean> callBack(Entry erasure, boolean isNext, FeedOffset offset) {
+  /**
+   * Only the erasure that is next after the mark may move the mark. The session may store an
+   * entry's mark, so any later erasure is passed to it with the present one.
+   */
+  private CompletionStage<Boolean> runCallback(
+      Entry erasure, boolean movesMark, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
     erasedSubjects.add(erasure.subject());
     lastTriedNr = Math.max(lastTriedNr, erasure.mark().number());
     return session
-        .erase(isNext ? erasure : new Entry(mark, erasure.subject()), offset)
+        .erase(movesMark ? erasure : new Entry(mark, erasure.subject()), offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Refused refused) {
-                noteFailure(erasure, isNext, refused.error());
-              } else if (isNext) {
-                moveTo(erasure.mark());
+                noteFailure(erasure, movesMark, refused.error());
+              } else if (movesMark) {
+                setMark(erasure.mark());
               }
               return !(commit instanceof Commit.Displaced);
             });
   }
 
-  private void moveTo(Mark next) {
+  private void setMark(Mark next) {
     mark = next;
     lastTriedNr = next.number();
     obstacle = null;
-    failed.clear();
+    laterFailures.clear();
   }
 
-  private void noteFailure(Entry erasure, boolean isNext, String cause) {
-    if (!isNext) {
-      failed.add(erasure);
+  private void noteFailure(Entry erasure, boolean movesMark, String cause) {
+    if (!movesMark) {
+      laterFailures.add(erasure);
       return;
     }
     String error =
         FailureText.of(
             "onErased has failed for subject '%s': %s".formatted(erasure.subject(), cause));
     Obstacle before = obstacle;
-    obstacle =
-        new Obstacle(
-            erasure, error, before == null ? 1 : before.attempts() + 1, local.clocks().now());
+    int attempts = before == null ? 1 : before.attempts() + 1;
+    obstacle = new Obstacle(erasure, error, attempts, local.clocks().now());
     LOG.warn(
-        "Instance {} of subscription '{}' retries: {}", report.instance(), local.name(), error);
+        "Instance {} of subscription '{}' retries: {}", reportRow.instance(), local.name(), error);
   }
 
-  private static CompletionStage<Boolean> ifInPlace(
+  private static CompletionStage<Boolean> ifTrue(
       CompletionStage<Boolean> first, Supplier<CompletionStage<Boolean>> next) {
-    return first.thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(false));
+    return first.thenCompose(goesOn -> goesOn ? next.get() : completedFuture(false));
   }
 
-  private CompletionStage<Boolean> report(UUID generation) {
+  private CompletionStage<Boolean> reportMark(UUID generation) {
     if (reported.equals(Optional.of(mark))) {
       return completedFuture(true);
     }
     reported = Optional.empty();
-    return report
+    return reportRow
         .write(generation, owner, mark, local.clocks().wall().instant())
         .thenApply(
             isOwner -> {

@@ -37,43 +37,43 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
    * replay between the two reads would leave a listed event without a row, which would be parked
    * again.
    *
-   * @return the offset that {@code open} has found
+   * @param open reads the ledger's list, and the offset that this method returns
    */
   CompletionStage<Optional<FeedOffset>> reconcile(
       Subscription definition, int instance, Supplier<CompletionStage<Optional<Position>>> open) {
     return local
         .parked(definition)
-        .ofInstance(instance)
+        .ofInstance(instance) // Empty if there are too many tombstones to read the rows.
         .thenCompose(
-            listed ->
+            existing ->
                 open.get()
                     .thenCompose(
                         position ->
                             position.isEmpty()
                                 ? completedFuture(Optional.empty())
-                                : alignRows(listed.orElse(List.of()), position.get())));
+                                : alignRows(existing.orElse(List.of()), position.get())));
   }
 
   private CompletionStage<Optional<FeedOffset>> alignRows(
-      List<ParkedEvent> listed, Position position) {
+      List<ParkedEvent> existing, Position position) {
     List<ParkedEvent> surplus =
-        listed.stream()
+        existing.stream()
             .filter(row -> !position.lists(row.streamId(), row.version(), row.version()))
             .toList();
     return Stages.oneByOne(surplus, row -> rows().rowsOf(row).thenCompose(rows()::removeRows))
         .thenCompose(
             removed ->
                 Stages.oneByOne(
-                    position.lacking(listed).entrySet(),
+                    position.lacking(existing).entrySet(),
                     stream ->
                         Stages.oneByOne(
                             stream.getValue(),
-                            version -> restore(stream.getKey(), version, position.offset()))))
+                            version -> parkAgain(stream.getKey(), version, position.offset()))))
         .thenApply(restored -> Optional.of(position.offset()));
   }
 
   /** The new row has no attempts, so the instance replays it by itself. */
-  private CompletionStage<Void> restore(String stream, long version, FeedOffset passed) {
+  private CompletionStage<Void> parkAgain(String stream, long version, FeedOffset passed) {
     String reason = "waits for a replay, because the database lacks it";
     return rows()
         .ofStream(stream, version, version)
@@ -95,6 +95,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
             found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(false));
   }
 
+  /** A discard leaves a mark. That tells it from a replay which a restore has undone. */
   private CompletionStage<Boolean> dropIfMarked(String stream, long version) {
     return new Discards(rows())
         .isMarked(stream, version)

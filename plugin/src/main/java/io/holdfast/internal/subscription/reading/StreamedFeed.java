@@ -30,16 +30,17 @@ import scala.util.Success;
 import scala.util.Try;
 
 /**
- * Reads the feed with Pekko streams. The inner lists here are stored events, each with the parts
- * into which an upcaster has split it. {@link #follow} groups the events that are ready, has the
- * sieve check each group, and delivers the result when the instance has finished the previous one.
+ * Reads the feed with Pekko streams. An <em>event</em> is a list of the parts into which an
+ * upcaster has split it. {@link #follow} collects the events that are ready in a <em>group</em>,
+ * from which the sieve selects the wanted ones. The follower gets them when it has finished the
+ * previous ones. A <em>batch</em> here has the events of one call of the handler.
  */
 public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
-  private static final long MAX_BATCH_BYTES = 8 << 20;
+  private static final long MAX_WAITING_BYTES = 8 << 20;
 
-  /** A delivery has as many whole batches as fit into this number, and at least one. */
-  private static final int EVENTS_OF_A_DELIVERY = 4_000;
+  /** The follower gets as many whole batches as fit into this number, and at least one. */
+  private static final int EVENTS_AT_ONCE = 4_000;
 
   /** The most bytes that are sifted together, and the least that an event counts. */
   private static final long MAX_GROUP_BYTES = 512 << 10;
@@ -49,29 +50,28 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   @Override
   public Runnable follow(
       FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
-    Attributes waits = Attributes.none().and(follower);
+    Attributes waits = Attributes.none().and(follower); // Tells it why the feed waits.
+    Source<List<Delivery>, NotUsed> all =
+        events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from);
     // Without groups, the sieve's read and the message would cost more than many handlers do.
     Source<List<List<Delivery>>, NotUsed> sifted =
         failingInTurn(
-            grouped(
-                    events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from),
-                    MAX_GROUP_BYTES,
-                    event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
+            grouped(all, MAX_GROUP_BYTES, event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
                 .mapAsync(1, sieve::sift)
-                .takeWhile(Optional::isPresent)
+                .takeWhile(Optional::isPresent) // The sieve may end the reading.
                 .map(Optional::orElseThrow)
                 .filterNot(List::isEmpty));
     return (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
             .map(events -> events.stream().<Delivery>mapMulti(List::forEach).toList())
             .mapAsync(1, deliveries -> follower.deliver(deliveries).thenApply(done -> true))
             .viaMat(KillSwitches.single(), Keep.right())
-            .to(
-                Sink.onComplete(
-                    end ->
-                        follower.ended(
-                            end.isFailure() ? Optional.of(end.failed().get()) : Optional.empty())))
+            .to(Sink.onComplete(end -> follower.ended(failureOf(end))))
             .run(system)
         ::shutdown;
+  }
+
+  private static Optional<Throwable> failureOf(Try<?> end) {
+    return end.isFailure() ? Optional.of(end.failed().get()) : Optional.empty();
   }
 
   /**
@@ -80,8 +80,8 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
    */
   private static Source<List<List<Delivery>>, NotUsed> inBatches(
       Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
-    int maxEvents = batchSize * Math.max(1, EVENTS_OF_A_DELIVERY / batchSize);
-    long minWeight = Math.max(1, MAX_BATCH_BYTES / maxEvents);
+    int maxEvents = batchSize * Math.max(1, EVENTS_AT_ONCE / batchSize);
+    long minWeight = Math.max(1, MAX_WAITING_BYTES / maxEvents);
     return grouped(
         groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),
         minWeight * maxEvents,
@@ -111,7 +111,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   private static Source<List<Delivery>, NotUsed> events(
       Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
     List<Delivery> parts = new ArrayList<>();
-    return given(read, from)
+    return readableParts(read, from)
         .recoverWithRetries(
             -1, // without a limit
             new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
@@ -121,7 +121,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
                     failure -> {
                       FeedOffset after = failure.offset().orElseThrow();
                       return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
-                          .concatLazy(Source.lazySource(() -> given(read, after)));
+                          .concatLazy(Source.lazySource(() -> readableParts(read, after)));
                     })
                 .build())
         .via(
@@ -137,7 +137,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
                 }));
   }
 
-  private static Source<Delivery, NotUsed> given(
+  private static Source<Delivery, NotUsed> readableParts(
       Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
     return read.apply(from).map(Delivery.Given::new);
   }
@@ -147,7 +147,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
     return failureAsElement(source).map(Try::get);
   }
 
-  /** Collects the elements that arrive until the next group is requested. A failure comes last. */
+  /** Collects elements until the next group is requested. A failure fills a group of its own. */
   static <T> Source<List<T>, NotUsed> grouped(
       Source<T, NotUsed> source, long maxWeight, ToLongFunction<T> weight) {
     return failureAsElement(source)
