@@ -72,14 +72,8 @@ public final class FeedFilter {
    * entities of type {@code order}.
    */
   public FeedFilter category(String... anyOf) {
-    return new FeedFilter(
-        entityType,
-        narrowed("category", categories, anyOf),
-        eventTypes,
-        tags,
-        minSlice,
-        maxSlice,
-        excepted);
+    Set<String> wanted = narrowed("category", categories, anyOf);
+    return new FeedFilter(entityType, wanted, eventTypes, tags, minSlice, maxSlice, excepted);
   }
 
   /**
@@ -107,14 +101,8 @@ public final class FeedFilter {
    * of their serializer.
    */
   public FeedFilter eventType(String... anyOf) {
-    return new FeedFilter(
-        entityType,
-        categories,
-        narrowed("event type", eventTypes, anyOf),
-        tags,
-        minSlice,
-        maxSlice,
-        excepted);
+    Set<String> wanted = narrowed("event type", eventTypes, anyOf);
+    return new FeedFilter(entityType, categories, wanted, tags, minSlice, maxSlice, excepted);
   }
 
   /**
@@ -159,14 +147,8 @@ public final class FeedFilter {
 
   /** Selects events that have a tag. */
   public FeedFilter tag(String... anyOf) {
-    return new FeedFilter(
-        entityType,
-        categories,
-        eventTypes,
-        narrowed("tag", tags, anyOf),
-        minSlice,
-        maxSlice,
-        excepted);
+    Set<String> wanted = narrowed("tag", tags, anyOf);
+    return new FeedFilter(entityType, categories, eventTypes, wanted, minSlice, maxSlice, excepted);
   }
 
   /**

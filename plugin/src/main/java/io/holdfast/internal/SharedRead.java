@@ -17,10 +17,10 @@ public final class SharedRead<T> {
   public SharedRead(Supplier<CompletionStage<T>> read) {
     this.rounds =
         new GroupCommit<>(
-            1,
-            Integer.MAX_VALUE,
+            /* maxOverlapping= */ 1,
+            /* maxEntries= */ Integer.MAX_VALUE,
             callers ->
-                completedStage(read)
+                completedStage(read) // Turns a throw of the supplier into a failed stage.
                     .thenCompose(Supplier::get)
                     .thenAccept(value -> callers.forEach(caller -> caller.complete(value))));
   }

@@ -12,6 +12,7 @@ import javax.sql.DataSource;
 final class H2Dialect extends Dialect {
   /**
    * Yields an {@code ALTER} for each key column that ignores case, and each too short text column.
+   * The joined rows {@code ledger} have each table's {@code name} and {@code text_column}.
    */
   private static final String UNFIT_COLUMNS =
       """
@@ -28,7 +29,10 @@ final class H2Dialect extends Dialect {
 
   private static final String SET_TIMEOUT = "SET LOCK_TIMEOUT ?";
 
-  private volatile String session = "";
+  /** Lets another connection cancel this one's statement. */
+  private volatile String sessionId = "";
+
+  /** The session's lock timeout before the transaction; empty until it is read. */
   private volatile String formerTimeout = "";
 
   /** Guarded by this object, so that no limit is set after an abort has reset it. */
@@ -41,15 +45,15 @@ final class H2Dialect extends Dialect {
 
   @Override
   void begin(String name, WaitLimits limits) throws SQLException {
-    session = run(connection(), "SELECT SESSION_ID()").get(0);
+    sessionId = run(connection(), "SELECT SESSION_ID()").get(0);
     formerTimeout = run(connection(), "SELECT LOCK_TIMEOUT()").get(0);
     limitLockWaits(WaitLimits.millis(limits.lock()));
-    findSchema(SCHEMA, "\"");
+    findSchema(SCHEMA, /* quote= */ "\"");
   }
 
   @Override
   void waitForNoLock() throws SQLException {
-    limitLockWaits(1);
+    limitLockWaits(/* millis= */ 1);
   }
 
   private void limitLockWaits(int millis) throws SQLException {
@@ -80,8 +84,8 @@ final class H2Dialect extends Dialect {
   }
 
   /**
-   * Its driver ignores {@link Connection#abort}. Closing the connection then rolls back, and its
-   * pool lends it again.
+   * H2's driver ignores {@link Connection#abort}, so another connection cancels the statement.
+   * Closing {@code own} then rolls back. Its pool lends it again, so its timeout must be reset.
    */
   @Override
   void abort(Connection own, DataSource others) throws SQLException {
@@ -89,7 +93,7 @@ final class H2Dialect extends Dialect {
       isAborted = true;
     }
     try (Connection other = others.getConnection()) {
-      run(other, "SELECT CANCEL_SESSION(?)", session);
+      run(other, "SELECT CANCEL_SESSION(?)", sessionId);
     } finally {
       resetTimeout(own);
     }

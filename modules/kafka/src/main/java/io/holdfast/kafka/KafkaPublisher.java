@@ -109,7 +109,7 @@ public final class KafkaPublisher {
             topic,
             new Records(topic, serializer, encrypted),
             new Producers(system, settings),
-            policy.maxParked() > 0);
+            /* mayPark= */ policy.maxParked() > 0);
     return subscription.onFailure(policy).startInBatches(system, store, MAX_BATCH, sender);
   }
 }

@@ -28,25 +28,25 @@ record Command<S>(
     EventMetadata metadata,
     Reply<S, ?> reply) {
 
-  /** The caller's stage, and how to complete it. Without {@code refused}, a refusal fails it. */
+  /** The caller's stage, and makers of its result. Without {@code refused}, a refusal fails it. */
   record Reply<S, R>(
       CompletableFuture<R> stage,
       BiFunction<S, Map<String, AppendBatchResult>, R> accepted,
       @Nullable Function<CommandRefusedException, R> refused) {
 
-    static <S, D> Reply<S, D> throwing(BiFunction<S, Map<String, AppendBatchResult>, D> decided) {
-      return new Reply<>(new CompletableFuture<>(), decided, null);
+    static <S, D> Reply<S, D> throwing(BiFunction<S, Map<String, AppendBatchResult>, D> accepted) {
+      return new Reply<>(new CompletableFuture<>(), accepted, null);
     }
 
     static <S, D> Reply<S, CommandResult<D>> asValue(
-        BiFunction<S, Map<String, AppendBatchResult>, D> decided) {
+        BiFunction<S, Map<String, AppendBatchResult>, D> accepted) {
       return new Reply<>(
           new CompletableFuture<>(),
-          decided.andThen(CommandResult.Accepted::new),
+          accepted.andThen(CommandResult.Accepted::new),
           CommandResult.Refused::new);
     }
 
-    /** Makes the result now, because the next group may change the state, and replies later. */
+    /** The action that replies. Its result is made now, as later commands may change the state. */
     Runnable accepting(Supplier<S> state, Map<String, AppendBatchResult> streams) {
       try {
         R result = accepted.apply(state.get(), streams);
@@ -70,7 +70,7 @@ record Command<S>(
     }
   }
 
-  /** Whether two commands of one queue may share an append. */
+  /** Whether two commands of one queue may share an append: their options and senders agree. */
   boolean fits(Command<S> other) {
     return service.decidesLike(other.service) && view.sendsLike(other.view);
   }

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An attempt that gets no definite answer leaves its term in the {@link Doubts}. Each later
  * attempt to the stream names that term, so the attempt can have no effect after a later answer. An
  * attempt is <em>overdue</em> if it is still open after its caller's timeout. Later attempts wait
- * until it is closed. They could end its term instead, but then a caller with a short timeout would
- * keep the tickets of all other nodes from ever being valid.
+ * until it is closed. If they ended its term instead, one caller with a short timeout could end
+ * each term before other nodes have used its ticket.
  *
  * <p>A ticket of any age is safe. It is dropped after some time, because a retry must look at all
- * events since the ticket's version. Thread-safe.
+ * events since the ticket's version; sooner if the stream deletes events. Thread-safe.
  */
 public final class AttemptSender {
   /** The tickets that an attempt may use. */
@@ -44,7 +44,7 @@ public final class AttemptSender {
   }
 
   private static final int MAX_STREAMS = 50_000;
-  private static final long BRIEF_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long BRIEF_TICKET_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Map<String, StreamQueue> queues = new ConcurrentHashMap<>();
   private final Doubts doubts;
@@ -83,7 +83,8 @@ public final class AttemptSender {
       synchronized (queue) {
         if (!queue.isRemoved) {
           if (queue.isUnused(now)) {
-            queue.use(wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty() ? Ticket.FIRST : null);
+            boolean mayUseFirst = wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty();
+            queue.use(mayUseFirst ? Ticket.FIRST : null);
           }
           Entry entry = new Entry(queue, earlier, wanted, writes, send);
           queue.waiting.put(entry.number, entry);
@@ -94,7 +95,7 @@ public final class AttemptSender {
     }
   }
 
-  /** Whether an attempt may still take effect that nobody waits for. An answered one ends it. */
+  /** Whether an abandoned attempt may still take effect. A later one's answer ends the doubt. */
   public boolean isInDoubt(String streamId) {
     StreamQueue queue = queues.get(streamId);
     // In this order, because an overdue attempt becomes a doubt.
@@ -113,7 +114,8 @@ public final class AttemptSender {
 
   /**
    * A ticket of several open attempts. Its version rises over the events of answered attempts, so
-   * that a retry has fewer events to search. After unknown events, later attempts get a new object.
+   * that a retry has fewer events to search. Any other events may be those of an open attempt. So
+   * after these, the open attempts keep their version, and later attempts get a new object.
    */
   private static final class SharedTicket {
     Ticket ticket;
@@ -134,10 +136,10 @@ public final class AttemptSender {
     final TreeMap<Long, Entry> waiting = new TreeMap<>();
 
     @GuardedBy("this")
-    @Nullable SharedTicket current;
+    @Nullable SharedTicket nextTicket;
 
     @GuardedBy("this")
-    long heardNanos;
+    long renewedNanos;
 
     long nextNumber;
 
@@ -153,18 +155,18 @@ public final class AttemptSender {
 
     @GuardedBy("this")
     void use(@Nullable Ticket ticket) {
-      current = ticket == null ? null : new SharedTicket(ticket);
-      heardNanos = nanoTime.getAsLong();
+      nextTicket = ticket == null ? null : new SharedTicket(ticket);
+      renewedNanos = nanoTime.getAsLong();
     }
 
     /** Notes that an answered attempt has taken the stream from one version to the other. */
     @GuardedBy("this")
     void advance(long from, long to) {
-      if (current != null && current.ticket.version() == from) {
-        current.ticket = current.ticket.at(to);
-        heardNanos = nanoTime.getAsLong();
-      } else if (current != null && current.ticket.version() < to) {
-        use(current.ticket.at(to));
+      if (nextTicket != null && nextTicket.ticket.version() == from) {
+        nextTicket.ticket = nextTicket.ticket.at(to);
+        renewedNanos = nanoTime.getAsLong();
+      } else if (nextTicket != null && nextTicket.ticket.version() < to) {
+        use(nextTicket.ticket.at(to));
       }
     }
 
@@ -188,9 +190,9 @@ public final class AttemptSender {
 
     @GuardedBy("this")
     boolean isUnused(long now) {
-      return sent.isEmpty()
-          && (current == null
-              || now - heardNanos > (current.ticket.isBrief() ? BRIEF_NANOS : ticketNanos));
+      long maxAgeNanos =
+          nextTicket != null && nextTicket.ticket.isBrief() ? BRIEF_TICKET_NANOS : ticketNanos;
+      return sent.isEmpty() && (nextTicket == null || now - renewedNanos > maxAgeNanos);
     }
 
     synchronized void removeIfUnused(long now) {
@@ -211,7 +213,7 @@ public final class AttemptSender {
 
     /** {@code null} while no stream may decide the attempt. */
     @GuardedBy("queue")
-    private @Nullable SharedTicket shared;
+    private @Nullable SharedTicket ownTicket;
 
     /** The terms of other attempts that its last message has named. */
     @GuardedBy("queue")
@@ -245,13 +247,13 @@ public final class AttemptSender {
         wasSent = true;
         if (needsFreshTicket) {
           needsFreshTicket = false;
-          queue.current = null; // The attempts behind it must not overtake it.
+          queue.nextTicket = null; // The attempts behind it must not overtake it.
         }
-        shared = queue.current;
-        long term = shared == null ? Ticket.NO_TERM : shared.ticket.term();
+        ownTicket = queue.nextTicket;
+        long term = ownTicket == null ? Ticket.NO_TERM : ownTicket.ticket.term();
         namedDoubt = doubts.of(queue.streamId);
         Unanswered toEnd = namedDoubt == null ? earlier : earlier.ending(namedDoubt.terms());
-        send.accept(this, new Stamp(term, toEnd, this::take));
+        send.accept(this, new Stamp(term, toEnd, this::takeLocalTicket));
       }
     }
 
@@ -278,14 +280,14 @@ public final class AttemptSender {
       }
     }
 
-    /** Takes a ticket from a stream of this node, which needs none in advance. */
-    private boolean take(Ticket ticket) {
+    /** A stream on this node calls this instead of returning the attempt. False if it is closed. */
+    private boolean takeLocalTicket(Ticket ticket) {
       synchronized (queue) {
         if (!queue.sent.containsKey(number)) {
           return false;
         }
-        shared = new SharedTicket(ticket);
-        queue.current = null;
+        ownTicket = new SharedTicket(ticket);
+        queue.nextTicket = null;
         return true;
       }
     }
@@ -294,7 +296,7 @@ public final class AttemptSender {
     public void returned(Ticket ticket) {
       synchronized (queue) {
         if (queue.sent.remove(number) != null) {
-          shared = null;
+          ownTicket = null;
           queue.waiting.put(number, this);
           queue.use(ticket);
           queue.sendWaiting();
@@ -303,7 +305,7 @@ public final class AttemptSender {
     }
 
     /**
-     * Ends the attempt: it gets no other ticket any more.
+     * Ends the attempt, so it gets no further ticket. Its reply updates the doubts and the ticket.
      *
      * @param reply {@code null} if there is none
      * @param events the number of its events
@@ -311,7 +313,7 @@ public final class AttemptSender {
      */
     public Optional<Ticket> close(@Nullable StreamReply reply, int events) {
       synchronized (queue) {
-        Optional<Ticket> ticket = shared == null ? Optional.empty() : Optional.of(shared.ticket);
+        Optional<Ticket> ticket = Optional.ofNullable(ownTicket).map(shared -> shared.ticket);
         queue.sent.remove(number);
         queue.waiting.remove(number);
         if (namedDoubt != null && isConfirmed(reply)) {
@@ -329,7 +331,7 @@ public final class AttemptSender {
         } else if (reply instanceof StreamReply.Conflict conflict) {
           queue.advance(conflict.actualVersion(), conflict.actualVersion());
         } else if (reply == null) {
-          queue.current = null;
+          queue.nextTicket = null;
         }
         queue.sendWaiting();
         queue.removeIfUnused(nanoTime.getAsLong());

@@ -32,26 +32,26 @@ public final class EventSearch {
   private final EventQuery query;
   private final long above;
   private final long to;
-  private final long version;
+  private final long streamVersion;
   private final int maxNames;
 
   /** The names that were noted, with their last versions; the highest version comes first. */
   private final Map<Name, Long> names = new LinkedHashMap<>();
 
-  /** The names of all events between this version and the beginning of the search were noted. */
-  private long namesAbove;
+  /** The names of all events above this version, up to {@link #to}, were noted. */
+  private long notedAbove;
 
   private boolean isFull;
   private @Nullable Entry found;
 
-  /** No event between {@code to} and the stream's {@code version} matches. */
-  EventSearch(EventQuery query, long above, long to, long version, int maxNames) {
+  /** The index has ruled out the events above {@code to}, so the result covers them, too. */
+  EventSearch(EventQuery query, long above, long to, long streamVersion, int maxNames) {
     this.query = query;
     this.above = above;
     this.to = to;
-    this.version = version;
+    this.streamVersion = streamVersion;
     this.maxNames = maxNames;
-    this.namesAbove = to;
+    this.notedAbove = to;
   }
 
   /** Searches events in memory. */
@@ -73,16 +73,16 @@ public final class EventSearch {
   }
 
   private void note(long eventVersion, String type, Set<String> tags) {
-    isFull |= names.size() + tags.size() >= maxNames;
+    isFull |= names.size() + tags.size() >= maxNames; // The type needs room, too.
     if (!isFull) {
       Name.forEach(type, tags, name -> names.putIfAbsent(name, eventVersion));
-      namesAbove = eventVersion - 1;
+      notedAbove = eventVersion - 1;
     }
   }
 
   /** The result, after the whole range or an event that matches. */
   public Result result() {
-    return new Result(version, found);
+    return new Result(streamVersion, found);
   }
 
   Map<Name, Long> names() {
@@ -91,7 +91,8 @@ public final class EventSearch {
 
   /** Names that were not noted do not occur between this version and {@link #to}. */
   long namesAbove() {
-    return isFull || found != null ? namesAbove : above;
+    boolean hasStoppedEarly = isFull || found != null;
+    return hasStoppedEarly ? notedAbove : above;
   }
 
   long above() {

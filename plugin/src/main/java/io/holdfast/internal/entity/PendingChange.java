@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** A change of the whole stream that waits for its turn. */
 record PendingChange(StreamCommand.Change command, @Nullable Stamp stamp)
     implements PendingCommands.Pending {
-  /** A change leaves no id, so its retry judges by the ticket whether its version was ever met. */
+  /**
+   * Whether the actor must confirm its ownership first, so that the ticket has the true version. A
+   * change stores no id, so only that version tells its retry whether it may have taken effect.
+   */
   boolean needsConfirmedTicket() {
     return stamp != null && command.expectedVersion() instanceof ExpectedVersion.Exactly;
   }

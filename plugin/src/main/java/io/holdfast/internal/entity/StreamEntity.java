@@ -64,18 +64,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A part of an append to several streams is a write that ends when its transaction is decided.
  * Until then, appends, changes and linearizable queries wait, and the actor does not stop. An
- * aborted part leaves the stream in doubt, and the loser of a race may never come back. So the
- * actor looks at the stream at once, which claims it unless another node has. Otherwise these
- * claims would pile up for the node's stop.
+ * aborted part leaves the stream in doubt, and no further command may come to end that. So the
+ * actor looks at the stream at once, which claims it unless another node has. Otherwise the node
+ * would have to make all these claims when it stops.
  *
  * <p>Another node may take the stream over without this actor noticing. A linearizable query or a
  * conflict is therefore answered only after a request has succeeded that began after it arrived.
  * This is a write, a recovery or, if neither is needed, a check that this node still owns the
  * stream. Queries with the consistency {@code OWNER} are answered immediately.
  *
- * <p>Queries alone do not take a stream from another writer: the journal reads its state for them.
- * The first command claims it. {@link StreamPhase} has the actor's states, and {@link #next}
- * decides what follows an idle one.
+ * <p>Queries alone do not take a stream from another writer: the journal <em>looks</em>, that is,
+ * reads its state for them. The first command claims it. {@link StreamPhase} has the actor's
+ * states, and {@link #next} decides what follows an idle one.
  *
  * <p>After a failed request the version is unknown, and only the journal knows it. The next command
  * starts a recovery, and waiting commands wait for it. If the recovery fails, the waiting commands
@@ -109,12 +109,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private static final Duration CUT_OFF_POLL = Duration.ofMillis(100);
 
   /** This node may be in contact with the cluster again. */
-  private enum LookAgain implements NoSerializationVerificationNeeded {
+  private enum CheckContact implements NoSerializationVerificationNeeded {
     INSTANCE
   }
 
   /** The stream's previous actor on this node has stopped. */
-  private enum Alone {
+  private enum PreviousStopped {
     INSTANCE
   }
 
@@ -173,12 +173,13 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.stream = StreamState.empty(settings);
     this.acknowledged = stream.info();
     if (shard == null) {
-      expectRetries();
+      keepEventsForRetries();
     }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
     if (previous != null) {
+      // Both share the node's writer, so the fence cannot keep them apart. This one waits.
       phase = new Following();
-      context.watchWith(previous, Alone.INSTANCE);
+      context.watchWith(previous, PreviousStopped.INSTANCE);
       previous.tell(StreamCommand.Stop.INSTANCE);
     }
   }
@@ -211,7 +212,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private Behavior<Object> onMessage(Object message) {
     if (message instanceof Attempt attempt) {
       if (!attempt.stamp().earlier().isEmpty()) {
-        expectRetries();
+        keepEventsForRetries();
       }
       return onWrite(attempt.command(), attempt.stamp());
     } else if (message instanceof OwnerAnswer answer) {
@@ -240,9 +241,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return onSearched(searched);
     } else if (message instanceof StreamCommand.Stop) {
       return onStop();
-    } else if (message instanceof Alone) {
+    } else if (message instanceof PreviousStopped) {
       return enter(new Unloaded(/* isTaken= */ false));
-    } else if (message instanceof LookAgain) {
+    } else if (message instanceof CheckContact) {
       return enter(new Unloaded(/* isTaken= */ true));
     }
     return message instanceof RequestTimer.Fired ? onTimer() : onWrite(message, null);
@@ -274,7 +275,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return lock;
   }
 
-  private void expectRetries() {
+  private void keepEventsForRetries() {
     retention.postpone(environment.settings().appendTryTimeout());
   }
 
@@ -338,6 +339,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return !pending.isEmpty() || !questions.isEmpty();
   }
 
+  /** Waiting commands and the pages of a long search for expired events take turns. */
   private boolean isRetentionDue() {
     return !stopping
         && retention.isDue(acknowledged, environment.clock().instant())
@@ -348,14 +350,16 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private StreamPhase next() {
     if (phase instanceof Owning owning) {
       return serve(owning.hasLookedAhead());
-    } else if (!phase.isTaken() || !environment.local().isCutOff()) {
+    }
+    boolean isOnOtherSide = phase.isTaken() && environment.local().isCutOff();
+    if (!isOnOtherSide) {
       return pending.isEmpty() ? look() : claim();
     } else if (environment.local().staysCutOff()) {
       // The stream is not taken back, because the other side would lose it again.
       refuseWaiting(CUT_OFF);
       return phase;
     }
-    getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), LookAgain.INSTANCE);
+    getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), CheckContact.INSTANCE);
     return new CutOff();
   }
 
@@ -386,7 +390,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   /** Confirms the ownership before the next command is decided, by sending an empty group. */
   private Writing lookAhead() {
-    return new Writing(send(group(append -> false)).request(), /* looksAhead= */ true);
+    return new Writing(send(takeGroup(append -> false)).request(), /* looksAhead= */ true);
   }
 
   private Admission.Verdict admit(PendingCommands.Pending command) {
@@ -394,26 +398,26 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return stamp == null ? Admission.Verdict.DECIDE : admission.admit(stamp, acknowledged);
   }
 
-  private void begin() {
+  private void beginRequest() {
     assert !(phase instanceof Busy)
         : TRUE_ANSWERS.violated("one request is in flight at a time", streamId);
-    questions.ask();
+    questions.ask(); // Its success will answer the queries that wait now.
     timer.start();
   }
 
   private Looking look() {
-    begin();
+    beginRequest();
     journal.look();
     return new Looking(phase.knowsStream(), phase.isTaken());
   }
 
   private Claiming claim() {
-    begin();
+    beginRequest();
     journal.recover(pending.bytes());
     return new Claiming(phase.knowsStream(), phase.isTaken());
   }
 
-  private AppendGroup group(Predicate<PendingAppend> admits) {
+  private AppendGroup takeGroup(Predicate<PendingAppend> admits) {
     return AppendGroup.take(
         pending,
         stream,
@@ -423,8 +427,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
         environment.settings());
   }
 
+  /** Sends the next group; for queries, an empty one. Or reads what the first append needs. */
   private StreamPhase append() {
-    AppendGroup group = group(append -> admit(append) == Admission.Verdict.DECIDE);
+    AppendGroup group = takeGroup(append -> admit(append) == Admission.Verdict.DECIDE);
     if (!group.isEmpty() || pending.isEmpty()) {
       return send(group);
     } else if (group.search().isPresent()) {
@@ -466,7 +471,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Writing send(InFlight request) {
     ONE_OWNER.require(phase instanceof Owning, "only an idle owner writes", streamId);
-    begin();
+    beginRequest();
     request.send(journal);
     return new Writing(request, /* looksAhead= */ false);
   }
@@ -518,7 +523,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return phase;
     }
     if (expired.more() || phase instanceof Watching) {
-      retention.searchAgain();
+      retention.searchAgain(); // For the next page, or to delete after the claim.
     }
     return phase instanceof Watching ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
@@ -554,12 +559,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
         || (request instanceof ChangeInFlight change && change.storesProperties())) {
       admission.created();
     }
-    if (request instanceof ChangeInFlight
-        && Admission.deletes(stream.info())
-        && !Admission.deletes(acknowledged)) {
+    boolean beginsToDelete =
+        request instanceof ChangeInFlight
+            && Admission.deletes(stream.info())
+            && !Admission.deletes(acknowledged);
+    if (beginsToDelete) {
       admission.beginTerm(/* isStreamBlank= */ false); // Callers need brief tickets from now on.
     }
-    pending.endContest();
+    pending.endContest(); // After the next takeover, commands get a second chance again.
     acknowledge();
     return new Owning(writing.looksAhead());
   }
@@ -576,8 +583,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
             environment.settings(), found.highestSequenceNr(), found.deletedTo(), properties);
     storedEvents.setSizes(found.sizes());
     boolean isBlank = found.highestSequenceNr() == 0 && found.properties() == null;
-    OpenTerms.Term left = environment.terms().take(streamId);
-    admission.recovered(isBlank, found.epoch(), loaded instanceof Owning ? left : null);
+    // An owner continues the term of its evicted predecessor, so that its tickets stay valid.
+    OpenTerms.Term ofPrevious = environment.terms().take(streamId);
+    admission.recovered(isBlank, found.epoch(), loaded instanceof Owning ? ofPrevious : null);
     if (isBlank && pending.isEmpty() && shard != null) {
       // Anybody can ask for any number of absent streams, so they keep no actors.
       shard.tell(new ClusterSharding.Passivate<>(getContext().getSelf()));
@@ -605,7 +613,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (phase instanceof Claiming) {
       // Cassandra may refuse only writes, so the queries get a look of their own.
       pending.drain(command -> command.refuse(refusal));
-      if (phase.knowsStream()) {
+      if (phase.knowsStream()) { // It was watching, so retention may have begun the claim.
         retention.deletionFailed(environment.clock().instant());
       }
     } else {
@@ -623,14 +631,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
         nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
     boolean isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
     if (isTaken) {
-      pending.decideAnew(
-          request.withdraw(reply, nothingStored), nothingStored ? reply : InFlight.NOT_CONFIRMED);
+      List<PendingCommands.Pending> withoutEffect = request.withdraw(reply, nothingStored);
+      pending.decideAnew(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
     } else {
       request.fail(reply);
       pending.endContest();
     }
     if (isTaken || !nothingStored) {
-      expectRetries();
+      keepEventsForRetries();
     }
     phase = new Unloaded(isTaken);
     boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();

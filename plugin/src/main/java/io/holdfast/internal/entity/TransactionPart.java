@@ -61,7 +61,7 @@ final class TransactionPart {
   }
 
   void fits() {
-    replyTo.tell(new StreamReply.Prepared(null));
+    replyTo.tell(new StreamReply.Prepared(null)); // A trial has no actor that awaits a decision.
   }
 
   /** Answers "prepared". The result is true for a commit, and fails if no decision comes. */

@@ -33,7 +33,10 @@ import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Implements the reads of single streams for {@link EventStore}, and decodes their events. */
+/**
+ * Implements the reads of single streams for {@link EventStore}. A read asks for the stream's
+ * version and row sizes, reads the range from storage, loads any encryption keys, and decodes.
+ */
 record DecodedStreams(
     Streams streams,
     StreamInfos infos,
@@ -85,7 +88,7 @@ record DecodedStreams(
               StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
               return codec
                   .toDecode(page.events())
-                  .thenApply(ready -> readResult(ready, types, range, page, info));
+                  .thenApply(withKeys -> readResult(withKeys, types, range, page, info));
             });
   }
 
@@ -99,18 +102,18 @@ record DecodedStreams(
   }
 
   private static ReadStreamResult readResult(
-      EventCodec ready,
+      EventCodec withKeys,
       TypeSelection types,
       StreamReader.Range range,
       StreamReader.Page page,
       StreamInfo stream) {
     List<StreamDomainEvent<?>> events = new ArrayList<>(page.events().size());
     for (VersionedEvent event : page.events()) {
-      events.addAll(types.decode(ready, stream.streamId(), event, null));
+      events.addAll(types.decode(withKeys, stream.streamId(), event, /* offset= */ null));
     }
-    long readTo =
+    long highestCovered =
         range.reverse() ? range.toVersion() : page.continueFrom().orElse(range.toVersion() + 1) - 1;
-    return new ReadStreamResult(events, page.continueFrom(), stream, readTo);
+    return new ReadStreamResult(events, page.continueFrom(), stream, highestCovered);
   }
 
   CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
@@ -118,13 +121,13 @@ record DecodedStreams(
     requireNonNull(consistency, "consistency");
     ReadStreamOptions last = ReadStreamOptions.all().reversed().limit(1).consistency(consistency);
     return checked(
-        () ->
-            readStream(streamId, last, Long.MAX_VALUE)
-                .thenApply(
-                    read ->
-                        read.events().isEmpty()
-                            ? Optional.empty()
-                            : Optional.of(read.events().get(read.events().size() - 1))));
+        () -> readStream(streamId, last, Long.MAX_VALUE).thenApply(DecodedStreams::lastPart));
+  }
+
+  /** An upcaster may have dropped or split the event. Its parts are never reversed. */
+  private static Optional<StreamDomainEvent<?>> lastPart(ReadStreamResult read) {
+    List<StreamDomainEvent<?>> parts = read.events();
+    return parts.isEmpty() ? Optional.empty() : Optional.of(parts.get(parts.size() - 1));
   }
 
   Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options) {
@@ -146,7 +149,7 @@ record DecodedStreams(
     if (!types.isWider()) {
       return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
     }
-    // Events that turn out not to match do not count for the limit.
+    // Storage also returns types that may be upcast to wanted ones. Only matches count for a limit.
     Function<Ready<VersionedEvent>, List<Ready<VersionedEvent>>> included =
         event -> types.includes(event.codec(), streamId, event.item()) ? List.of(event) : List.of();
     return decoded(
@@ -164,16 +167,14 @@ record DecodedStreams(
   private static Source<StreamDomainEvent<?>, NotUsed> decoded(
       String streamId, TypeSelection types, Source<Ready<VersionedEvent>, NotUsed> events) {
     return DecodedSources.decode(
-            events, (ready, event) -> types.decode(ready, streamId, event, null))
+            events,
+            (withKeys, event) -> types.decode(withKeys, streamId, event, /* offset= */ null))
         .mapError(Throwable.class, failure -> readFailure(streamId, failure));
   }
 
   private void checkRead(String streamId, ReadStreamOptions options) {
     reject(streamId, settings.limits().checkStreamId(streamId));
-    OptionalLong limit =
-        options.limit().isPresent()
-            ? OptionalLong.of(options.limit().getAsInt())
-            : OptionalLong.empty();
+    OptionalLong limit = options.limit().stream().asLongStream().findFirst();
     reject(streamId, settings.limits().checkRange(options.fromVersion(), limit));
   }
 

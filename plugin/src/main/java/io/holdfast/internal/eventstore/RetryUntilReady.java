@@ -30,25 +30,24 @@ final class RetryUntilReady {
    */
   static CompletionStage<Void> ask(
       Streams streams, Clocks clocks, Duration timeout, String timeoutPath) {
-    AtomicReference<Throwable> reason =
+    AtomicReference<Throwable> lastFailure =
         new AtomicReference<>(
             notReady("Cassandra and the cluster have not answered within " + timeoutPath, null));
+    Retrying.Rule whileWaitingHelps =
+        (failures, failure) -> {
+          lastFailure.set(failure);
+          FailureKind kind = FailureKind.of(failure);
+          return !kind.isFinal() && kind != FailureKind.SETUP && !streams.hasEnded();
+        };
     CompletableFuture<Void> ready =
-        new Retrying(clocks, PAUSES)
-            .run(
-                streams::ready,
-                (failures, failure) -> {
-                  reason.set(failure);
-                  FailureKind kind = FailureKind.of(failure);
-                  return !kind.isFinal() && kind != FailureKind.SETUP && !streams.hasEnded();
-                });
+        new Retrying(clocks, PAUSES).run(streams::ready, whileWaitingHelps);
     clocks.onTimeout(
         ready,
         timeout,
         () -> {
-          // An earlier failure is out of date while the start makes progress.
+          // The first completion wins: while the start makes progress, the last failure is stale.
           streams.unfinishedStart().ifPresent(ready::completeExceptionally);
-          ready.completeExceptionally(reason.get());
+          ready.completeExceptionally(lastFailure.get());
         });
     return Stages.translated(ready, RetryUntilReady::notReady);
   }

@@ -27,7 +27,11 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Saves and reads snapshots of streams. Their states are serialized like payloads. Thread-safe. */
+/**
+ * Saves and reads snapshots of streams. Their states are serialized like payloads. Earlier builds
+ * could lose a field, so a state whose JSON lacks one is ignored, unless {@link SnapshotFields} has
+ * marked it as checked. Invalid input fails the stage. Thread-safe.
+ */
 record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
@@ -58,22 +62,20 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
         snapshot,
         () -> {
           Object state = snapshot.state();
-          String type =
-              codec
-                  .serializer()
-                  .typeOf(state)
-                  .orElseThrow(
-                      () ->
-                          new IllegalArgumentException(
-                              "%s is not registered with the serializer; register the class"
-                                  .formatted(state.getClass().getName())));
-          return serializerFor(snapshot, new TypedPayload(type, state))
+          String type = codec.serializer().typeOf(state).orElseThrow(() -> notRegistered(state));
+          return serializerWithKey(snapshot, new TypedPayload(type, state))
               .thenApply(
-                  serializer -> orRejected(snapshot, () -> serialize(snapshot, type, serializer)));
+                  serializer -> orRejected(snapshot, () -> toStored(snapshot, type, serializer)));
         });
   }
 
-  private CompletionStage<EventSerializer> serializerFor(
+  private static IllegalArgumentException notRegistered(Object state) {
+    return new IllegalArgumentException(
+        "%s is not registered with the serializer; register the class"
+            .formatted(state.getClass().getName()));
+  }
+
+  private CompletionStage<EventSerializer> serializerWithKey(
       StreamSnapshot<?> snapshot, TypedPayload state) {
     SubjectEncryption encryption = codec.encryption();
     if (encryption != null) {
@@ -86,7 +88,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
     return completedFuture(codec.serializer());
   }
 
-  private static SerializedSnapshot serialize(
+  private static SerializedSnapshot toStored(
       StreamSnapshot<?> snapshot, String type, EventSerializer serializer) {
     return new SerializedSnapshot(
         new SerializedSnapshot.Key(
@@ -99,7 +101,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
         SnapshotFields.marked(serializer, type, serializer.serialize(type, snapshot.state())));
   }
 
-  /** The result of a call to the serializer, which must not lose any field of the state. */
+  /** Calls the serializer, and tells it to fail rather than lose a field. A failure rejects. */
   private static <T> T orRejected(StreamSnapshot<?> snapshot, Callable<T> call) {
     try {
       return ErrorsAsExceptions.call(() -> StrictWrites.during(call));
@@ -126,7 +128,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
           return streams
               .readSnapshot(key)
               .thenCompose(
-                  found -> found.map(this::deserialize).orElse(completedFuture(Optional.empty())))
+                  found -> found.map(this::readWithKey).orElse(completedFuture(Optional.empty())))
               .exceptionally(
                   failure -> {
                     throw readFailure(streamId, failure);
@@ -134,7 +136,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
         });
   }
 
-  private CompletionStage<Optional<StreamSnapshot<?>>> deserialize(SerializedSnapshot data) {
+  private CompletionStage<Optional<StreamSnapshot<?>>> readWithKey(SerializedSnapshot data) {
     SubjectEncryption encryption = codec.encryption();
     return encryption == null
         ? completedFuture(deserialize(data, codec.serializer()))

@@ -133,7 +133,7 @@ public final class Handoffs {
     if (hosts.size() < 2 || !hosts.contains(Cluster.get(system).selfMember())) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    Member oldest = Collections.min(hosts, Member.ageOrdering());
+    Member oldest = Collections.min(hosts, Member.ageOrdering()); // It runs the coordinator.
     String path = oldest.address() + "/system/" + failover.settings.readinessName();
     Duration timeout = system.settings().config().getDuration(STEP_TIMEOUT);
     CompletionStage<Object> step = Patterns.ask(system.actorSelection(path), ownRegion, timeout);
@@ -180,12 +180,16 @@ public final class Handoffs {
           .build();
     }
 
-    /**
-     * Tells the region early that exiting members are gone, and checks the open requests. A node
-     * that shuts down does not report the end of its actors. So the region would otherwise go on
-     * asking the former coordinator for seconds, until that node is removed.
-     */
     private void onTick() {
+      announceExitingMembers();
+      failover.requests().forEach(this::probeOrGiveUp);
+    }
+
+    /**
+     * Tells the region early that they are gone. A node that shuts down does not report the end of
+     * its actors, so the region would ask the former coordinator for seconds, until its removal.
+     */
+    private void announceExitingMembers() {
       Cluster cluster = Cluster.get(system);
       for (Member member : cluster.state().getMembers()) {
         if (!hasEnded(ownRegion)
@@ -195,10 +199,9 @@ public final class Handoffs {
           ownRegion.tell(new MemberRemoved(removed, member.status()), getSelf());
         }
       }
-      failover.requests().forEach(this::check);
     }
 
-    private void check(Request request) {
+    private void probeOrGiveUp(Request request) {
       ShardStay.Sent sent = request.sent;
       if (sent == null) {
         return;
@@ -225,6 +228,7 @@ public final class Handoffs {
       }
     }
 
+    /** Ends the stay that sent the probe, unless the node of its first answer has answered. */
     private void onFurtherAnswer(ActorIdentity answer) {
       String stayId = (String) answer.correlationId();
       String shard = stayId.substring(0, stayId.indexOf(' '));

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param properties the data that the stream's actor keeps with the stream; {@code null} for
  *     nothing
  * @param epoch of the stream's owner; 0 while it has none
+ * @param sizes limits the size of its rows, so that reads can reserve less memory
  */
 public record RecoveredStream(
     long highestSequenceNr,

@@ -33,10 +33,10 @@ import java.util.stream.Collectors;
  * <p>Thread-safe.
  */
 final class Sealing {
-  /** Keeps a seal at 80 kB. An outage may leave each write in flight in doubt. */
+  /** Keeps a seal's hashes of ids at 80 kB. An outage may leave each write in flight in doubt. */
   private static final int MAX_DOUBTS = 10_000;
 
-  /** Claimers copy the dependencies into their log rows. */
+  /** Places in other logs that readers must reach first. Claimers copy them into log rows. */
   private static final int MAX_DEPENDENCIES = 100;
 
   private final FenceStorage<?> storage;
@@ -69,13 +69,14 @@ final class Sealing {
   CompletionStage<Void> run() {
     if (begun.compareAndSet(false, true)) {
       cache
-          .awaitDoubts()
+          .awaitDoubts() // Step 2
           .thenCompose(this::store)
           .whenComplete((stored, failure) -> over.complete(null));
     }
     return over;
   }
 
+  /** Steps 3 ({@code confirm}) and 4. The log gives no seal unless all its rows are stored. */
   private CompletionStage<Void> store(List<String> doubts) {
     if (!cache.hasOwnedAny() || doubts.size() > MAX_DOUBTS) {
       return completedFuture(null);

@@ -24,15 +24,15 @@ import org.apache.pekko.persistence.PersistentRepr;
  */
 public record EventReplay(EventMapper mapper, Measurements measurements, Executor executor) {
   /**
-   * Passes at most {@code max} events to the consumer, in order.
+   * Passes events to the consumer, in order. The pages must have at most {@code max} rows.
    *
-   * @param running waits for the actor after each page
+   * @param pace waits for the actor after each page
    * @return fails with the exception of the first event that cannot be deserialized, after the
    *     events before it
    */
   public CompletionStage<Void> run(
-      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay running) {
-    return nextPage(new Run(pages, consumer, running), max)
+      ReadAhead<EventRow> pages, long max, Consumer<PersistentRepr> consumer, Replay pace) {
+    return nextPage(new Run(pages, consumer, pace), max)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -41,7 +41,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
             });
   }
 
-  private record Run(ReadAhead<EventRow> pages, Consumer<PersistentRepr> consumer, Replay actor) {}
+  private record Run(ReadAhead<EventRow> pages, Consumer<PersistentRepr> consumer, Replay pace) {}
 
   private CompletionStage<Void> nextPage(Run run, long remaining) {
     return run.pages().next().thenComposeAsync(page -> deserialize(run, page, remaining), executor);
@@ -70,10 +70,10 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
       long remaining) {
     int readable = readable(events);
     CompletionStage<Void> taken =
-        run.actor().send(() -> pass(rows, events.subList(0, readable), run.consumer()));
+        run.pace().send(() -> pass(rows, events.subList(0, readable), run.consumer()));
     if (readable < events.size()) {
       CompletableFuture<PersistentRepr> failed = events.get(readable);
-      return taken.thenCompose(done -> failed.<Void>thenApply(never -> null));
+      return taken.thenCompose(done -> failed.<Void>thenApply(never -> null)); // Rethrows.
     }
     if (run.pages().hasNext()) {
       return taken.thenCompose(done -> nextPage(run, remaining - rows.size()));
@@ -91,7 +91,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
     return readable;
   }
 
-  /** Passes events to the consumer, which runs the actor's event adapter. */
+  /** The consumer runs the actor's event adapter. If it throws, the failure names the event. */
   private static void pass(
       List<EventRow> rows,
       List<CompletableFuture<PersistentRepr>> events,

@@ -8,13 +8,16 @@ import io.holdfast.internal.fence.RecoveredStream;
 import java.util.List;
 import java.util.Map;
 
-/** The streams in which this node has lately made or recovered kept deletions. Thread-safe. */
+/**
+ * The streams in which this node has lately made or recovered deletions whose events are kept for
+ * the feed. {@link DeletionExpiry} finds them here without a scan. Thread-safe.
+ */
 public final class OwnDeletions {
   @GuardedBy("this")
-  private final Map<String, Long> firstMillis;
+  private final Map<String, Long> oldestDeletionMillis;
 
   OwnDeletions(int maxStreams) {
-    this.firstMillis = new RecentEntries<>(maxStreams);
+    this.oldestDeletionMillis = new RecentEntries<>(maxStreams);
   }
 
   /** Remembers the stream if it has kept deletions, and returns it. */
@@ -26,17 +29,17 @@ public final class OwnDeletions {
   }
 
   synchronized void add(String persistenceId, long millis) {
-    firstMillis.merge(persistenceId, millis, Math::min);
+    oldestDeletionMillis.merge(persistenceId, millis, Math::min);
   }
 
   /** Removes and returns the streams with a deletion that was made by this time. */
   synchronized List<String> take(long millis) {
     List<String> due =
-        firstMillis.entrySet().stream()
+        oldestDeletionMillis.entrySet().stream()
             .filter(one -> one.getValue() <= millis)
             .map(Map.Entry::getKey)
             .toList();
-    due.forEach(firstMillis::remove);
+    due.forEach(oldestDeletionMillis::remove);
     return due;
   }
 }

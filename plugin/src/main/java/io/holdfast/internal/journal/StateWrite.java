@@ -13,7 +13,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
  * Asks the journal to log a write of a durable state, and then to make it. For the same actor
  * system only, because it is not serializable.
  *
- * @param result gets the result of {@code write}
+ * @param result gets the result of {@code write}: empty if stored, else the conflicting revision
  */
 public record StateWrite(
     LogEntry entry,
@@ -24,13 +24,6 @@ public record StateWrite(
   public void run(CurrentWriter writer) {
     writer
         .use(current -> current.writeState(entry, write))
-        .whenComplete(
-            (latest, failure) -> {
-              if (failure == null) {
-                result.complete(latest);
-              } else {
-                result.completeExceptionally(Stages.unwrap(failure));
-              }
-            });
+        .whenComplete((conflict, failure) -> Stages.complete(result, conflict, failure));
   }
 }

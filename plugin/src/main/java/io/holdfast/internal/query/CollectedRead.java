@@ -43,12 +43,12 @@ record CollectedRead(
               if (!pages.hasNext()) {
                 return CompletableFuture.supplyAsync(() -> builders.get().build(), executor);
               }
-              PageCursor.Request<EventRow> first = pages.next();
+              PageCursor.Request<EventRow> unsent = pages.next();
               return budget.with(
                   Use.byNode(),
-                  first.operation(),
-                  first.need(),
-                  room -> readOn(pages, builders.get(), room, 0));
+                  unsent.operation(),
+                  unsent.need(),
+                  room -> readOn(pages, builders.get(), room, /* heldBefore= */ 0));
             });
   }
 
@@ -58,9 +58,11 @@ record CollectedRead(
         .read(room.bytes() - heldBefore)
         .thenComposeAsync(
             page -> {
+              // Adds rows until the result is full.
               boolean wantsMore = page.rows().stream().allMatch(row -> result.add(events.of(row)));
               if (!wantsMore || !pages.hasNext()) {
-                return completedFuture(result.build(pages.goneTo()));
+                long deletedTo = pages.goneTo();
+                return completedFuture(result.build(deletedTo));
               }
               long held = heldBefore + page.heldBytes();
               long rowBytes = pages.size().rowBytes();
@@ -68,11 +70,11 @@ record CollectedRead(
               if (room.resize(new Need(held + rowBytes, wanted))) {
                 return readOn(pages, result, room, held);
               }
-              // Grow up to the size of a full result, but always by at least half.
+              // Release all and wait for more: up to a full result, but at least 1.5 times as much.
               long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
               return room.reserve(Need.of(rowBytes + grown))
                   .thenCompose(admitted -> open.get())
-                  .thenCompose(again -> readOn(again, builders.get(), room, 0));
+                  .thenCompose(again -> readOn(again, builders.get(), room, /* heldBefore= */ 0));
             },
             executor);
   }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * A parser that keeps the sign of -0.0, which a {@code BigDecimal} cannot have. Jackson reads a
- * number as a {@code Double} instead if the parser says that it is a NaN.
+ * number as a {@code Double} instead if the parser says that it is a NaN, as this one does.
  */
 public final class NegativeZeros extends JsonParserDelegate {
   private static final Pattern NEGATIVE_ZERO = Pattern.compile("-0(\\.0+)?([eE].*)?");
@@ -21,6 +21,7 @@ public final class NegativeZeros extends JsonParserDelegate {
   /** Whether JSON may have such a number. Other JSON is read faster without this parser. */
   public static boolean mayBeIn(byte[] json) {
     for (int i = 0; i < json.length - 2; i++) {
+      // "-0" before a point or an exponent: both 'e' and 'E' are above '9'.
       if (json[i] == '-' && json[i + 1] == '0' && (json[i + 2] == '.' || json[i + 2] > '9')) {
         return true;
       }

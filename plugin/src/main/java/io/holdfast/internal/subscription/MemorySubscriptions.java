@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class MemorySubscriptions implements SubscriptionStore {
+  private static final int NEVER_RESCALED = 0;
+
   private record InstanceKey(String name, int instance) {}
 
   private record ParkedKey(String streamId, long version, UUID generation) {
@@ -83,17 +85,24 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
-    return find(from).thenApply(beginning -> addIfAbsent(name, instances, beginning));
+    return resolve(from).thenApply(beginning -> addIfAbsent(name, instances, beginning));
   }
 
   private synchronized Subscription addIfAbsent(String name, int instances, FeedOffset beginning) {
     subscriptions.computeIfAbsent(
-        name,
-        added -> new Subscription(instances, SubscriptionStore.newOwner(), beginning, false, 0, 0));
-    return get(name);
+        name, added -> newGeneration(instances, beginning, /* paused= */ false, NEVER_RESCALED));
+    return requireInService(name);
   }
 
-  private CompletionStage<FeedOffset> find(FeedOffset from) {
+  private static Subscription newGeneration(
+      int instances, FeedOffset beginning, boolean paused, int firstInstances) {
+    UUID id = SubscriptionStore.newOwner(); // Any unique id will do.
+    return new Subscription(
+        instances, id, beginning, paused, firstInstances, /* nextInstances= */ 0);
+  }
+
+  /** A wrong offset fails with a plain {@link IllegalArgumentException}, as the interface says. */
+  private CompletionStage<FeedOffset> resolve(FeedOffset from) {
     return store
         .findOffset(from)
         .exceptionallyCompose(
@@ -105,7 +114,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
                         : failure));
   }
 
-  private synchronized Subscription get(String name) {
+  private synchronized Subscription requireInService(String name) {
     return Retirement.requireInService(stored(name));
   }
 
@@ -192,10 +201,14 @@ public final class MemorySubscriptions implements SubscriptionStore {
   public synchronized CompletionStage<Boolean> setBuild(
       String name, @Nullable String before, @Nullable String next) {
     return completedFuture(
-        subscriptions.containsKey(name)
-            && Objects.equals(
-                next,
-                builds.compute(name, (key, now) -> Objects.equals(now, before) ? next : now)));
+        subscriptions.containsKey(name) && compareAndSet(builds, name, before, next));
+  }
+
+  /** Returns whether the value is {@code next} afterwards. Null stands for no value. */
+  private static <V> boolean compareAndSet(
+      Map<String, V> values, String name, @Nullable V before, @Nullable V next) {
+    V after = values.compute(name, (key, now) -> Objects.equals(now, before) ? next : now);
+    return Objects.equals(after, next);
   }
 
   @Override
@@ -206,24 +219,21 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
-    return find(to).thenAccept(beginning -> beginAgain(name, beginning));
+    return resolve(to).thenAccept(beginning -> beginAgain(name, beginning));
   }
 
   private synchronized void beginAgain(String name, FeedOffset beginning) {
-    Subscription old = get(name);
+    Subscription old = requireInService(name);
     if (old.isRescaling()) {
       throw old.stillRescaling();
     }
-    UUID generation = SubscriptionStore.newOwner();
     subscriptions.put(
-        name,
-        new Subscription(
-            old.instances(), generation, beginning, old.paused(), old.firstInstances(), 0));
+        name, newGeneration(old.instances(), beginning, old.paused(), old.firstInstances()));
   }
 
   @Override
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
-    Subscription old = stored(name).orElseGet(() -> get(name));
+    Subscription old = stored(name).orElseGet(() -> requireInService(name)); // Throws if missing.
     pauseStamps.merge(name, 1L, Long::sum);
     subscriptions.put(name, changed(old, paused, old.nextInstances()));
     return completedFuture(null);
@@ -252,15 +262,9 @@ public final class MemorySubscriptions implements SubscriptionStore {
       String name, Subscription before, FeedOffset beginning) {
     Subscription old = stored(name).orElseThrow();
     if (old.generation().equals(before.generation())) {
+      int firstInstances = old.partitions();
       subscriptions.put(
-          name,
-          new Subscription(
-              before.nextInstances(),
-              SubscriptionStore.newOwner(),
-              beginning,
-              old.paused(),
-              old.partitions(),
-              0));
+          name, newGeneration(before.nextInstances(), beginning, old.paused(), firstInstances));
     }
     return completedFuture(null);
   }
@@ -269,8 +273,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   @Override
   public synchronized CompletionStage<Boolean> lease(
       String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
-    UUID holder = leases.compute(name, (key, now) -> Objects.equals(now, before) ? next : now);
-    return completedFuture(Objects.equals(holder, next));
+    return completedFuture(compareAndSet(leases, name, before, next));
   }
 
   @Override

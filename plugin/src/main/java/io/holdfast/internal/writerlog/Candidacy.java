@@ -78,6 +78,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
                     : search(from, page, new Progress(/* failures= */ 0, /* hasRivals= */ false)));
   }
 
+  /** Reads the list until it has this writer. At its end, the writer becomes a candidate. */
   private CompletionStage<Long> search(long from, Progress progress) {
     return storage.readWriters(from).thenCompose(page -> search(from, page, progress));
   }
@@ -100,22 +101,23 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     return storage
         .readCandidates(number)
         .thenCompose(
-            found -> {
-              if (found.isEmpty()) {
+            ifFree -> {
+              if (ifFree.isEmpty()) {
                 // The number is taken. Another candidate may have entered this writer, too.
                 return search(number, progress.lost());
               }
-              List<Candidate> queue = new ArrayList<>(found.get());
+              List<Candidate> queue = new ArrayList<>(ifFree.get());
               queue.sort(Comparator.comparing(Candidate::startedAt).thenComparing(Candidate::id));
               int rank = queue.stream().map(Candidate::id).toList().indexOf(writer);
               int size = Math.min(queue.size(), MAX_TOGETHER);
               Moment since = size > seen.candidates() ? clocks.now() : seen.since();
               boolean isDue = clocks.remaining(delay(rank), since).isZero();
+              boolean isCandidate = rank >= 0;
               // A lone candidate waits only if it has met rivals, who may be about to join it.
-              if (rank < 0 || (size == 1 && (isDue || !progress.hasRivals()))) {
+              if (!isCandidate || (size == 1 && (isDue || !progress.hasRivals()))) {
                 return enterAlone(number, progress);
               } else if (isDue) {
-                Collections.swap(queue, 0, rank);
+                Collections.swap(queue, 0, rank); // The first one gets this number.
                 return enterAll(queue.subList(0, size), number, progress);
               }
               Seen now = new Seen(size, since, seen.polls() + 1);
@@ -140,7 +142,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
         () -> search(number + 1, progress.lost()));
   }
 
-  /** If the write is refused although the number is free, that number is a gap in the list. */
+  /** A refusal while the number is free means that a later one is taken. Then one writer fits. */
   private CompletionStage<Long> enterAll(List<Candidate> queue, long number, Progress progress) {
     return afterEntering(
         storage.enterAll(queue, number),

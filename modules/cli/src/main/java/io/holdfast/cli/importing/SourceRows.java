@@ -42,6 +42,7 @@ final class SourceRows {
 
   /**
    * @param select selects all columns
+   * @param payload the column with the bytes of the event or snapshot
    * @param formerPayload the column in which early versions stored a serialized envelope
    */
   SourceRows(String table, PreparedStatement select, String payload, String formerPayload) {

@@ -95,6 +95,7 @@ final class StreamCheck {
     Optional<StreamOwnership> owner = reads.owner(persistenceId);
     long head = owner.map(StreamOwnership::head).orElse(0L);
     long deletedTo = owner.map(StreamOwnership::deletedTo).orElse(0L);
+    // A batch lies in the partition of its first row, so the head is in one of two partitions.
     boolean isEmpty =
         readLastRow(persistenceId, partitions.highestOf(head)).isEmpty()
             && readLastRow(persistenceId, partitions.lowestOf(head)).isEmpty();
@@ -110,7 +111,7 @@ final class StreamCheck {
         page -> {
           for (StoredEvent row : page) {
             if (rows[0] == null) {
-              rows[0] = new PartitionRows(partitions, row, (last, whole) -> {});
+              rows[0] = new PartitionRows(partitions, row, /* ends= */ (last, whole) -> {});
             } else {
               rows[0].add(row);
             }
@@ -149,34 +150,53 @@ final class StreamCheck {
     if (last <= owner.deletedTo()) {
       if (ownerStayed && owner.deletedTo() < owner.head()) {
         // This partition has only deleted events, but the later ones up to the head must exist.
-        checkHead(rows, owner).map(one -> one.from(owner.deletedTo() + 1)).ifPresent(found::add);
+        checkHead(rows, owner).map(one -> withoutDeleted(one, owner)).ifPresent(found::add);
       }
       return found;
     }
-    List<Finding> suspicions = new ArrayList<>(rows.strange());
-    suspicions.addAll(checkBorder(rows, owner.deletedTo()));
-    boolean endsEarly = rows.last().batchLastSequenceNr() > last;
-    // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
-    // has found it, later events follow, or a claim would fail on it.
-    boolean looksIntact = suspicions.isEmpty() && !endsEarly;
-    boolean lastBatchCounts = looksIntact || rows.lastBatchBegins() <= owner.head() || goesOn(rows);
-    if (!lastBatchCounts
-        && reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent()) {
-      lastBatchCounts = true;
-      finding(FindingKind.PARTIAL_BATCH, rows, last + 1, rows.last().batchLastSequenceNr())
-          .ifPresent(suspicions::add);
-    }
-    for (Finding one : suspicions) {
-      boolean mayBeUnacknowledged = !lastBatchCounts && one.first() >= rows.lastBatchBegins();
-      if (one.last() > owner.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {
-        found.add(one.from(owner.deletedTo() + 1));
-      }
-    }
+    found.addAll(checkRows(rows, owner));
     if (ownerStayed) {
       checkEpoch(rows, owner).ifPresent(found::add);
       checkHead(rows, owner).ifPresent(found::add);
     }
     return found;
+  }
+
+  /**
+   * The faults that the rows show by themselves ({@link PartitionRows#strange}) or at the
+   * partition's border, except those that a deletion or an unacknowledged last batch explains.
+   */
+  private List<Finding> checkRows(PartitionRows rows, StreamOwnership owner) {
+    List<Finding> suspicions = new ArrayList<>(rows.strange());
+    suspicions.addAll(checkBorder(rows, owner.deletedTo()));
+    long last = rows.last().sequenceNr();
+    long batchEnd = rows.last().batchLastSequenceNr();
+    if (suspicions.isEmpty() && batchEnd <= last) {
+      return List.of();
+    }
+    // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
+    // has found it, later events follow, or a claim would fail on it.
+    boolean lastBatchCounts = rows.lastBatchBegins() <= owner.head() || goesOn(rows);
+    if (!lastBatchCounts && claimWouldFail(rows.persistenceId(), owner)) {
+      lastBatchCounts = true;
+      finding(FindingKind.PARTIAL_BATCH, rows, last + 1, batchEnd).ifPresent(suspicions::add);
+    }
+    List<Finding> found = new ArrayList<>();
+    for (Finding one : suspicions) {
+      boolean mayBeUnacknowledged = !lastBatchCounts && one.first() >= rows.lastBatchBegins();
+      if (one.last() > owner.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {
+        found.add(withoutDeleted(one, owner));
+      }
+    }
+    return found;
+  }
+
+  private boolean claimWouldFail(String persistenceId, StreamOwnership owner) {
+    return reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent();
+  }
+
+  private static Finding withoutDeleted(Finding finding, StreamOwnership owner) {
+    return finding.from(owner.deletedTo() + 1);
   }
 
   private static boolean isLoss(FindingKind kind) {
@@ -201,12 +221,12 @@ final class StreamCheck {
     if (first.sequenceNr() <= deletedTo + 1) {
       return List.of();
     }
-    Optional<StoredEvent> before = Optional.empty();
+    Optional<StoredEvent> previous = Optional.empty();
     long lowest = partitions.lowestOf(deletedTo + 1);
-    for (long p = rows.partitionNr() - 1; p >= lowest && before.isEmpty(); p--) {
-      before = readLastRow(rows.persistenceId(), p);
+    for (long p = rows.partitionNr() - 1; p >= lowest && previous.isEmpty(); p--) {
+      previous = readLastRow(rows.persistenceId(), p);
     }
-    long previousEnd = Math.max(deletedTo, before.map(StoredEvent::sequenceNr).orElse(0L));
+    long previousEnd = Math.max(deletedTo, previous.map(StoredEvent::sequenceNr).orElse(0L));
     if (previousEnd >= first.sequenceNr()) {
       return List.of(
           new Finding(
@@ -216,14 +236,15 @@ final class StreamCheck {
               Math.min(previousEnd, rows.last().sequenceNr()),
               "in partitions %s and %s"
                   .formatted(
-                      before.map(StoredEvent::partitionNr).orElse(rows.partitionNr()),
+                      previous.map(StoredEvent::partitionNr).orElse(rows.partitionNr()),
                       rows.partitionNr())));
     }
     List<Finding> found = new ArrayList<>();
     if (previousEnd + 1 < first.sequenceNr()) {
-      found.add(PartitionRows.gap(before.orElse(null), previousEnd + 1, first));
+      found.add(PartitionRows.gap(previous.orElse(null), previousEnd + 1, first));
     }
-    if (first.epoch() > 0 && before.filter(row -> row.epoch() > first.epoch()).isPresent()) {
+    boolean hasHeader = first.epoch() > 0;
+    if (hasHeader && previous.filter(row -> row.epoch() > first.epoch()).isPresent()) {
       found.add(PartitionRows.outOfOrder(first));
     }
     return found;
@@ -237,6 +258,7 @@ final class StreamCheck {
     long epoch = rows.lastEpoch();
     long last = rows.last().sequenceNr();
     long epochBegins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
+    // The partition's first number that follows both the head and the deleted events.
     long afterHead = Math.max(rows.first().sequenceNr(), owner.settledTo() + 1);
     if (epoch == 0) {
       return Optional.empty(); // No row has a header.

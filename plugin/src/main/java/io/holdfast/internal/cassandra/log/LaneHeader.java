@@ -28,33 +28,30 @@ import java.util.UUID;
 record LaneHeader(LogRow row, ByteBuffer order) {
 
   /**
-   * The count of void entries comes first. Of two values with one write time, Cassandra keeps the
-   * greater one, so after {@link CommitLogTable#replace} the header with more void entries wins.
+   * Of two values with one write time, Cassandra keeps the greater one. Only a flag precedes the
+   * count of void entries, so after {@link CommitLogTable#replace} the header with more wins.
    */
   static ByteBuffer encode(LogRow row, ByteBuffer order) {
-    int voided = row.voided().values().stream().mapToInt(Set::size).sum();
+    int voidCount = row.voided().values().stream().mapToInt(Set::size).sum();
     ByteBuffer adopted = LogEntries.encode(row.adopted());
-    // An upper limit: the fixed fields, two numbers for a void entry, and three for another log.
-    int numbers = 6 + 2 * voided + 3 * row.after().size();
+    // An upper limit: fixed fields, 2 numbers for a void entry, 3 for a log that the row follows.
+    int numbers = 6 + 2 * voidCount + 3 * row.after().size();
     ByteBuffer bytes =
         ByteBuffer.allocate(numbers * Varints.MAX_BYTES + adopted.remaining() + order.remaining());
-    boolean hasLists = voided > 0 || !row.after().isEmpty() || !row.adopted().isEmpty();
+    boolean hasLists = voidCount > 0 || !row.after().isEmpty() || !row.adopted().isEmpty();
     bytes.put((byte) (hasLists ? 1 : 0));
     if (hasLists) {
-      bytes.putInt(voided);
+      bytes.putInt(voidCount);
       new TreeMap<>(row.voided())
           .forEach(
               (position, indexes) ->
                   new TreeSet<>(indexes).forEach(index -> put(bytes, position, index)));
       put(bytes, row.after().size());
-      new TreeMap<>(row.after())
-          .forEach(
-              (writer, position) -> {
-                bytes
-                    .putLong(writer.getMostSignificantBits())
-                    .putLong(writer.getLeastSignificantBits());
-                put(bytes, position);
-              });
+      for (Map.Entry<UUID, Long> dependency : new TreeMap<>(row.after()).entrySet()) {
+        UUID writer = dependency.getKey();
+        bytes.putLong(writer.getMostSignificantBits()).putLong(writer.getLeastSignificantBits());
+        put(bytes, dependency.getValue());
+      }
       bytes.put(adopted);
     }
     put(
@@ -77,7 +74,8 @@ record LaneHeader(LogRow row, ByteBuffer order) {
     List<LogEntry> adopted = List.of();
     if (bytes.get() != 0) {
       for (int left = bytes.getInt(); left > 0; left--) {
-        voided.computeIfAbsent(number(bytes), first -> new TreeSet<>()).add((int) number(bytes));
+        long voidPosition = number(bytes);
+        voided.computeIfAbsent(voidPosition, first -> new TreeSet<>()).add((int) number(bytes));
       }
       for (long left = number(bytes); left > 0; left--) {
         after.put(new UUID(bytes.getLong(), bytes.getLong()), number(bytes));
@@ -88,7 +86,8 @@ record LaneHeader(LogRow row, ByteBuffer order) {
     long settledTo = position - number(bytes);
     long deletableTo = position - number(bytes);
     Instant loggedAt = Instant.ofEpochMilli(number(bytes));
-    if (number(bytes) != bytes.remaining()) {
+    long entryCount = number(bytes);
+    if (entryCount != bytes.remaining()) {
       throw new BufferUnderflowException();
     }
     return new LaneHeader(
@@ -96,6 +95,7 @@ record LaneHeader(LogRow row, ByteBuffer order) {
         bytes);
   }
 
+  /** Whether the cells include each selected lane that has entries. */
   boolean isComplete(Cells cells, Lanes selected) {
     return LaneEntries.isComplete(order, cells, selected);
   }

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +20,8 @@ import java.util.concurrent.CompletionStage;
  * setting, and every start compares it.
  */
 public final class StoredSettings {
-  private static final String REPAIR = ", run `nodetool repair -full %s` on every Cassandra node";
+  private static final String REPAIR_STEP =
+      ", run `nodetool repair -full %s` on every Cassandra node";
 
   private final SetupRequests requests;
   private final CassandraSettings settings;
@@ -49,25 +49,25 @@ public final class StoredSettings {
   }
 
   /**
-   * Stores the settings that only a node finds out, unless they are stored. If this node agrees
+   * Stores the data centre and a new id for the store, unless they are stored. If this node agrees
    * with all stored settings, completes with them, by name.
    *
    * @param datacenter the data centre whose replicas make a quorum, which the first node finds and
    *     records; empty if the replicas of all data centres do
    */
   CompletionStage<Map<String, String>> agree(Optional<String> datacenter) {
-    Map<String, String> found = new LinkedHashMap<>();
-    datacenter.ifPresent(name -> found.put(Schema.LOCAL_DATACENTER, name));
-    found.put(
+    Map<String, String> proposed = new LinkedHashMap<>();
+    datacenter.ifPresent(name -> proposed.put(Schema.LOCAL_DATACENTER, name));
+    proposed.put(
         Schema.STORE_ID,
         String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits()));
     return read()
         .thenCompose(
             stored -> {
-              List<String> missing = missing(stored, found);
-              return missing.isEmpty()
+              List<String> inserts = insertsOfMissing(stored, proposed);
+              return inserts.isEmpty()
                   ? completedFuture(stored)
-                  : requests.runAll(missing).thenCompose(done -> read());
+                  : requests.runAll(inserts).thenCompose(done -> read());
             })
         .thenApply(
             stored -> {
@@ -76,18 +76,14 @@ public final class StoredSettings {
             });
   }
 
-  private List<String> missing(Map<String, String> stored, Map<String, String> wanted) {
-    List<String> missing = new ArrayList<>();
-    wanted.forEach(
-        (name, value) -> {
-          if (!stored.containsKey(name)) {
-            missing.add(SettingsTable.insert(settings.keyspace(), name, value));
-          }
-        });
-    return missing;
+  private List<String> insertsOfMissing(Map<String, String> stored, Map<String, String> proposed) {
+    return proposed.entrySet().stream()
+        .filter(row -> !stored.containsKey(row.getKey()))
+        .map(row -> SettingsTable.insert(settings.keyspace(), row.getKey(), row.getValue()))
+        .toList();
   }
 
-  /** Compares the stored settings with those of this node. */
+  /** Throws if a stored setting differs from this node's. One that is not stored yet passes. */
   public void checkFound(Map<String, String> found, Optional<String> datacenter) {
     Map<String, String> all = new HashMap<>(schema.storedSettings());
     datacenter.ifPresent(name -> all.put(Schema.LOCAL_DATACENTER, name));
@@ -98,16 +94,11 @@ public final class StoredSettings {
   private void check(Map<String, String> stored, Optional<String> datacenter) {
     checkVersion(stored);
     checkPartitionSize(stored);
-    requireSame(stored, Schema.FEED, settings.path("journal.feed"), "");
-    requireSame(stored, Schema.CONSISTENCY, settings.path("cassandra.consistency"), REPAIR);
+    requireSame(stored, Schema.FEED, settings.path("journal.feed"), /* extraStep= */ "");
+    requireSame(stored, Schema.CONSISTENCY, settings.path("cassandra.consistency"), REPAIR_STEP);
+    String datacenterPath = "datastax-java-driver.basic.load-balancing-policy.local-datacenter";
     datacenter.ifPresent(
-        name ->
-            requireSame(
-                stored,
-                Schema.LOCAL_DATACENTER,
-                name,
-                "datastax-java-driver.basic.load-balancing-policy.local-datacenter",
-                REPAIR));
+        own -> requireSame(stored, Schema.LOCAL_DATACENTER, own, datacenterPath, REPAIR_STEP));
   }
 
   private void checkVersion(Map<String, String> stored) {
@@ -148,7 +139,7 @@ public final class StoredSettings {
       Map<String, String> stored, String name, String ownValue, String path, String extraStep) {
     String storedValue = String.valueOf(stored.get(name));
     if (!storedValue.equals(ownValue)) {
-      String change =
+      String command =
           name.equals(Schema.LOCAL_DATACENTER)
               ? " `holdfast switch-datacenter`. If '%s' is lost, see docs/recovery.md, \"Data centres\""
                   .formatted(storedValue)
@@ -166,7 +157,7 @@ public final class StoredSettings {
                   ownValue,
                   storedValue,
                   String.format(Locale.ROOT, extraStep, settings.keyspace()),
-                  change));
+                  command));
     }
   }
 }

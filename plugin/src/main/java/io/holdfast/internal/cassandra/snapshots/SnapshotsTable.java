@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * The table {@code snapshots}, which {@link SnapshotWrites} and {@link SnapshotLoads} use. {@link
- * SnapshotChunksTable} has the chunks of large snapshots.
+ * SnapshotChunksTable} has the chunks of large snapshots. Each save adds a row with a new id.
  */
 public final class SnapshotsTable {
   public static final TableDefinition DEFINITION =
@@ -134,7 +134,7 @@ public final class SnapshotsTable {
             .setInt("chunks", key.chunks())
             .setInt("ser_id", snapshot.snapshot().serializerId())
             .setString("ser_manifest", snapshot.snapshot().manifest())
-            .setLong("[timestamp]", writeTime);
+            .setLong("[timestamp]", writeTime); // The marker of USING TIMESTAMP
     if (key.chunks() == 0) {
       bound.setBytesUnsafe("payload", snapshot.snapshot().bytes().asByteBuffer());
     }
@@ -147,17 +147,15 @@ public final class SnapshotsTable {
 
   /** The row with the highest sequence number and id in the range; empty if there is none. */
   CompletionStage<List<Row>> readLatest(String persistenceId, SnapshotCriteria criteria) {
-    return SnapshotSlices.read(
+    return SplitReads.read(
         Math.max(0, criteria.minSequenceNr()),
         criteria.maxSequenceNr(),
         /* limit= */ 1,
-        (from, to) ->
-            slice(
-                    "load a snapshot of",
-                    persistenceId,
-                    statements.get(SELECT_LATEST).bind(persistenceId, from, to),
-                    from < to)
-                .thenApply(SnapshotsTable::first));
+        (from, to) -> {
+          BoundStatement select = statements.get(SELECT_LATEST).bind(persistenceId, from, to);
+          return query("load a snapshot of", persistenceId, select, /* canSplit= */ from < to)
+              .thenApply(SnapshotsTable::first);
+        });
   }
 
   CompletionStage<List<Row>> read(String persistenceId, SnapshotKey key) {
@@ -194,31 +192,25 @@ public final class SnapshotsTable {
   }
 
   CompletionStage<Void> delete(String persistenceId, SnapshotKey key, long writeTime) {
-    return send(
-            "delete a snapshot of",
-            persistenceId,
-            statements.get(DELETE).bind(writeTime, persistenceId, key.sequenceNr(), key.id()))
-        .thenApply(deleted -> null);
+    BoundStatement delete =
+        statements.get(DELETE).bind(writeTime, persistenceId, key.sequenceNr(), key.id());
+    return send("delete a snapshot of", persistenceId, delete).thenApply(deleted -> null);
   }
 
   /** Deletes the rows between two sequence numbers, both exclusive. */
   CompletionStage<Void> deleteBetween(
       String persistenceId, long after, long before, long writeTime) {
-    return send(
-            "delete snapshots of",
-            persistenceId,
-            statements.get(DELETE_BETWEEN).bind(writeTime, persistenceId, after, before))
-        .thenApply(deleted -> null);
+    BoundStatement delete =
+        statements.get(DELETE_BETWEEN).bind(writeTime, persistenceId, after, before);
+    return send("delete snapshots of", persistenceId, delete).thenApply(deleted -> null);
   }
 
   /** Deletes the rows with that sequence number and a lower id. */
   CompletionStage<Void> deleteBefore(
       String persistenceId, long sequenceNr, UUID id, long writeTime) {
-    return send(
-            "delete a snapshot of",
-            persistenceId,
-            statements.get(DELETE_BEFORE).bind(writeTime, persistenceId, sequenceNr, id))
-        .thenApply(deleted -> null);
+    BoundStatement delete =
+        statements.get(DELETE_BEFORE).bind(writeTime, persistenceId, sequenceNr, id);
+    return send("delete a snapshot of", persistenceId, delete).thenApply(deleted -> null);
   }
 
   /** The first snapshots that match, the latest first. */
@@ -230,23 +222,20 @@ public final class SnapshotsTable {
   /** The same without the snapshots that have one of the given ids. */
   CompletionStage<List<Found>> find(
       String persistenceId, SnapshotCriteria criteria, int limit, Set<UUID> passedOver) {
-    return SnapshotSlices.read(
+    boolean needsOneRow = limit == 1 && !criteria.hasTimeBounds();
+    int pageSize = needsOneRow ? 1 : KEYS_TO_A_PAGE;
+    return SplitReads.read(
         Math.max(0, criteria.minSequenceNr()),
         criteria.maxSequenceNr(),
         limit,
-        (from, to) ->
-            slice(
-                    "find snapshots of",
-                    persistenceId,
-                    statements
-                        .get(SELECT_KEYS)
-                        .bind(persistenceId, from, to)
-                        .setPageSize(limit == 1 && !criteria.hasTimeBounds() ? 1 : KEYS_TO_A_PAGE),
-                    from < to)
-                .thenCompose(
-                    page ->
-                        collect(
-                            persistenceId, criteria, limit, passedOver, page, new ArrayList<>())));
+        (from, to) -> {
+          BoundStatement select =
+              statements.get(SELECT_KEYS).bind(persistenceId, from, to).setPageSize(pageSize);
+          return query("find snapshots of", persistenceId, select, /* canSplit= */ from < to)
+              .thenCompose(
+                  page ->
+                      collect(persistenceId, criteria, limit, passedOver, page, new ArrayList<>()));
+        });
   }
 
   private CompletionStage<List<Found>> collect(
@@ -277,47 +266,49 @@ public final class SnapshotsTable {
     return requests.send(statement, "%s '%s'", operation, persistenceId);
   }
 
-  private CompletionStage<AsyncResultSet> slice(
-      String operation, String persistenceId, BoundStatement select, boolean isDivisible) {
-    return isDivisible
+  /** If its range can be split, a query that is too large is left to {@link SplitReads}. */
+  private CompletionStage<AsyncResultSet> query(
+      String operation, String persistenceId, BoundStatement select, boolean canSplit) {
+    return canSplit
         ? requests.sendDivisible(select, () -> "%s '%s'".formatted(operation, persistenceId))
         : send(operation, persistenceId, select);
   }
 
   /**
-   * Reads a range of sequence numbers in slices if Cassandra refuses to read the whole range,
-   * because the read would pass over too many tombstones (tombstone_failure_threshold).
+   * Reads a range of sequence numbers in halves if Cassandra refuses the whole range, because it is
+   * too large or has too many tombstones (tombstone_failure_threshold).
    */
-  private static final class SnapshotSlices {
-    private SnapshotSlices() {}
+  private static final class SplitReads {
+    private SplitReads() {}
 
     /**
      * The items that are found in the range, the highest first.
      *
-     * @param limit how many items are wanted; lower slices are not read once these are found
-     * @param read reads from the first to the second sequence number, both inclusive
+     * @param limit how many items are wanted; lower halves are not read once these are found
+     * @param query reads from the first to the second sequence number, both inclusive
      */
     static <T> CompletionStage<List<T>> read(
-        long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> read) {
-      return read.apply(from, to)
+        long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> query) {
+      return query
+          .apply(from, to)
           .exceptionallyCompose(
               failure ->
                   from < to
                           && (Failures.isTooManyTombstones(failure)
                               || Failures.mayBeTooLarge(failure))
-                      ? halves(from, to, limit, read)
+                      ? halves(from, to, limit, query)
                       : CompletableFuture.failedFuture(Stages.unwrap(failure)));
     }
 
     private static <T> CompletionStage<List<T>> halves(
-        long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> read) {
+        long from, long to, int limit, BiFunction<Long, Long, CompletionStage<List<T>>> query) {
       long middle = middle(from, to);
-      return read(middle, to, limit, read)
+      return read(middle, to, limit, query)
           .thenCompose(
               upper ->
                   upper.size() >= limit
                       ? completedFuture(upper)
-                      : read(from, middle - 1, limit - upper.size(), read)
+                      : read(from, middle - 1, limit - upper.size(), query)
                           .thenApply(
                               lower -> Stream.concat(upper.stream(), lower.stream()).toList()));
     }

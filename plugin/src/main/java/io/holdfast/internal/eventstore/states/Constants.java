@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Protects objects that the states of all streams may share, so that a change for one stream
- * reaches no other. These <em>constants</em> are the objects of an initial state that is always the
- * same, and those in static final fields of their own class or of the decider. Thread-safe.
+ * reaches no other. An object is such a <em>constant</em> if it is part of each initial state,
+ * or if a static final field of its class or of the decider holds it. Thread-safe.
  *
  * <p>For example, {@code initialState()} returns a static list, and {@code evolve} adds to it for
  * stream A. Stream B would then begin with A's element. So {@link UndeclaredState} runs {@code
@@ -59,6 +59,7 @@ final class Constants {
     this.initialState = initialState;
   }
 
+  /** Whether one of the type's {@link #FIELDS} holds the value. Static fields ignore the owner. */
   static boolean isFieldOf(Class<?> type, Object value) {
     for (Field field : FIELDS.get(type)) {
       if (field.getType().isInstance(value) && ObjectFields.get(field, value) == value) {
@@ -76,7 +77,7 @@ final class Constants {
     return value != null && !Parts.isValue(value) && (isField(value) || initial().has(value));
   }
 
-  /** Whether a constant is never copied. For a JDK container, that needs a static final field. */
+  /** Whether copies of a state share this constant. A JDK container must be in a static field. */
   boolean keepsIdentity(Object value) {
     return ObjectFields.isJdk(value.getClass()) ? isField(value) : has(value);
   }
@@ -85,7 +86,8 @@ final class Constants {
     Imprint known = initial;
     if (known == null) {
       synchronized (LOCK) {
-        known = new Imprint(parts, Collections.singleton(initialState.get()), part -> false);
+        Object state = initialState.get();
+        known = new Imprint(parts, Collections.singleton(state), /* isSkipped= */ part -> false);
       }
       initial = known;
     }
@@ -100,11 +102,11 @@ final class Constants {
   /** Gives constants to one function at a time, and undoes its changes to them. */
   <R> R guarding(List<Object> constants, Function<Imprint, R> function) {
     if (constants.isEmpty()) {
-      return function.apply(new Imprint(parts, constants, part -> false));
+      return function.apply(new Imprint(parts, constants, /* isSkipped= */ part -> false));
     }
     synchronized (LOCK) {
-      Imprint before = new Imprint(parts, constants, part -> false);
-      before.reportUnknown();
+      Imprint before = new Imprint(parts, constants, /* isSkipped= */ part -> false);
+      before.reportUnknown(); // Warns of a class that reflection cannot restore.
       try {
         return function.apply(before);
       } finally {

@@ -6,7 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** A state of which the application gets only copies. An immutable one is its own copy. */
+/** A state with a declared policy. The application gets only copies, unless it is immutable. */
 record DeclaredState<S>(S state, UnaryOperator<S> copier) implements HeldState<S> {
   @Override
   public <R> R show(Function<S, R> function) {
@@ -29,7 +29,7 @@ record DeclaredState<S>(S state, UnaryOperator<S> copier) implements HeldState<S
 
   @Override
   public <E> HeldState<S> afterNew(List<E> events, BiFunction<S, E, S> evolve) {
-    // A state may keep a part of an event, which the next event must not change.
+    // The state may hold a part of an event that is not stored yet. A copy keeps that unchanged.
     return after(events, evolve.andThen(copier));
   }
 }

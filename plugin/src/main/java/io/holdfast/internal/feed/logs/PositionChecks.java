@@ -43,9 +43,8 @@ final class PositionChecks {
   CompletionStage<KnownWriters> requireReachable(LogPositions positions) {
     long lastNamedWriter = positions.nextWriter() - 1;
     KnownWriters writers = logs.writers();
-    return (writers.last() > 0 && lastNamedWriter <= writers.last()
-            ? completedFuture(writers)
-            : logs.readWriters())
+    boolean knowsEnough = writers.last() > 0 && lastNamedWriter <= writers.last();
+    return (knowsEnough ? completedFuture(writers) : logs.readWriters())
         .thenCompose(
             known -> {
               if (lastNamedWriter > known.last()) {
@@ -57,14 +56,17 @@ final class PositionChecks {
                         lastNamedWriter,
                         known.last()));
               }
-              return readNeededWriters(known, positions)
+              return addNeededWriters(known, positions)
                   .thenCompose(all -> requireLastUsedRows(known, positions))
                   .thenApply(checked -> known);
             });
   }
 
-  /** A scan needs all writers: one of durable states looks for uncertain writes in every log. */
-  private CompletionStage<KnownWriters> readNeededWriters(
+  /**
+   * Adds the finished writers that the positions need to {@code known}. A reader that scans the
+   * streams first needs all, because a scan of durable states seeks uncertain writes in every log.
+   */
+  private CompletionStage<KnownWriters> addNeededWriters(
       KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
     return positions.streams() == null
@@ -80,10 +82,9 @@ final class PositionChecks {
     for (Map.Entry<Long, Long> log : positions.positions().entrySet()) {
       long last = log.getValue() - 1;
       UUID writer = known.get(log.getKey()).id();
+      boolean isCached = logs.latest(writer, last + 1).isPresent();
       CompletionStage<Boolean> isThere =
-          logs.latest(writer, last + 1).isPresent()
-              ? completedFuture(true)
-              : table.contains(writer, last);
+          isCached ? completedFuture(true) : table.contains(writer, last);
       checked =
           checked
               .thenCombine(isThere, (before, found) -> found)
@@ -118,8 +119,8 @@ final class PositionChecks {
                   ? completedFuture(null)
                   : table
                       .contains(writer, next)
-                      .thenAccept(
-                          found -> requireKept(writer, next, found ? next : begin.position()));
+                      .thenApply(isKept -> isKept ? next : begin.position())
+                      .thenAccept(firstKept -> requireKept(writer, next, firstKept));
             });
   }
 
@@ -133,25 +134,25 @@ final class PositionChecks {
    */
   CompletionStage<Void> requireKept(LogPositions positions) {
     return logs.readWriters()
-        .thenCompose(known -> readNeededWriters(known, positions))
-        .thenCompose(
-            known -> {
-              CompletionStage<Void> checked = completedFuture(null);
-              int unread = 0;
-              for (long number : positions.unfinished(known.last()).toArray()) {
-                RegisteredWriter writer = known.get(number);
-                long needed = positions.firstNeeded(number);
-                boolean isEndedAndUnread =
-                    needed == LogRow.FIRST_POSITION && writer.end().isPresent();
-                if (!(isEndedAndUnread && unread++ >= CHECKED_UNREAD_LOGS)) {
-                  checked =
-                      checked
-                          .thenCompose(kept -> storage.readLogBegin(writer.id()))
-                          .thenAccept(begin -> requireKept(writer.id(), needed, begin.position()));
-                }
-              }
-              return checked;
-            });
+        .thenCompose(known -> addNeededWriters(known, positions))
+        .thenCompose(known -> requireKeptInLogs(known, positions));
+  }
+
+  private CompletionStage<Void> requireKeptInLogs(KnownWriters known, LogPositions positions) {
+    CompletionStage<Void> checked = completedFuture(null);
+    int unread = 0;
+    for (long number : positions.unfinished(known.last()).toArray()) {
+      RegisteredWriter writer = known.get(number);
+      long needed = positions.firstNeeded(number);
+      boolean isEndedAndUnread = needed == LogRow.FIRST_POSITION && writer.end().isPresent();
+      if (!isEndedAndUnread || unread++ < CHECKED_UNREAD_LOGS) {
+        checked =
+            checked
+                .thenCompose(kept -> storage.readLogBegin(writer.id()))
+                .thenAccept(begin -> requireKept(writer.id(), needed, begin.position()));
+      }
+    }
+    return checked;
   }
 
   static void requireKept(UUID writer, long position, long logBegin) {

@@ -32,8 +32,8 @@ public final class SeenStreams {
   }
 
   /**
-   * Wants batches that may have an event that matches, unless the reader has seen them lately. For
-   * one run of a source only.
+   * The filter of one run of a reader. It selects batches that may have a matching event. It wants
+   * each only once, because {@link #wants} notes it as seen. It has passed all below {@code from}.
    */
   public record UnseenEvents(FeedFilter filter, SeenStreams seen, Measurements measurements)
       implements EntryFilter {
@@ -44,7 +44,7 @@ public final class SeenStreams {
 
     @Override
     public boolean selects(LogEntry batch) {
-      return batch.firstSequenceNr() <= batch.lastSequenceNr()
+      return batch.firstSequenceNr() <= batch.lastSequenceNr() // False for a durable state.
           && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
     }
 

@@ -39,7 +39,7 @@ public final class TimestampSearch {
   private static final Duration LATEST_AFTER_HEARTBEAT = Duration.ofDays(2);
 
   /** The position from which a writer's log is to be read. */
-  private record Begin(RegisteredWriter writer, long position) {}
+  private record Match(RegisteredWriter writer, long position) {}
 
   private final ActorSystem system;
   private final CassandraStorage storage;
@@ -61,14 +61,14 @@ public final class TimestampSearch {
         .map(writers::get)
         .mapAsyncUnordered(PARALLELISM, this::search)
         .runWith(Sink.seq(), system)
-        .thenApplyAsync(begins -> logPositions(begins, last), system.dispatcher());
+        .thenApplyAsync(matches -> logPositions(matches, last), system.dispatcher());
   }
 
-  private static LogPositions logPositions(List<Begin> begins, long last) {
+  private static LogPositions logPositions(List<Match> matches, long last) {
     SortedMap<Long, Long> open = new TreeMap<>();
-    for (Begin begin : begins) {
-      if (begin.position() < begin.writer().end().orElse(Long.MAX_VALUE)) {
-        open.put(begin.writer().number(), begin.position());
+    for (Match match : matches) {
+      if (match.position() < match.writer().end().orElse(Long.MAX_VALUE)) {
+        open.put(match.writer().number(), match.position());
       }
     }
     return LogPositions.of(last + 1, open);
@@ -81,22 +81,23 @@ public final class TimestampSearch {
         : Instant.MAX;
   }
 
-  private CompletionStage<Begin> search(RegisteredWriter writer) {
+  private CompletionStage<Match> search(RegisteredWriter writer) {
     if (latestRowTime(writer).isBefore(time)) {
-      return completedFuture(new Begin(writer, writer.end().orElseThrow()));
+      return completedFuture(new Match(writer, writer.end().orElseThrow()));
     }
     return storage
         .readLogBegin(writer.id())
         .thenCompose(
             begin -> {
-              if (begin.position() > LogRow.FIRST_POSITION && !begin.loggedAt().isBefore(time)) {
+              Instant lastDeletedAt = begin.loggedAt();
+              if (begin.position() > LogRow.FIRST_POSITION && !lastDeletedAt.isBefore(time)) {
                 throw new ExpiredOffsetException(
                     "a row that writer %s logged at %s is deleted"
-                        .formatted(writer.id(), begin.loggedAt()));
+                        .formatted(writer.id(), lastDeletedAt));
               }
               return searchFrom(writer, begin.position());
             })
-        .thenApply(from -> new Begin(writer, from));
+        .thenApply(from -> new Match(writer, from));
   }
 
   private CompletionStage<Long> searchFrom(RegisteredWriter writer, long begin) {
@@ -109,6 +110,7 @@ public final class TimestampSearch {
         .thenCompose(last -> last == end ? completedFuture(last) : bisect(writer, begin, last));
   }
 
+  /** The first position in the range whose row is late enough; else {@code high}, its end. */
   private CompletionStage<Long> bisect(RegisteredWriter writer, long low, long high) {
     return LogDeletion.firstSince(storage, writer.id(), time, low, high);
   }

@@ -60,7 +60,10 @@ public final class HandlerCalls {
 
   private static final ThreadLocal<CompletionStage<?>> RESULT_OF_RUNNING_CALL = new ThreadLocal<>();
 
-  /** Reads are shared, so each must end. The handler's timeout may be too short for a pool. */
+  /**
+   * Callers share a read of offsets, so it must end even if the handler has no timeout. That
+   * timeout may also be too short to get a connection from a pool.
+   */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
   private final Executor executor;
@@ -87,7 +90,7 @@ public final class HandlerCalls {
     return SharedThreads.withLoaderOfCaller(THREADS);
   }
 
-  /** See {@link LedgerStore#whenGivenUp}. */
+  /** Runs the action if this thread's call is given up; see {@link LedgerStore#whenGivenUp}. */
   static void whenGivenUp(Runnable action) {
     CompletionStage<?> call = RESULT_OF_RUNNING_CALL.get();
     if (call != null) {
@@ -118,7 +121,7 @@ public final class HandlerCalls {
   }
 
   private <T> CompletionStage<T> submit(Call<T> call) {
-    givenUp.removeIf(earlier -> !earlier.hasThread);
+    givenUp.removeIf(earlier -> !earlier.occupiesThread);
     if (givenUp.size() >= MAX_LOST_THREADS) {
       return failedFuture(
           HandlerException.of(
@@ -128,19 +131,19 @@ public final class HandlerCalls {
     }
     boolean hasTurn = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
     // The turn passes on before the caller's callbacks run, because those may block.
-    CompletableFuture<T> outcome = new CompletableFuture<>();
+    CompletableFuture<T> reply = new CompletableFuture<>();
     CompletionStage<T> result = call.result;
     result.handle(
         (value, failure) -> {
-          ended(call);
+          untrack(call);
           call.passTurnIfOver();
-          return failure == null ? outcome.complete(value) : outcome.completeExceptionally(failure);
+          return failure == null ? reply.complete(value) : reply.completeExceptionally(failure);
         });
-    began(call);
+    track(call);
     if (hasTurn) {
       call.begin();
     }
-    return outcome;
+    return reply;
   }
 
   /** Calls the application on this thread. Each failure becomes a {@link HandlerException}. */
@@ -158,13 +161,13 @@ public final class HandlerCalls {
     }
   }
 
-  private synchronized void began(Call<?> call) {
+  private synchronized void track(Call<?> call) {
     if (!call.result.isDone()) {
       inProgress.add(call);
     }
   }
 
-  private synchronized void ended(Call<?> call) {
+  private synchronized void untrack(Call<?> call) {
     inProgress.remove(call);
   }
 
@@ -183,7 +186,7 @@ public final class HandlerCalls {
     final boolean isRead;
     final CompletableFuture<T> result = new CompletableFuture<>();
     final FutureTask<Boolean> task;
-    volatile boolean hasThread;
+    volatile boolean occupiesThread;
 
     /** Set before {@link #enter} checks the result, so a call that lost its turn never begins. */
     private volatile boolean isInMethod;
@@ -207,18 +210,18 @@ public final class HandlerCalls {
       executor.execute(task);
     }
 
-    private void limit(Duration time, String late) {
-      clocks.onTimeout(result, time, () -> giveUp("%s %s ms".formatted(late, time.toMillis())));
+    private void limit(Duration time, String prefix) {
+      clocks.onTimeout(result, time, () -> giveUp("%s %s ms".formatted(prefix, time.toMillis())));
     }
 
     private void run(Callable<? extends CompletionStage<? extends T>> handler) {
-      hasThread = true;
+      occupiesThread = true;
       RESULT_OF_RUNNING_CALL.set(result);
       try {
         callHere(() -> enter(handler), result);
       } finally {
         RESULT_OF_RUNNING_CALL.remove();
-        hasThread = false;
+        occupiesThread = false;
       }
     }
 

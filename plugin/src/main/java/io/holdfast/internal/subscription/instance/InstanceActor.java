@@ -19,7 +19,7 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * The actor of an instance. It is the event loop of the {@link InstanceRunner}. All nodes find it
+ * The actor of an instance. It is the event loop of the {@link RunningInstance}. All nodes find it
  * with Pekko's receptionist, to ask which events the instance has handled.
  */
 public final class InstanceActor extends LoopActor {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +36,7 @@ final class ParkedQueues {
   /** A long listing is costly, so one look is skipped for every 200 parked events. */
   private static final int EVENTS_PER_LOOK = 200;
 
-  /** The looks between two listings under a policy without order. */
+  /** Further looks to skip under a policy without order, where no event waits behind a row. */
   private static final int UNORDERED_LOOKS = 10;
 
   /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
@@ -46,14 +47,14 @@ final class ParkedQueues {
   private final boolean keepsOrder;
   private final Map<String, NavigableSet<Long>> queues = new HashMap<>();
 
-  /** The rows that were added since the feed was opened. */
-  private final Set<UUID> added = new HashSet<>();
+  /** The rows added since the feed was opened. A row's {@code generation} is its unique id. */
+  private final Set<UUID> addedIds = new HashSet<>();
 
   /**
-   * The number of events, with those removed since the last listing. Empty if tombstones have made
+   * The number of rows; removed ones count until the next listing. Empty if tombstones have made
    * the listing fail; any stream may then have parked events.
    */
-  private volatile OptionalInt count = OptionalInt.of(0);
+  private volatile OptionalInt rowCount = OptionalInt.of(0);
 
   /** By stream, the row of an event that has failed, but is still retried without an operator. */
   private final Map<String, ParkedEvent> retried = new LinkedHashMap<>();
@@ -68,7 +69,7 @@ final class ParkedQueues {
     this.keepsOrder = keepsOrder;
   }
 
-  /** The count without the streams that are retried. Can be called at any time. */
+  /** The number of rows, without streams that are retried. Can be called at any time. */
   int parkedCount() {
     return parkedCount;
   }
@@ -84,17 +85,18 @@ final class ParkedQueues {
         retried.keySet().stream()
             .mapToInt(stream -> queues.getOrDefault(stream, new TreeSet<>()).size())
             .sum();
-    parkedCount = Math.max(0, count.orElse(0) - aside);
+    parkedCount = Math.max(0, rowCount.orElse(0) - aside);
   }
 
   /** The count without one event. If that has a row already, it needs no more room. */
   OptionalInt countBeside(Delivery event) {
-    return count.isPresent() && mayHave(event) ? OptionalInt.of(count.getAsInt() - 1) : count;
+    boolean isCounted = rowCount.isPresent() && mayHave(event);
+    return isCounted ? OptionalInt.of(rowCount.getAsInt() - 1) : rowCount;
   }
 
-  /** Must precede the first delivery of each reading. */
+  /** Must precede the first delivery each time that the feed is opened. */
   CompletionStage<?> open() {
-    added.clear();
+    addedIds.clear();
     return list().thenRun(() -> looksUntilListing = 0);
   }
 
@@ -104,30 +106,28 @@ final class ParkedQueues {
    * @return all rows; empty if they were not read this time
    */
   CompletionStage<Optional<List<ParkedEvent>>> look() {
-    if (count.equals(OptionalInt.of(0))) {
+    if (rowCount.equals(OptionalInt.of(0))) {
       return completedFuture(Optional.of(List.of()));
     }
     return looksUntilListing-- > 0 ? completedFuture(Optional.empty()) : list();
   }
 
   private CompletionStage<Optional<List<ParkedEvent>>> list() {
-    return rows.ofInstance(instance)
-        .thenApply(
-            found -> {
-              queues.clear();
-              retried.clear();
-              List<ParkedEvent> all = found.orElse(List.of());
-              all.forEach(this::remember);
-              added.retainAll(
-                  all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
-              count = found.isEmpty() ? OptionalInt.empty() : OptionalInt.of(all.size());
-              looksUntilListing =
-                  found.isEmpty()
-                      ? LOOKS_AFTER_TOMBSTONES
-                      : all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
-              updateStatusFields();
-              return found;
-            });
+    return rows.ofInstance(instance).thenApply(this::rebuildFrom);
+  }
+
+  private Optional<List<ParkedEvent>> rebuildFrom(Optional<List<ParkedEvent>> listing) {
+    boolean hasFailed = listing.isEmpty();
+    queues.clear();
+    retried.clear();
+    List<ParkedEvent> all = listing.orElse(List.of());
+    all.forEach(this::remember);
+    addedIds.retainAll(all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
+    rowCount = hasFailed ? OptionalInt.empty() : OptionalInt.of(all.size());
+    int usualLooks = all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
+    looksUntilListing = hasFailed ? LOOKS_AFTER_TOMBSTONES : usualLooks;
+    updateStatusFields();
+    return listing;
   }
 
   private void remember(ParkedEvent row) {
@@ -140,15 +140,15 @@ final class ParkedQueues {
   /** Idempotent. */
   CompletionStage<Void> add(ParkedEvent row) {
     remember(row);
-    if (added.add(row.generation()) && count.isPresent()) {
-      count = OptionalInt.of(count.getAsInt() + 1);
+    if (addedIds.add(row.generation()) && rowCount.isPresent()) {
+      rowCount = OptionalInt.of(rowCount.getAsInt() + 1);
     }
     updateStatusFields();
     return rows.park(row);
   }
 
   boolean hasAdded(ParkedEvent row) {
-    return added.contains(row.generation());
+    return addedIds.contains(row.generation());
   }
 
   /** Whether the event may be parked itself, or may have to wait behind another one. */
@@ -159,20 +159,17 @@ final class ParkedQueues {
 
   private boolean mayHave(Delivery event) {
     NavigableSet<Long> queue = queues.get(event.streamId());
-    return count.isEmpty() || (queue != null && queue.contains(event.version()));
+    return rowCount.isEmpty() || (queue != null && queue.contains(event.version()));
   }
 
   /** The rows of the event itself. */
   CompletionStage<List<ParkedEvent>> rowsOf(List<Delivery> parts) {
     Delivery event = parts.get(0);
+    Predicate<ParkedEvent> isOwn = row -> parts.stream().anyMatch(part -> part.isParkedAs(row));
     return !mayHave(event)
         ? completedFuture(List.of())
         : rows.ofStream(event.streamId(), event.version(), event.version())
-            .thenApply(
-                found ->
-                    found.stream()
-                        .filter(row -> parts.stream().anyMatch(part -> part.isParkedAs(row)))
-                        .toList());
+            .thenApply(found -> found.stream().filter(isOwn).toList());
   }
 
   /** The first parked event of the stream, if the event must wait behind it. */
@@ -182,7 +179,7 @@ final class ParkedQueues {
     }
     String stream = event.streamId();
     NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
-    long from = count.isEmpty() ? 1 : queue.first();
+    long from = rowCount.isEmpty() ? 1 : queue.first();
     // Usually the first remembered version is still parked. If not, search on and prune the queue.
     return rows.ofStream(stream, from, from)
         .thenCompose(

@@ -36,7 +36,7 @@ public record ErasureReport(SubscriptionStore store, String name, int instance) 
         report -> report.generation().equals(generation) ? Mark.parse(report.state()) : Mark.NONE);
   }
 
-  /** Returns false if the row has another owner. */
+  /** Stores the mark in place of a report's state. Returns false if the row has another owner. */
   public CompletionStage<Boolean> write(UUID generation, UUID owner, Mark mark, Instant now) {
     Progress report = new Progress(generation, FeedOffset.beginning(), mark.text(), 0, null, now);
     return store.checkpoint(name, rowOf(instance), owner, report);

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * stored.
  *
  * <p>A transaction that has failed may have been committed all the same, and somebody else may have
- * committed one meanwhile. So the stored offset is read after each failure. Unless it is the old
- * one, the instance must open the store again: even the new one may come from a former owner that
- * has parked the event. If it cannot be read, the database is probably away, and the stage fails.
+ * committed one meanwhile. So the stored offset is read after each failure. If it has changed, the
+ * instance must open the store again. That includes the offset that it tried to store: a former
+ * owner may have stored it after parking the event. If it cannot be read, the database is probably
+ * away, and the stage fails.
  *
  * <p>The links let a read tell the instance's own commits from a restore. For example, a read
  * begins at offset 10, while the instance commits 20 and tries 30. Each of these is a valid answer.
@@ -54,8 +55,8 @@ final class OffsetChain {
   private final Supplier<CompletionStage<Optional<String>>> read;
   private volatile Link stored = new Link(Optional.empty());
 
+  // The stored string also names the number of instances, and the last erasure that was handled.
   private volatile int instancesInText = OffsetText.ANY;
-
   private volatile Mark erased = Mark.NONE;
 
   /** The last events, until a commit succeeds. Any failure of the database may quote them. */
@@ -86,7 +87,7 @@ final class OffsetChain {
     return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
   }
 
-  /** Commits an offset whose string also names the last erasure that the instance has handled. */
+  /** Commits a handled erasure, without events. The former mark stays unless that succeeds. */
   CompletionStage<ProgressStore.Commit> commit(
       Mark mark,
       int instances,
@@ -130,12 +131,13 @@ final class OffsetChain {
       OffsetChange change, HandlerException failure) {
     return discreet(read.get())
         .handle(
-            (now, unknown) -> {
-              if (unknown != null) {
-                throw failure.followedBy(HandlerException.of(unknown));
+            (storedNow, readFailure) -> {
+              if (readFailure != null) {
+                throw failure.followedBy(HandlerException.of(readFailure));
               }
-              return now.equals(change.before()) && failure.earlierParked().isEmpty()
-                  ? ProgressStore.Commit.refusedBy(failure, Blame.OUTAGE)
+              boolean storeHasEarlierParked = failure.earlierParked().isPresent();
+              return storedNow.equals(change.before()) && !storeHasEarlierParked
+                  ? ProgressStore.Commit.refusedBy(failure, /* ifGivenUp= */ Blame.OUTAGE)
                   : new ProgressStore.Commit.Displaced();
             });
   }
