@@ -8,12 +8,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The nodes of this JVM that are not closed. They are closed when the JVM ends normally. */
+/**
+ * The nodes of this JVM that are not closed. A shutdown hook closes them when the JVM ends
+ * normally. Other hooks run at the same time and may still need a node, so it first waits for the
+ * stages of {@link #keepUntil}.
+ */
 final class LiveNodes {
 
   private static final Set<EmbeddedCassandra> NODES = ConcurrentHashMap.newKeySet();
 
-  private static final Set<CountDownLatch> USERS = ConcurrentHashMap.newKeySet();
+  private static final Set<CountDownLatch> AWAITED_STAGES = ConcurrentHashMap.newKeySet();
   private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
   static {
@@ -26,8 +30,8 @@ final class LiveNodes {
   private static void closeAll() {
     long deadline = System.nanoTime() + (NODES.isEmpty() ? 0 : MAX_WAIT.toNanos());
     try {
-      for (CountDownLatch user : USERS) {
-        user.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      for (CountDownLatch stage : AWAITED_STAGES) {
+        stage.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -35,12 +39,13 @@ final class LiveNodes {
     NODES.parallelStream().forEach(EmbeddedCassandra::close);
   }
 
+  /** Delays the closing at shutdown until a stage completes, for at most {@link #MAX_WAIT}. */
   static void keepUntil(CompletionStage<?> end) {
     CountDownLatch ended = new CountDownLatch(1);
-    USERS.add(ended);
+    AWAITED_STAGES.add(ended);
     end.whenComplete(
         (value, failure) -> {
-          USERS.remove(ended);
+          AWAITED_STAGES.remove(ended);
           ended.countDown();
         });
   }

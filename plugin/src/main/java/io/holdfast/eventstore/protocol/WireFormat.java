@@ -65,7 +65,7 @@ final class WireFormat {
 
   /**
    * @param expected see {@link #nullable(ExpectedVersion)}
-   * @param drawnAt {@code null} if the ids may already be stored
+   * @param drawnAt when the events' ids were generated; {@code null} if they may already be stored
    * @param condition in place of {@code expected}; {@code null} for none
    * @param first see {@link #firstVersion}
    * @param transaction only to prepare a stream; {@code null} for none
@@ -98,11 +98,7 @@ final class WireFormat {
     }
   }
 
-  /**
-   * No event after a version may match the query.
-   *
-   * @param after the version
-   */
+  /** No event after the version {@code after} may match one of the items of a query. */
   record Condition(long after, List<Item> items) {
     record Item(List<String> types, List<String> tags) {
       static Item of(EventQuery.Item item) {
@@ -154,26 +150,24 @@ final class WireFormat {
     }
 
     static Change of(StreamChange change, ExpectedVersion expectedVersion, String replyTo) {
+      String name = change instanceof StreamChange.Close ? "close" : "delete";
+      Long before = null;
+      Long maxCount = null;
+      Long maxAge = null;
+      Long revision = null;
+      if (change instanceof StreamChange.Truncate truncate) {
+        name = "truncate";
+        before = truncate.beforeVersion();
+      } else if (change instanceof StreamChange.SetMetadata set) {
+        name = "metadata";
+        maxCount = nullable(set.metadata().maxCount());
+        maxAge = maxAgeMillis(set.metadata());
+        revision = nullable(set.atRevision());
+      }
       Long expected = nullable(expectedVersion);
       Long first = firstVersion(expectedVersion);
-      if (change instanceof StreamChange.Truncate truncate) {
-        return new Change(
-            "truncate", truncate.beforeVersion(), null, null, null, expected, replyTo, first, null);
-      } else if (change instanceof StreamChange.SetMetadata set) {
-        StreamMetadata metadata = set.metadata();
-        return new Change(
-            "metadata",
-            null,
-            nullable(metadata.maxCount()),
-            millis(metadata),
-            nullable(set.atRevision()),
-            expected,
-            replyTo,
-            first,
-            null);
-      }
-      String name = change instanceof StreamChange.Close ? "close" : "delete";
-      return new Change(name, null, null, null, null, expected, replyTo, first, null);
+      return new Change(
+          name, before, maxCount, maxAge, revision, expected, replyTo, first, /* stamp= */ null);
     }
 
     StreamChange toChange() {
@@ -210,7 +204,7 @@ final class WireFormat {
           info.deletedTo(),
           info.closed(),
           nullable(metadata.maxCount()),
-          millis(metadata),
+          maxAgeMillis(metadata),
           info.metadataRevision() == 0 ? null : (Long) info.metadataRevision(),
           sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()));
     }
@@ -227,7 +221,7 @@ final class WireFormat {
     }
   }
 
-  private static @Nullable Long millis(StreamMetadata metadata) {
+  private static @Nullable Long maxAgeMillis(StreamMetadata metadata) {
     return metadata.maxAge().map(Duration::toMillis).orElse(null);
   }
 
@@ -259,19 +253,18 @@ final class WireFormat {
       return new Stamp(
           term,
           earlier == null || after == null ? Unanswered.NONE : new Unanswered(earlier, after),
-          null);
+          /* sender= */ null);
     }
   }
 
+  /** Asks for an attempt to be sent again. The fields are those of its new {@code Ticket}. */
   record Returned(long term, long version, boolean brief) {}
 
   record AlreadyAppended(List<EventAt> events) {}
 
   record EndTransaction(String transaction, boolean committed, String replyTo) {}
 
-  /**
-   * @param stream {@code null} if there is no transaction
-   */
+  /** The path of the actor that waits for the decision; {@code null} without a transaction. */
   record Prepared(@Nullable String stream) {}
 
   /**
@@ -318,9 +311,7 @@ final class WireFormat {
 
   record Existence(boolean exists) {}
 
-  /**
-   * @param transaction {@code null} for none
-   */
+  /** A stored event. Its {@code transaction} is {@code null} if it was written in none. */
   record EventAt(long version, long timestamp, Event event, @Nullable String transaction) {
     static List<EventAt> bodiesOf(List<StreamReply.EventAt> events) {
       return events.stream().map(EventAt::of).toList();
@@ -378,8 +369,8 @@ final class WireFormat {
   }
 
   /**
-   * The first version that an exact version is expected with; {@code null} for any. Nodes of
-   * earlier builds ignore it.
+   * The version at which the stream must begin, which an exact expectation may also demand; {@code
+   * null} for any. Nodes of earlier builds ignore it.
    */
   static @Nullable Long firstVersion(ExpectedVersion expected) {
     return expected instanceof ExpectedVersion.Exactly exactly
@@ -387,9 +378,7 @@ final class WireFormat {
         : null;
   }
 
-  /**
-   * @param first see {@link #firstVersion}
-   */
+  /** The inverse of {@link #nullable(ExpectedVersion)} and {@link #firstVersion}. */
   static ExpectedVersion expected(@Nullable Long value, @Nullable Long first) {
     if (value == null) {
       return ExpectedVersion.any();

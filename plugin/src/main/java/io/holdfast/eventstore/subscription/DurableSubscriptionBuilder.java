@@ -144,13 +144,16 @@ public final class DurableSubscriptionBuilder {
       throw new IllegalStateException(
           "subscription '%s': use onErasedInTransaction with startInTransactions, and onErased with any other start"
               .formatted(name));
-    } else if (!handler
-        .map(own -> own instanceof LedgerStore || own.allowsOffsetsInReplays())
-        .orElse(true)) {
+    } else if (handler.isPresent() && !guardsOffsetInReplays(handler.get())) {
       throw new IllegalStateException(
           "subscription '%s': a replay without an offset could bring erased data back; return true from the handler's allowsOffsetsInReplays()"
               .formatted(name));
     }
+  }
+
+  /** A ledger needs no offset with a replay, because it locks its offsets itself. */
+  private static boolean guardsOffsetInReplays(TransactionalFeedHandler handler) {
+    return handler instanceof LedgerStore || handler.allowsOffsetsInReplays();
   }
 
   static int checkedInstances(String name, int instances) {
@@ -164,11 +167,11 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Starts the subscription on this node. Each instance runs on one of the nodes that have started
-   * it. While they differ in filter or event types, as in a rollout, the latest start decides which
-   * of them run instances, unless running nodes cover it with a wider filter or more types. This
-   * method does not wait for Cassandra or the cluster, and tries again while they are not
-   * available. {@link DurableSubscription#started} completes when the start has succeeded or was
-   * refused.
+   * it. In a rollout, these nodes may differ in filter or event types. The latest start then
+   * decides which of them run instances. It yields to running nodes that cover it with a wider
+   * filter or more types. This method does not wait for Cassandra or the cluster, and tries again
+   * while they are not available. {@link DurableSubscription#started} completes when the start has
+   * succeeded or was refused.
    *
    * @param system the actor system in which the store was started
    * @param store the store whose events are handled, and whose keyspace stores the subscription. If
@@ -198,16 +201,14 @@ public final class DurableSubscriptionBuilder {
       TypedStreams<E> streams,
       Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
     requireNonNull(handler, "handler");
-    return filter(filter.entityType(streams.entityType()))
-        .start(
-            system,
-            streams.store(),
-            EventHandling.oneByOne(
-                    event ->
-                        event.event().payload() instanceof ErasedPayload
-                            ? CompletableFuture.completedFuture(event)
-                            : handler.apply(streams.typed(event.event())))
-                .of(streams.eventType()));
+    filter(filter.entityType(streams.entityType()));
+    FeedEventHandler unlessErased =
+        event ->
+            event.event().payload() instanceof ErasedPayload
+                ? CompletableFuture.completedFuture(event)
+                : handler.apply(streams.typed(event.event()));
+    EventHandling onlyOwnClass = EventHandling.oneByOne(unlessErased).of(streams.eventType());
+    return start(system, streams.store(), onlyOwnClass);
   }
 
   /**
@@ -256,19 +257,11 @@ public final class DurableSubscriptionBuilder {
     requireNonNull(system, "system");
     requireNonNull(store, "store");
     onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
-    return new DurableSubscription(
-        SubscriptionControl.start(
-            system,
-            new EventConsumer(
-                name,
-                instances,
-                filter,
-                handling
-                    .withErasures(onErased.map(callback -> ErasureHandling.of(store, callback)))
-                    .with(
-                        policy,
-                        new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout)),
-                store),
-            from));
+    Optional<ErasureHandling> erasures =
+        onErased.map(callback -> ErasureHandling.of(store, callback));
+    HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
+    EventHandling configured = handling.withErasures(erasures).with(policy, calls);
+    EventConsumer consumer = new EventConsumer(name, instances, filter, configured, store);
+    return new DurableSubscription(SubscriptionControl.start(system, consumer, from));
   }
 }

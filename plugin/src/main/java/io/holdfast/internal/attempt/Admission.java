@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>The first attempt arrives with term 7. It goes back to its sender, which drops it.
  * </ol>
  *
- * <p>A term lies within one ownership of the stream. So the terms of other owners can write no more
- * once the fence has confirmed this owner, and a retry is answered only then.
+ * <p>An earlier attempt may have a ticket of another owner. A term lies within one ownership, so
+ * the fence stops that attempt. A retry is answered only after the fence has confirmed this owner.
  *
- * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner to revoke, and each
- * actor that finds it so begins the term of {@link Ticket#FIRST}. A retry therefore creates it
- * first.
+ * <p>A stream of which nothing is stored is <em>blank</em>. It has no owner to revoke, and actors
+ * on all nodes accept {@link Ticket#FIRST} for it. So before a retry is decided, the actor creates
+ * the stream. It is then the owner, and the fence keeps the other actors out.
  *
  * <p>An actor may {@linkplain OpenTerms continue the term} of the previous one on its node, if the
  * ownership is unchanged. To all callers, that is an actor that has never stopped.
@@ -71,14 +71,15 @@ public final class Admission {
    * Must be called after each recovery. Begins a term, unless it can continue one.
    *
    * @param ownedEpoch in which this node owns the stream; 0 if nobody does
-   * @param left by the stream's previous actor on this node
+   * @param inherited the {@link #open} term of the stream's previous actor on this node
    */
-  public void recovered(boolean isStreamBlank, long ownedEpoch, OpenTerms.@Nullable Term left) {
+  public void recovered(
+      boolean isStreamBlank, long ownedEpoch, OpenTerms.@Nullable Term inherited) {
     beginTerm(isStreamBlank);
     epoch = ownedEpoch;
     hasGivenTicket = false;
-    if (left != null && left.epoch() == epoch) {
-      term = left.term();
+    if (inherited != null && inherited.epoch() == epoch) {
+      term = inherited.term();
       hasGivenTicket = true;
     }
   }
@@ -105,7 +106,7 @@ public final class Admission {
     }
     // A sender on this node needs no ticket in advance: it takes one now, if it still waits.
     Predicate<Ticket> localSender = stamp.sender();
-    hasGivenTicket |= localSender == null;
+    hasGivenTicket |= localSender == null; // A remote sender has a ticket, or now gets one.
     boolean hasTicket =
         localSender == null ? stamp.term() == term : localSender.test(ticket(stream));
     if (!hasTicket) {
@@ -121,7 +122,7 @@ public final class Admission {
     return new Ticket(term, stream.version(), deletes(stream));
   }
 
-  /** Whether the tickets of such a stream are {@linkplain Ticket#isBrief brief}. */
+  /** Whether a stream deletes events. Senders then keep its tickets only briefly. */
   public static boolean deletes(StreamReply.Info stream) {
     StreamMetadata limits = stream.metadata();
     return stream.deletedTo() > 0 || limits.maxCount().isPresent() || limits.maxAge().isPresent();

@@ -49,15 +49,15 @@ final class StreamAccess {
 
   private static final Logger LOG = LoggerFactory.getLogger(StreamAccess.class);
 
-  /** Makes the names of the actors unique. */
-  private static final AtomicLong COUNTER = new AtomicLong();
+  private static final AtomicLong ACTOR_NUMBERS = new AtomicLong();
 
   private enum Look implements NoSerializationVerificationNeeded {
     INSTANCE
   }
 
   private enum State {
-    WAITING,
+    /** Requests wait. After the cluster timeout they are refused, but access may still open. */
+    NOT_YET_OPEN,
     OPEN,
     ENDED
   }
@@ -66,14 +66,13 @@ final class StreamAccess {
   private final Handoffs handoffs;
   private final EventStoreSettings settings;
 
-  private volatile State state = State.WAITING;
+  private volatile State state = State.NOT_YET_OPEN;
   private volatile String reason = "streams cannot be reached yet";
 
   /** Completes when requests no longer have to wait, because they are sent or refused. */
   private volatile CompletableFuture<Void> decided = new CompletableFuture<>();
 
-  /** Whether requests are refused because this node has not joined a cluster. */
-  private volatile boolean isOutside;
+  private volatile boolean refusesUntilJoined;
 
   private final SystemEnd systemEnd = new SystemEnd();
   private volatile boolean isLeaving;
@@ -84,7 +83,7 @@ final class StreamAccess {
     this.settings = settings;
   }
 
-  /** Watches a shard region. */
+  /** Opens when the region knows a host of streams, and ends in the steps of the shutdown. */
   static StreamAccess to(
       ActorRef region,
       Handoffs handoffs,
@@ -97,7 +96,7 @@ final class StreamAccess {
           "This node is no member of a cluster yet (its status is {}): streams wait until it is",
           access.cluster.selfMember().status());
     }
-    String name = "holdfast-stream-access-" + COUNTER.incrementAndGet();
+    String name = "holdfast-stream-access-" + ACTOR_NUMBERS.incrementAndGet();
     Behavior<Object> watch =
         Behaviors.setup(
             context ->
@@ -116,7 +115,7 @@ final class StreamAccess {
             CoordinatedShutdown.PhaseClusterExiting(),
             name,
             () -> access.endWhenQuiet(calls, System.nanoTime()));
-    access.systemEnd.await(system, access::end);
+    access.systemEnd.await(system, access::end); // only registers the callback
     return access;
   }
 
@@ -129,14 +128,14 @@ final class StreamAccess {
 
   /** Checks both waits: first for the cluster, then for a host of streams. */
   private void refuseIfOverdue(long beganNanos, long joinedNanos) {
-    if (!hasJoined() && isOver(beganNanos)) {
-      isOutside = true;
+    if (!hasJoined() && hasTimedOut(beganNanos)) {
+      refusesUntilJoined = true;
       refuse(
           ("this node has not joined a cluster (its status is %s), and streams are sharded over the"
                   + " nodes of one. Check pekko.cluster.seed-nodes, and whether those nodes can be"
                   + " reached")
               .formatted(cluster.selfMember().status()));
-    } else if (hasJoined() && isOver(joinedNanos)) {
+    } else if (hasJoined() && hasTimedOut(joinedNanos)) {
       refuse(
           hasHosts()
               ? "the shard coordinator does not answer, on the oldest node of the cluster that hosts streams. Check whether that node can be reached, and has started this event store"
@@ -157,12 +156,12 @@ final class StreamAccess {
     return false;
   }
 
-  private boolean isOver(long sinceNanos) {
+  private boolean hasTimedOut(long sinceNanos) {
     return System.nanoTime() - sinceNanos > settings.clusterTimeout().toNanos();
   }
 
   private synchronized void refuse(String why) {
-    if (state != State.WAITING) {
+    if (state != State.NOT_YET_OPEN) {
       return;
     }
     if (!why.equals(reason)) {
@@ -173,7 +172,7 @@ final class StreamAccess {
   }
 
   private synchronized void open() {
-    if (state != State.WAITING) {
+    if (state != State.NOT_YET_OPEN) {
       return;
     }
     if (decided.isDone()) {
@@ -227,7 +226,7 @@ final class StreamAccess {
 
   /** Completes when requests are sent or refused. */
   CompletableFuture<Void> decided() {
-    if (isOutside && hasJoined()) {
+    if (refusesUntilJoined && hasJoined()) {
       waitAgain();
     }
     return decided;
@@ -235,8 +234,8 @@ final class StreamAccess {
 
   /** Lets requests wait again once the node has joined: the coordinator will answer soon. */
   private synchronized void waitAgain() {
-    if (isOutside && state == State.WAITING) {
-      isOutside = false;
+    if (refusesUntilJoined && state == State.NOT_YET_OPEN) {
+      refusesUntilJoined = false;
       decided = new CompletableFuture<>();
     }
   }
@@ -246,7 +245,7 @@ final class StreamAccess {
     return reason;
   }
 
-  /** See {@link SystemEnd}. */
+  /** Fails the answer when the actor system ends, because its timeout ends with the system. */
   <T> CompletableFuture<T> untilEnd(CompletableFuture<T> answer) {
     return systemEnd.guard(answer);
   }
@@ -287,7 +286,7 @@ final class StreamAccess {
 
     private Behavior<Object> onLook() {
       if (!hasJoined()) {
-        joinedNanos = System.nanoTime();
+        joinedNanos = System.nanoTime(); // The wait for a host begins only after joining.
       }
       refuseIfOverdue(beganNanos, joinedNanos);
       region.tell(ShardRegion.getCurrentRegionsInstance(), self);

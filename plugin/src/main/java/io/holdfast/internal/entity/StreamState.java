@@ -147,10 +147,10 @@ public final class StreamState {
 
   /** The refusal of an append or a change whose expectation is not met. */
   private StreamReply.Conflict unexpected(ExpectedVersion expected) {
-    boolean hasVersion =
+    boolean isVersionMet =
         expected instanceof ExpectedVersion.Exactly exactly && exactly.version() == version;
     return new StreamReply.Conflict(
-        expected, version, hasVersion ? "its first version is %s".formatted(firstKept()) : null);
+        expected, version, isVersionMet ? "its first version is %s".formatted(firstKept()) : null);
   }
 
   /**
@@ -158,7 +158,7 @@ public final class StreamState {
    *
    * @param freshIds whether none of its ids should be stored yet; the ids are then checked only
    *     where this costs nothing
-   * @param searched the result of an earlier {@link Search} for this append
+   * @param searched the result of an earlier {@link Search} for this append, with its last match
    */
   public Decision decide(
       List<EventData> events,
@@ -169,12 +169,12 @@ public final class StreamState {
     if (!isAsExpected(expected)) {
       // A retry fails its own expectation: it expects 4, but its first attempt has stored 5.
       StreamReply.ToAppend refusal = refusal(events, expected);
-      OptionalLong position =
+      OptionalLong compareFrom =
           mayBeStored && !freshIds
-              ? expectedPosition(events.size(), expected)
+              ? firstVersionIfStored(events.size(), expected)
               : OptionalLong.empty();
-      return position.isPresent()
-          ? new Compare(position.getAsLong(), refusal)
+      return compareFrom.isPresent()
+          ? new Compare(compareFrom.getAsLong(), refusal)
           : new Refuse(refusal);
     }
     Optional<Decision> duplicate = mayBeStored ? findDuplicate(events, expected) : Optional.empty();
@@ -210,17 +210,18 @@ public final class StreamState {
       return conflict(condition, searched.last());
     }
     EventIndex known = index();
-    long above = Math.max(ignoredTo, searched.to());
-    known.askedAbove(above);
-    long to = known.lastPossible(condition.query());
-    Optional<EventIndex.Entry> match = known.find(condition.query(), above, to);
+    long checkedTo = Math.max(ignoredTo, searched.to());
+    known.askedAbove(checkedTo); // The index keeps old types and tags once they are needed.
+    long lastCandidate = known.lastPossible(condition.query());
+    Optional<EventIndex.Entry> match = known.find(condition.query(), checkedTo, lastCandidate);
     if (match.isPresent()) {
       return conflict(condition, match.get());
     }
-    long unknownTo = Math.min(to, known.eventsAbove());
-    return unknownTo > above
+    // The index has only the recent events. Candidates before them must be read from storage.
+    long unknownTo = Math.min(lastCandidate, known.eventsAbove());
+    return unknownTo > checkedTo
         ? new Search(
-            new EventSearch(condition.query(), above, unknownTo, version, indexLimits.names()))
+            new EventSearch(condition.query(), checkedTo, unknownTo, version, indexLimits.names()))
         : APPEND;
   }
 
@@ -248,11 +249,8 @@ public final class StreamState {
     }
   }
 
-  /**
-   * Assumes that the append was made when the stream was at the expected version. Returns the first
-   * kept version among those that its events then have.
-   */
-  private OptionalLong expectedPosition(int count, ExpectedVersion expected) {
+  /** The first kept version of the append's events, had they been stored as expected. */
+  private OptionalLong firstVersionIfStored(int count, ExpectedVersion expected) {
     long first = firstKept();
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       long last = exactly.version() + count;
@@ -276,11 +274,11 @@ public final class StreamState {
             properties.closed()
                 ? new StreamReply.Closed()
                 : Duplicates.standsAt(id, stored.getAsLong(), expected, version);
-        long first = stored.getAsLong() - i;
+        long first = stored.getAsLong() - i; // where an earlier attempt would have begun
         // With an exact version that is still met, the append cannot have been stored before.
-        boolean mayStandAnywhere = !(expected instanceof ExpectedVersion.Exactly);
+        boolean mayBeRetry = !(expected instanceof ExpectedVersion.Exactly);
         return Optional.of(
-            mayStandAnywhere && first >= 1
+            mayBeRetry && first >= 1
                 ? new Compare(Math.max(first, firstKept()), refusal)
                 : new Refuse(refusal));
       }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param store the whole store, which serves the caller on any thread
  * @param sender the store without the caller's tracing
  * @param tracing adds that tracing to an append
- * @param streams {@code null} if the application has wrapped the store in a class of its own
+ * @param streams the backend, which all views of one store share; {@code null} if the application
+ *     has wrapped the store in a class of its own
  */
 public record StoreView(
     EventStore store,
@@ -44,7 +45,7 @@ public record StoreView(
     DECORATORS.put(type, store -> view.apply(type.cast(store)));
   }
 
-  /** The view that the calling thread has. */
+  /** Call it on the caller's thread, from which a tracing store takes the parent span. */
   public static StoreView of(EventStore store) {
     if (store instanceof StreamEventStore own) {
       return own.view();
@@ -56,19 +57,22 @@ public record StoreView(
   }
 
   /** Whether it makes no difference which of the two senders sends an append. */
-  @SuppressWarnings("ReferenceEquality") // The views of a decorator may be equal, and yet differ.
+  @SuppressWarnings("ReferenceEquality") // Equal wrappers of a store may still send differently.
   public boolean sendsLike(StoreView other) {
     return sender == other.sender
         || (streams != null && streams == other.streams && timeout.equals(other.timeout));
   }
 
-  /** Whether this store would encrypt an event for a subject, and the other one for none. */
+  /**
+   * Whether this store would encrypt an event and the other one would not. A transaction that the
+   * other one sends must then be rejected, because it would store personal data in clear.
+   */
   @SuppressWarnings("ReferenceEquality")
   public boolean aloneEncrypts(NewEvent<?> event, StoreView other) {
     return streams != other.streams
         && sender instanceof StreamEventStore own
-        && other.sender instanceof StreamEventStore writer
+        && other.sender instanceof StreamEventStore theirs
         && own.subjectOf(event).isPresent()
-        && writer.subjectOf(event).isEmpty();
+        && theirs.subjectOf(event).isEmpty();
   }
 }

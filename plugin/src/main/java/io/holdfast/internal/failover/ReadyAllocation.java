@@ -56,8 +56,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final Map<ActorRef, CompletableFuture<Void>> readinessRequests = new HashMap<>();
 
   /**
-   * The homes of shards that have waited together. They all came with the same allocation, and
-   * would otherwise all choose the same region.
+   * The homes that were chosen while other allocations are still open. Those see the regions as
+   * they were before, and would otherwise all choose the same one.
    */
   @GuardedBy("this")
   private final Map<String, ActorRef> promised = new HashMap<>();
@@ -110,30 +110,30 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
     askReadiness(regions);
     openAllocations++;
-    return choose(requester, shard, regions).transform(home -> decided(shard, home), DIRECT);
+    return choose(requester, shard, regions).transform(home -> noteHome(shard, home), DIRECT);
   }
 
   /** Waits for the chosen region's first answer, so that nodes that start together share shards. */
   private synchronized Future<ActorRef> choose(
       ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
-    Map<ActorRef, IndexedSeq<String>> best = best(regions);
+    Map<ActorRef, IndexedSeq<String>> candidates = mostReady(regions);
     promised.forEach(
-        (other, home) -> best.computeIfPresent(home, (region, shards) -> with(shards, other)));
+        (other, home) ->
+            candidates.computeIfPresent(home, (region, shards) -> with(shards, other)));
     return usual
-        .allocateShard(requester, shard, toScala(best))
-        .flatMap(
-            chosen -> unlessUnanswered(chosen, () -> choose(requester, shard, regions)), DIRECT);
+        .allocateShard(requester, shard, toScala(candidates))
+        .flatMap(chosen -> acceptOrWait(chosen, () -> choose(requester, shard, regions)), DIRECT);
   }
 
-  private synchronized Future<ActorRef> unlessUnanswered(
+  private synchronized Future<ActorRef> acceptOrWait(
       ActorRef region, Supplier<Future<ActorRef>> chooseAgain) {
     CompletableFuture<Void> request = readinessRequests.get(region);
-    return request == null || states.containsKey(region)
-        ? Future.successful(region)
-        : after(request, chooseAgain);
+    return request != null && !states.containsKey(region)
+        ? after(request, chooseAgain)
+        : Future.successful(region);
   }
 
-  private synchronized Try<ActorRef> decided(String shard, Try<ActorRef> home) {
+  private synchronized Try<ActorRef> noteHome(String shard, Try<ActorRef> home) {
     openAllocations--;
     if (openAllocations == 0) {
       promised.clear();
@@ -154,7 +154,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
     stopping.keySet().retainAll(regions.keySet());
     if (!stopping.isEmpty()) {
-      return Future.successful(setOf(step(regions)));
+      return Future.successful(setOf(nextToEvacuate(regions)));
     }
     lastMoved = List.of();
     if (regions.size() <= 1 || System.nanoTime() - balancedNanos < intervalNanos) {
@@ -166,8 +166,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   /**
-   * Begins or continues to empty a region. Completes at the next step, with whether shards still
-   * have to move, but only if this node's coordinator knows the region.
+   * Begins or continues to empty a region. The {@link #rebalance} that takes the next step answers
+   * whether shards still have to move. No answer comes unless the local coordinator has the region.
    */
   synchronized CompletionStage<Boolean> nextStep(ActorRef region) {
     CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
@@ -177,27 +177,27 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   /** The shards that stopping nodes give up now: none until the last ones have new homes. */
   @GuardedBy("this")
-  private List<String> step(Map<ActorRef, IndexedSeq<String>> regions) {
+  private List<String> nextToEvacuate(Map<ActorRef, IndexedSeq<String>> regions) {
     List<String> placed = shardsOf(regions, region -> true);
     if (!placed.containsAll(lastMoved)) {
       return List.of();
     }
     List<ActorRef> hosts =
         regions.keySet().stream().filter(region -> stateOf(region) == State.READY).toList();
-    List<String> left =
+    List<String> remaining =
         hosts.isEmpty()
             ? List.of()
             : shardsOf(regions, region -> stateOf(region) == State.STOPPING);
     stopping.forEach(
         (region, goesOn) -> {
-          boolean hasLastAnswer = goesOn.complete(!left.isEmpty()) && left.isEmpty();
-          if (hasLastAnswer && region.path().address().hasLocalScope()) {
+          boolean wasWaiting = goesOn.complete(!remaining.isEmpty());
+          if (wasWaiting && remaining.isEmpty() && region.path().address().hasLocalScope()) {
             // This node's coordinator moves next, and is silent for about a second. Let all
             // regions learn the homes of the shards before that.
             hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
           }
         });
-    lastMoved = left.stream().limit(SHARDS_PER_STEP).toList();
+    lastMoved = remaining.stream().limit(SHARDS_PER_STEP).toList();
     return lastMoved;
   }
 
@@ -214,7 +214,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     List<String> stranded = shardsOf(regions, region -> stateOf(region) == State.UNREADY);
     return !stranded.isEmpty() && states.containsValue(State.READY)
         ? Future.successful(setOf(stranded))
-        : usual.rebalance(toScala(best(regions)), inProgress);
+        : usual.rebalance(toScala(mostReady(regions)), inProgress);
   }
 
   @GuardedBy("this")
@@ -240,11 +240,12 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     return stopping.containsKey(region) ? State.STOPPING : states.getOrDefault(region, State.READY);
   }
 
-  private Map<ActorRef, IndexedSeq<String>> best(Map<ActorRef, IndexedSeq<String>> regions) {
+  private Map<ActorRef, IndexedSeq<String>> mostReady(Map<ActorRef, IndexedSeq<String>> regions) {
+    // The states are ordered from the best host to the worst: ready, unknown, stopping, unready.
     State wanted = Collections.min(regions.keySet().stream().map(this::stateOf).toList());
-    Map<ActorRef, IndexedSeq<String>> best = new HashMap<>(regions);
-    best.keySet().removeIf(region -> stateOf(region) != wanted);
-    return best;
+    Map<ActorRef, IndexedSeq<String>> candidates = new HashMap<>(regions);
+    candidates.keySet().removeIf(region -> stateOf(region) != wanted);
+    return candidates;
   }
 
   private static <T> Future<T> after(CompletionStage<Void> answer, Supplier<Future<T>> next) {

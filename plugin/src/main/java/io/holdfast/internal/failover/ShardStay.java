@@ -33,7 +33,7 @@ final class ShardStay {
     GIVE_UP
   }
 
-  /** The region that takes the messages. */
+  /** The region that takes the messages. It, the actor and the node are only compared. */
   final Object region;
 
   final long beganNanos;
@@ -42,9 +42,8 @@ final class ShardStay {
   private long foundNanos;
   private long probedNanos;
 
-  private int unansweredProbes = 1;
-
-  private long silentSinceNanos;
+  private int unansweredProbes = 1; // the first probe
+  private long silentSinceNanos; // when the oldest unanswered probe was sent
 
   /** Must be called when the first probe is sent. */
   ShardStay(Object region, long now) {
@@ -67,24 +66,23 @@ final class ShardStay {
   /** Notes the answer to a further probe, and returns whether it ends the stay. */
   boolean endsWithAnswerOf(Object answeringNode) {
     unansweredProbes = 0;
-    return !answeringNode.equals(node);
+    return !answeringNode.equals(node); // The node is null until the first probe is answered.
   }
 
   boolean endsWith(Object shard) {
     return shard.equals(shardActor);
   }
 
-  /** Decides about a message to this shard, which may be of an earlier stay. */
+  /** Decides about a message of this stay or an earlier one. {@code PROBE} counts as sent. */
   Step next(Sent sent, long now) {
     boolean hasNewActor = sent.stay() != this && shardActor != null;
-    if (hasNewActor && now - foundNanos >= GRACE_NANOS) {
-      return Step.GIVE_UP;
-    }
+    boolean isLost = hasNewActor && now - foundNanos >= GRACE_NANOS;
     Duration maxSilence = sent.maxSilence();
     long waited = now - sent.nanos();
-    if (maxSilence != null
-        && unansweredProbes > 0
-        && Math.min(waited, now - silentSinceNanos) >= maxSilence.toNanos()) {
+    long silence = Math.min(waited, now - silentSinceNanos);
+    boolean isSilentTooLong =
+        maxSilence != null && unansweredProbes > 0 && silence >= maxSilence.toNanos();
+    if (isLost || isSilentTooLong) {
       return Step.GIVE_UP;
     }
     long probeInterval = PROBES.after(Math.max(1, unansweredProbes)).toNanos();

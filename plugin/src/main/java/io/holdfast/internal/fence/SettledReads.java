@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  *   <li>10, if event 11 is a former owner's late write, which will be cleared;
  *   <li>13, if the tail is incomplete, or its transaction is not committed;
  *   <li>15, if {@link LastBatch} finds no claim, or the log shows the tail as acknowledged;
- *   <li>otherwise 13, but the result is not <em>complete</em>: the caller must ask again.
+ *   <li>otherwise 13. The tail is then <em>in doubt</em>, because a claim may keep or clear it. The
+ *       result is not <em>complete</em>: the caller must ask again.
  * </ul>
  *
  * <p>A last batch that has {@linkplain LostBatches lost data} is settled, because no claim clears
@@ -57,14 +58,14 @@ public final class SettledReads {
     return read(persistenceId, /* continuesInLogs= */ true);
   }
 
-  private CompletionStage<SettledStream> read(String persistenceId, boolean continuesInLogs) {
+  private CompletionStage<SettledStream> read(String id, boolean continuesInLogs) {
     return storage
-        .readOwnership(persistenceId)
+        .readOwnership(id)
         .thenCompose(
             row ->
                 row.isEmpty()
                     ? completedFuture(SettledStream.NOTHING)
-                    : readAfterHead(persistenceId, row.get())
+                    : readAfterHead(id, row.get())
                         .thenCompose(
                             settled -> resolveDoubtByLog(row.get(), settled, continuesInLogs)));
   }
@@ -74,20 +75,21 @@ public final class SettledReads {
    * Otherwise another claim must decide.
    */
   private CompletionStage<SettledStream> resolveDoubtByLog(
-      StreamOwnership owner, SettledStream settled, boolean continuesInLogs) {
+      StreamOwnership row, SettledStream settled, boolean continuesInLogs) {
     StoredBatch batch = settled.inDoubt();
-    if (batch == null || !owner.hasEpoch(batch.entry().epoch())) {
+    if (batch == null || !row.hasEpoch(batch.entry().epoch())) {
       return completedFuture(settled);
     }
     return readLogOutcome(batch, continuesInLogs)
         .thenApply(
             outcome -> {
               if (outcome == Outcome.ACKNOWLEDGED) {
-                return settled(owner, batch.entry().lastSequenceNr(), /* complete= */ true);
+                return upTo(row, batch.entry().lastSequenceNr(), /* complete= */ true);
               }
+              // Lets this node's journal claim the stream, in case the claimer has died.
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
               return continuesInLogs && outcome == Outcome.VOID
-                  ? settled(owner, settled.sequenceNr(), /* complete= */ true)
+                  ? upTo(row, settled.sequenceNr(), /* complete= */ true)
                   : settled;
             });
   }
@@ -95,11 +97,11 @@ public final class SettledReads {
   /**
    * A batch without an entry counts as void, unless its writer keeps no log.
    *
-   * @param searchesAll whether to search to the log's end. A slow write has its entry far behind
+   * @param searchesAll whether to search to the log's end. A slow write is logged many rows later
    */
   private CompletionStage<Outcome> readLogOutcome(StoredBatch batch, boolean searchesAll) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
-      return completedFuture(Outcome.OPEN);
+      return completedFuture(Outcome.OPEN); // It may have been acknowledged.
     }
     CompletionStage<Optional<LogSearch.Found>> entry =
         searchesAll
@@ -115,127 +117,108 @@ public final class SettledReads {
                         .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
-  private CompletionStage<SettledStream> readAfterHead(
-      String persistenceId, StreamOwnership owner) {
-    CompletionStage<Long> afterHead =
-        owner.deletedTo() > owner.head()
-            ? completedFuture(owner.epoch())
-            : storage.epochAfter(persistenceId, owner.head());
+  private CompletionStage<SettledStream> readAfterHead(String id, StreamOwnership row) {
+    CompletionStage<Long> epochAfterHead =
+        row.deletedTo() > row.head()
+            ? completedFuture(row.epoch()) // The event after the head is deleted: skip its check.
+            : storage.epochAfter(id, row.head());
     // Epoch 0 means that no row follows the head. Rows of other epochs there will be cleared.
-    return afterHead.thenCompose(
+    return epochAfterHead.thenCompose(
         epoch ->
-            epoch != 0 && !owner.hasEpoch(epoch)
-                ? endAtHead(persistenceId, owner)
+            epoch != 0 && !row.hasEpoch(epoch)
+                ? endAtHead(id, row)
                 : storage
-                    .readTail(persistenceId, owner.head(), owner.deletedTo())
+                    .readTail(id, row.head(), row.deletedTo())
                     .thenCompose(
                         tail ->
-                            epoch == 0
-                                ? checkAfterGap(persistenceId, owner, tail)
-                                : checkTail(persistenceId, owner, tail)));
+                            epoch == 0 ? checkAfterGap(id, row, tail) : checkTail(id, row, tail)));
   }
 
   /**
    * No row directly follows the head. If the owner has a later batch, Cassandra has lost that row.
    * The stream must then not seem to end at the head, so that the read of its events finds the gap.
    */
-  private CompletionStage<SettledStream> checkAfterGap(
-      String persistenceId, StreamOwnership owner, Tail tail) {
+  private CompletionStage<SettledStream> checkAfterGap(String id, StreamOwnership row, Tail tail) {
     CompletionStage<Boolean> isLaterBatch =
-        tail.batchFirstSequenceNr() > owner.head() + 1
-            ? storage
-                .epochAfter(persistenceId, tail.batchFirstSequenceNr() - 1)
-                .thenApply(owner::hasEpoch)
+        tail.batchFirstSequenceNr() > row.head() + 1
+            ? storage.epochAfter(id, tail.batchFirstSequenceNr() - 1).thenApply(row::hasEpoch)
             : completedFuture(false);
     return isLaterBatch.thenCompose(
         later ->
             later
-                ? checkTail(persistenceId, owner, tail)
-                : unlessLost(
-                    persistenceId,
-                    owner,
-                    tail,
-                    /* isWhole= */ false,
-                    () -> endAtHead(persistenceId, owner)));
+                ? checkTail(id, row, tail)
+                : unlessLost(id, row, tail, /* isWhole= */ false, () -> endAtHead(id, row)));
   }
 
   /** No event of this epoch was acknowledged, or all of them are deleted, perhaps just now. */
-  private CompletionStage<SettledStream> endAtHead(String persistenceId, StreamOwnership owner) {
-    return endAt(persistenceId, owner, owner.settledTo());
+  private CompletionStage<SettledStream> endAtHead(String id, StreamOwnership row) {
+    return endAt(id, row, row.settledTo()); // the head, or the last deleted event
   }
 
   private CompletionStage<SettledStream> unlessLost(
-      String persistenceId,
-      StreamOwnership owner,
+      String id,
+      StreamOwnership row,
       Tail tail,
       boolean isWhole,
-      Supplier<CompletionStage<SettledStream>> intact) {
+      Supplier<CompletionStage<SettledStream>> otherwise) {
     return losses
-        .find(persistenceId, owner, tail, isWhole)
+        .find(id, row, tail, isWhole)
         .thenCompose(
             lost ->
                 lost.isPresent()
                     ? completedFuture(
-                        settled(owner, lost.get().batch().lastSequenceNr(), /* complete= */ true))
-                    : intact.get());
+                        upTo(row, lost.get().batch().lastSequenceNr(), /* complete= */ true))
+                    : otherwise.get());
   }
 
-  private CompletionStage<SettledStream> checkTail(
-      String persistenceId, StreamOwnership owner, Tail tail) {
-    return tail.sequenceNr() <= owner.settledTo()
-        ? unlessLost(
-            persistenceId, owner, tail, /* isWhole= */ false, () -> endAtHead(persistenceId, owner))
+  private CompletionStage<SettledStream> checkTail(String id, StreamOwnership row, Tail tail) {
+    return tail.sequenceNr() <= row.settledTo()
+        ? unlessLost(id, row, tail, /* isWhole= */ false, () -> endAtHead(id, row))
         : storage
-            .readWholeTail(persistenceId, tail, owner.deletedTo())
+            .readWholeTail(id, tail, row.deletedTo())
             .thenCompose(
                 whole ->
                     unlessLost(
-                        persistenceId,
-                        owner,
-                        tail,
-                        whole.isPresent(),
-                        () -> checkBatch(persistenceId, owner, tail, whole)));
+                        id, row, tail, whole.isPresent(), () -> checkBatch(id, row, tail, whole)));
   }
 
   /** Judges the last batch. If rows of it are missing, {@code whole} is empty. */
   private CompletionStage<SettledStream> checkBatch(
-      String persistenceId, StreamOwnership owner, Tail tail, Optional<StoredBatch> whole) {
-    long beforeTail = Math.max(owner.settledTo(), tail.batchFirstSequenceNr() - 1);
+      String id, StreamOwnership row, Tail tail, Optional<StoredBatch> whole) {
+    long beforeTail = Math.max(row.settledTo(), tail.batchFirstSequenceNr() - 1);
     if (whole.isEmpty()) {
-      return endAt(persistenceId, owner, beforeTail);
+      return endAt(id, row, beforeTail);
     }
     LastBatch batch = LastBatch.of(whole.get());
     return batch
-        .readEvidence(storage, /* isSealed= */ false)
-        .thenCompose(evidence -> judge(batch, owner, evidence))
+        .readEvidence(storage, /* isSealed= */ false) // its commit, or the revocations
+        .thenCompose(evidence -> judge(batch, row, evidence))
         .thenCompose(
             verdict ->
                 switch (verdict) {
                   case SETTLED ->
-                      completedFuture(settled(owner, tail.sequenceNr(), /* complete= */ true));
-                  case UNCOMMITTED -> endAt(persistenceId, owner, beforeTail);
-                  case IN_DOUBT ->
-                      completedFuture(
-                          new SettledStream(
-                              owner.deletedTo(),
-                              beforeTail,
-                              false,
-                              owner.properties(),
-                              whole.get()));
+                      completedFuture(upTo(row, tail.sequenceNr(), /* complete= */ true));
+                  case UNCOMMITTED -> endAt(id, row, beforeTail);
+                  case IN_DOUBT -> completedFuture(inDoubt(row, beforeTail, whole.get()));
                 });
   }
 
+  /** A batch is settled only if a second read of the stream's row still shows its epoch. */
   private CompletionStage<Verdict> judge(
       LastBatch batch, StreamOwnership before, Evidence evidence) {
-    Verdict best = batch.verdictIfUnchanged(before, evidence);
-    return best == Verdict.SETTLED
+    Verdict ifUnchanged = batch.verdictIfUnchanged(before, evidence);
+    return ifUnchanged == Verdict.SETTLED
         ? storage
             .readOwnership(batch.persistenceId())
             .thenApply(after -> batch.verdict(before, evidence, after))
-        : completedFuture(best);
+        : completedFuture(ifUnchanged);
   }
 
-  private static SettledStream settled(StreamOwnership row, long sequenceNr, boolean complete) {
+  private static SettledStream inDoubt(StreamOwnership row, long to, StoredBatch tail) {
+    return new SettledStream(row.deletedTo(), to, /* complete= */ false, row.properties(), tail);
+  }
+
+  private static SettledStream upTo(StreamOwnership row, long sequenceNr, boolean complete) {
     return new SettledStream(row.deletedTo(), sequenceNr, complete, row.properties(), null);
   }
 
@@ -244,10 +227,9 @@ public final class SettledReads {
    * unless somebody has claimed the stream or deleted from it meanwhile. So the result is complete
    * only if the stream's row is unchanged.
    */
-  private CompletionStage<SettledStream> endAt(
-      String persistenceId, StreamOwnership owner, long sequenceNr) {
+  private CompletionStage<SettledStream> endAt(String id, StreamOwnership row, long sequenceNr) {
     return storage
-        .readOwnership(persistenceId)
-        .thenApply(now -> settled(owner, sequenceNr, now.filter(owner::isUnchangedIn).isPresent()));
+        .readOwnership(id)
+        .thenApply(now -> upTo(row, sequenceNr, now.filter(row::isUnchangedIn).isPresent()));
   }
 }

@@ -83,39 +83,41 @@ final class StreamLoader {
   }
 
   private CompletionStage<FoundStream> readUnowned(CachedStream stream) {
-    return cold.readAgain(stream)
+    return cold.readAgain(stream) // the previous query's result, if storage still has that state
         .thenCompose(
             unchanged ->
                 unchanged.isPresent()
-                    ? completedFuture(new FoundStream(unchanged.get(), false))
+                    ? completedFuture(new FoundStream(unchanged.get(), /* isRecovered= */ false))
                     : storage
                         .readOwnership(stream.persistenceId)
-                        .thenCompose(row -> read(stream, row)));
+                        .thenCompose(row -> readOrRecover(stream, row)));
   }
 
   /** Reads another writer's stream if it can. Recovers an own one, to decide writes in doubt. */
-  private CompletionStage<FoundStream> read(CachedStream stream, Optional<StreamOwnership> row) {
+  private CompletionStage<FoundStream> readOrRecover(
+      CachedStream stream, Optional<StreamOwnership> row) {
     if (row.isEmpty()) {
       FoundStream absent = asRecovered(stream.foundNew());
       stream.forget(); // so that the cache drops it
       return completedFuture(absent);
     }
     CompletionStage<Optional<RecoveredStream>> settled =
-        isOwnWriter(row.get()::names)
+        isOwnWriter(row.get()::names) // as the owner, or as a bidder
             ? completedFuture(Optional.empty())
             : cold.read(stream, row.get());
     return settled.thenCompose(
         state ->
             state.isPresent()
-                ? completedFuture(new FoundStream(state.get(), false))
-                : load(stream, row, /* isRecovery= */ true).thenApply(StreamLoader::asRecovered));
+                ? completedFuture(new FoundStream(state.get(), /* isRecovered= */ false))
+                : resumeOrClaim(stream, row, /* isRecovery= */ true)
+                    .thenApply(StreamLoader::asRecovered));
   }
 
   private static FoundStream asRecovered(CachedStream stream) {
-    return new FoundStream(stream.recovered(), true);
+    return new FoundStream(stream.recovered(), /* isRecovered= */ true);
   }
 
-  /** Whether a fence read confirms the remembered state. */
+  /** Whether a fence read confirms the memory. A new stream has epoch 0, and no owner. */
   private CompletionStage<Boolean> isStillOwned(CachedStream stream, Moment asked) {
     return stream.isKnown() && stream.epoch() > 0 && !mustBeClaimed(stream)
         ? fence.isOwned(stream, stream.epoch(), asked)
@@ -131,9 +133,9 @@ final class StreamLoader {
   }
 
   /**
-   * Like {@link #loaded}, but reads a stream again that was new. Another writer may have created it
-   * since, which causes no revocation. A doubt stays: the row of a stream that this writer has
-   * begun to create may be stored later.
+   * Like {@link #loadedForWrite}, but reads a stream again that was new. Another writer may have
+   * created it since, which causes no revocation. A doubt stays: the row of a stream that this
+   * writer has begun to create may be stored later.
    */
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
@@ -142,6 +144,7 @@ final class StreamLoader {
             : loaded(stream));
   }
 
+  /** Like {@link #loaded}, but each failure says "nothing stored": the write is not sent yet. */
   CompletionStage<CachedStream> loadedForWrite(CachedStream stream) {
     return StorageException.withoutEffect(loaded(stream));
   }
@@ -153,10 +156,10 @@ final class StreamLoader {
   private CompletionStage<CachedStream> load(CachedStream stream, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
-        .thenCompose(row -> load(stream, row, isRecovery));
+        .thenCompose(row -> resumeOrClaim(stream, row, isRecovery));
   }
 
-  private CompletionStage<CachedStream> load(
+  private CompletionStage<CachedStream> resumeOrClaim(
       CachedStream stream, Optional<StreamOwnership> row, boolean isRecovery) {
     if (row.isEmpty()) {
       return completedFuture(stream.foundNew());
@@ -190,17 +193,14 @@ final class StreamLoader {
 
   /**
    * The state of a stream after all operations that are in flight on it. Fails if the stream must
-   * be recovered. A replaced writer only reads for this, so it may be sealed.
+   * be recovered. This writes nothing, so it is allowed after the predecessor has stored its seal.
    */
   private CompletionStage<RecoveredStream> stateAfterOperations(String persistenceId) {
     return cache.inOrder(
         persistenceId, stream -> loaded(stream).thenApply(CachedStream::recovered));
   }
 
-  /**
-   * After a claim that the stream's actor must not notice: fails unless the actor's state still
-   * holds.
-   */
+  /** After a claim that the stream's actor must not notice: fails unless its state still holds. */
   static CompletionStage<CachedStream> unchanged(
       CachedStream stream, RecoveredStream known, WriterListener listener) {
     if (stream.continues(known)) {
@@ -255,7 +255,7 @@ final class StreamLoader {
                 return load(stream, isRecovery);
               }
               if (tail.hasHeaderlessRows()) {
-                // The next batch would merge with them in this epoch.
+                // The next batch would merge with these incomplete rows, unless it has a new epoch.
                 return isRecovery ? claim.run(stream, current) : refuse(stream);
               }
               long highest = Math.max(tail.sequenceNr(), current.settledTo());

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CleanupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
+  private static final long ANY_TIME = Long.MAX_VALUE;
 
   private final ActorSystem system;
   private final String store;
@@ -49,45 +50,44 @@ public final class CleanupSteps {
   }
 
   public CleanupSteps dryRun() {
-    return new CleanupSteps(system, store, true);
+    return new CleanupSteps(system, store, /* isDryRun= */ true);
   }
 
-  /**
-   * Moves a result off the driver's threads, where a callback that blocks would stall all requests.
-   */
+  /** Moves a result off the driver's threads, where a blocking callback stalls all requests. */
   public <T> CompletionStage<T> forCaller(CompletionStage<T> result) {
     return Stages.on(system.dispatcher(), result);
   }
 
   /** Deletes events as their actor would. */
   public CompletionStage<Void> deleteEvents(String id, long to) {
-    return asOwner(
+    return takeOverAnd(
         id,
         to == Long.MAX_VALUE ? "all events" : "the events up to " + to,
         (deletions, owner) -> deletions.delete(owner, id, to));
   }
 
   public CompletionStage<Void> eraseDeletedEvents(String id) {
-    return asOwner(
+    return takeOverAnd(
         id,
         "the deleted events that the feed keeps",
-        (deletions, owner) -> deletions.eraseDeleted(owner, id, Long.MAX_VALUE));
+        (deletions, owner) -> deletions.eraseDeleted(owner, id, ANY_TIME));
   }
 
+  /** Removes all rows, and then the records of deletions whose events the feed has kept. */
   public CompletionStage<Void> eraseAllEvents(String id) {
-    return asOwner(
+    return takeOverAnd(
         id,
         "all events, also from the feed",
         (deletions, owner) ->
             owner
                 .deleteTo(id, Long.MAX_VALUE)
-                .thenCompose(erased -> deletions.eraseDeleted(owner, id, Long.MAX_VALUE)));
+                .thenCompose(erased -> deletions.eraseDeleted(owner, id, ANY_TIME)));
   }
 
   public CompletionStage<Void> deleteSnapshots(String id, long to) {
-    return to < 0
+    return to < 0 // deleteOldSnapshots has found nothing to keep, or nothing can be older
         ? completedFuture(null)
-        : change(
+        : unlessDryRun(
             id,
             to == Long.MAX_VALUE ? "all snapshots" : "the snapshots up to " + to,
             () -> snapshots.delete(id, SnapshotCriteria.between(0, to)));
@@ -95,7 +95,7 @@ public final class CleanupSteps {
 
   @SuppressWarnings("deprecation") // only this form needs no revision
   public CompletionStage<Void> deleteState(String id) {
-    return change(
+    return unlessDryRun(
         id,
         "the durable state",
         () -> {
@@ -115,14 +115,14 @@ public final class CleanupSteps {
       String id, int keep, Instant keepAfter) {
     return CassandraStorage.of(system, store)
         .with(tables -> tables.snapshotLoads().keys(id))
-        .thenCompose(keys -> latest(id, oldestToKeep(keys, keep, keepAfter)))
+        .thenCompose(keys -> loadLatest(id, oldestToKeep(keys, keep, keepAfter)))
         .thenCompose(
             oldest ->
                 deleteSnapshots(id, oldest.map(SnapshotMetadata::sequenceNr).orElse(0L) - 1)
                     .thenApply(deleted -> oldest));
   }
 
-  private CompletionStage<Optional<SnapshotMetadata>> latest(String id, long to) {
+  private CompletionStage<Optional<SnapshotMetadata>> loadLatest(String id, long to) {
     return snapshots.load(
         id,
         SnapshotCriteria.between(0, to),
@@ -136,6 +136,7 @@ public final class CleanupSteps {
     long oldest = 0;
     Set<Long> kept = new HashSet<>();
     for (SnapshotKey key : latestFirst) {
+      // A row without this time is incomplete, and must not count as a kept snapshot.
       Instant savedAt = key.savedAt();
       if (savedAt != null && (kept.size() < keep || savedAt.isAfter(keepAfter))) {
         oldest = key.sequenceNr();
@@ -145,9 +146,9 @@ public final class CleanupSteps {
     return oldest;
   }
 
-  private CompletionStage<Void> asOwner(
+  private CompletionStage<Void> takeOverAnd(
       String id, String what, BiFunction<ActorDeletions, Writer<?>, CompletionStage<Void>> change) {
-    return change(
+    return unlessDryRun(
         id,
         what,
         () ->
@@ -157,7 +158,7 @@ public final class CleanupSteps {
                     deletions -> deletions.takeOver(id, owner -> change.apply(deletions, owner))));
   }
 
-  private CompletionStage<Void> change(
+  private CompletionStage<Void> unlessDryRun(
       String id, String what, Supplier<CompletionStage<Void>> change) {
     LOG.info(
         "Cleanup of '{}' {} {}", id, isDryRun ? "is a dry run, and would delete" : "deletes", what);

@@ -11,9 +11,12 @@ import java.util.function.UnaryOperator;
  * {@link #lock}, and at its end {@link #unlock}. If it dies in between, an operator runs it again,
  * or runs {@code holdfast unlock}, which calls {@link #withdraw}. {@link NodeAdmission} is the
  * nodes' side. Methods block. Each may be repeated after a failure.
+ *
+ * <p>The lock also has a <em>minimum version</em>, which keeps only older builds out. {@code schema
+ * migrate} raises it with {@link #requireSchemaVersion}.
  */
 public record StoreLock(Storage storage, String keyspace) {
-  /** The requests of a command. They block, and overlap the quorums of all nodes in reach. */
+  /** The blocking requests of a command. It and all reachable nodes see each other's writes. */
   public interface Storage {
     LockState readLock();
 
@@ -72,7 +75,7 @@ public record StoreLock(Storage storage, String keyspace) {
     change(
         found ->
             Objects.equals(found.generation(), generation)
-                ? new LockState(generation, null, found.minSchemaVersion())
+                ? new LockState(generation, /* holder= */ null, found.minSchemaVersion())
                 : found);
   }
 
@@ -97,7 +100,7 @@ public record StoreLock(Storage storage, String keyspace) {
                             + " shows one schema version.")
                         .formatted(keyspace, found.minSchemaVersion()));
               }
-              return new LockState(found.generation(), null, min);
+              return new LockState(found.generation(), /* holder= */ null, min);
             });
     return before.holder() != null || before.minSchemaVersion() > schemaVersion;
   }

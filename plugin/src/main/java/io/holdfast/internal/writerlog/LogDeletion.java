@@ -54,38 +54,42 @@ public final class LogDeletion {
         .thenCompose(
             begin ->
                 needed <= begin.position()
-                    ? completedFuture(new Begin(begin.position(), false))
+                    ? completedFuture(new Begin(begin.position(), /* isLast= */ false))
                     : readEnd(writer)
                         .thenCompose(
-                            end -> moveBegin(writer, begin.position(), end, needed, before)));
+                            end -> moveWithin(writer, begin.position(), end, needed, before)));
   }
 
-  /** The log's end, but at most its limit: deleting later rows would make them count as proof. */
+  /**
+   * The log's end, but at most the limit that closing it has set. Readers may never take later
+   * rows. If those were deleted, a claim would take their batches for logged and acknowledged.
+   */
   private CompletionStage<Long> readEnd(UUID writer) {
     return storage
         .readLogEnd(writer)
         .thenCompose(end -> storage.readLogLimit(writer).thenApply(limit -> Math.min(end, limit)));
   }
 
-  private CompletionStage<Begin> moveBegin(
+  /** Moves to the lowest of three bounds: what claims allow, what readers need, and the age. */
+  private CompletionStage<Begin> moveWithin(
       UUID writer, long begin, long end, long needed, Instant before) {
     return storage
         .readLog(writer, Math.max(begin, end - 1))
         .thenCompose(
-            last -> {
-              long deletable = last.isEmpty() ? begin : last.get(0).deletableTo();
-              long wanted = Math.min(needed, deletable);
-              if (wanted <= begin) {
-                return completedFuture(new Begin(begin, deletable <= begin));
+            lastRow -> {
+              long deletableTo = lastRow.isEmpty() ? begin : lastRow.get(0).deletableTo();
+              long unneededTo = Math.min(needed, deletableTo);
+              if (unneededTo <= begin) {
+                return completedFuture(new Begin(begin, deletableTo <= begin));
               }
               CompletionStage<Long> oldEnoughTo =
-                  last.get(0).loggedAt().isBefore(before)
-                      ? completedFuture(wanted)
-                      : firstSince(storage, writer, before, begin, wanted);
+                  lastRow.get(0).loggedAt().isBefore(before)
+                      ? completedFuture(unneededTo)
+                      : firstSince(storage, writer, before, begin, unneededTo);
               return oldEnoughTo.thenCompose(
                   to ->
                       (to == begin ? completedFuture(null) : storage.beginLogAt(writer, to))
-                          .thenApply(done -> new Begin(to, to == deletable)));
+                          .thenApply(done -> new Begin(to, to == deletableTo)));
             });
   }
 

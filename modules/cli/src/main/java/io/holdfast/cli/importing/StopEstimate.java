@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * That import connects, lists all ids, and visits those without a fingerprint. Its listing takes
  * longer than this run's, because the target then has more ids. Thread-safe.
  *
+ * <p>The time of a listing is taken to be proportional to its <em>work</em>: 1 for each event of
+ * the source, and 5 for each id on each side that has it.
+ *
  * <p>For example, a first run scans the keys of (<em>lists</em>) 1,000 ids with 20 events each in
  * 10 s. Its work is 1,000 × (5 + 20) = 25,000. The next run also finds these ids in Holdfast (the
  * <em>target</em>), which adds 1,000 × 5. So its listing will take 12 s. {@link ImportRun} puts the
@@ -29,8 +32,14 @@ final class StopEstimate {
   private final LongAdder visits = new LongAdder();
 
   void listed(ListedId listed) {
-    work.add(ID_WORK + (double) Math.max(0, listed.rows().highest() - listed.deletedTo()));
-    (listed.has(Fact.IMPORTED) ? work : comingWork).add(ID_WORK);
+    long events = Math.max(0, listed.rows().highest() - listed.deletedTo());
+    work.add(ID_WORK + (double) events);
+    boolean isInTarget = listed.has(Fact.IMPORTED);
+    if (isInTarget) {
+      work.add(ID_WORK);
+    } else {
+      comingWork.add(ID_WORK);
+    }
   }
 
   /**
@@ -41,16 +50,23 @@ final class StopEstimate {
     visits.increment();
   }
 
-  /** The time for the ids that have got no fingerprint, so that the next run reads them again. */
+  /**
+   * The time for the ids that have got no fingerprint, so that the next run reads them again.
+   *
+   * @param visitNanos the time of all visits of this run
+   * @param fingerprints how many this run has stored
+   */
   long repeatedNanos(long visitNanos, long fingerprints) {
-    return visitNanos / Math.max(1, visits.sum()) * Math.max(0, visits.sum() - fingerprints);
+    long nanosPerVisit = visitNanos / Math.max(1, visits.sum());
+    long repeatedVisits = Math.max(0, visits.sum() - fingerprints);
+    return nanosPerVisit * repeatedVisits;
   }
 
   /** The seconds of a run that finds no change. */
-  long seconds(long startNanos, long listingNanos, long repeatedNanos) {
+  long seconds(long connectNanos, long listingNanos, long repeatedNanos) {
     double nextListingNanos =
         (double) listingNanos * (1 + comingWork.sum() / Math.max(1, work.sum()));
-    return (long) Math.ceil(((double) (startNanos + repeatedNanos) + nextListingNanos) / 1e9);
+    return (long) Math.ceil(((double) (connectNanos + repeatedNanos) + nextListingNanos) / 1e9);
   }
 
   /** The milliseconds that each changed id adds; null if this run has read none. */

@@ -68,7 +68,7 @@ public final class SchemaDiff {
   private final CassandraSettings settings;
   private final Schema schema;
   private final SchemaSetup setup;
-  private final StoredSettings stored;
+  private final StoredSettings settingsTable;
   private final List<Difference> differences = new ArrayList<>();
 
   private SchemaDiff(CqlSession session, Config config, CassandraSettings settings) {
@@ -79,7 +79,7 @@ public final class SchemaDiff {
     this.setup =
         new SchemaSetup(
             session, settings, StorageDemands.of(config, settings), new ReplicationWatch(settings));
-    this.stored = new StoredSettings(new SetupRequests(session, settings), settings);
+    this.settingsTable = new StoredSettings(new SetupRequests(session, settings), settings);
   }
 
   /**
@@ -97,18 +97,19 @@ public final class SchemaDiff {
     try {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
-      SchemaDiff diff = new SchemaDiff(session, config, given);
+      SchemaDiff provisional = new SchemaDiff(session, config, given);
       // The names of the live tables, and the types of their columns by "table.column".
-      Map<String, String> existing = await(diff.setup.existing());
+      Map<String, String> existing = await(provisional.setup.existing());
       Map<String, String> stored =
           existing.containsKey(SettingsTable.DEFINITION.name())
-              ? await(diff.stored.read())
+              ? await(provisional.settingsTable.read())
               : Map.of();
       // Begin anew with the keyspace's own settings, which are known only now.
       Config agreed = KeyspaceSession.agreeing(config, store, stored);
       CassandraSettings settings = CassandraSettings.of(agreed, store);
-      diff = new SchemaDiff(session, agreed, settings);
-      diff.compareAll(existing, stored, new DriverCheck(session, settings).run());
+      SchemaDiff diff = new SchemaDiff(session, agreed, settings);
+      Optional<String> datacenter = new DriverCheck(session, settings).run();
+      diff.compareAll(existing, stored, datacenter);
       return diff.differences;
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
@@ -150,36 +151,17 @@ public final class SchemaDiff {
   private void compareAll(
       Map<String, String> existing, Map<String, String> storedValues, Optional<String> datacenter) {
     SchemaCheck check = new SchemaCheck(settings);
+    // This fills the check with the refusals, warnings and tunings that are reported below.
     SchemaSetup.Keyspace keyspace = await(setup.check(check, datacenter));
     if (!existing.containsKey(SettingsTable.DEFINITION.name())) {
       add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), schema.createKeyspace());
     }
     if (agrees(storedValues, datacenter)) {
-      int version =
-          storedValues.containsKey(Schema.SCHEMA_VERSION)
-              ? SchemaVersion.of(storedValues).number()
-              : Schema.VERSION;
-      if (version == Schema.FIRST_VERSION) {
-        add(
-            Kind.WARNING,
-            "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first",
-            null);
-      }
-      List<Addition> missing =
-          Addition.missing(settings, existing.keySet(), storedValues, keyspace.unrecorded());
-      missing.forEach(one -> addMissing(one, existing.containsKey(EventsTable.DEFINITION.name())));
-      compareColumns(existing, missing.stream().map(Addition::name).toList());
-      if (version < Schema.VERSION) {
-        add(
-            Kind.WARNING,
-            "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
-                .formatted(version, SchemaVersion.of(storedValues).limits()),
-            schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
-      }
+      compareWithLatestVersion(existing, storedValues, keyspace);
     }
     if (existing.containsKey(StoreLockTable.DEFINITION.name())) {
       await(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
-          .refusalOfStart(settings.keyspace(), Schema.VERSION, null)
+          .refusalOfStart(settings.keyspace(), Schema.VERSION, /* held= */ null)
           .ifPresent(refusal -> add(Kind.REFUSED, refusal, null));
     }
     check.refusals().forEach(refusal -> add(Kind.REFUSED, refusal, null));
@@ -190,10 +172,39 @@ public final class SchemaDiff {
     }
   }
 
+  /** Reports what a start would add, and the changes of version that need an operator. */
+  private void compareWithLatestVersion(
+      Map<String, String> existing,
+      Map<String, String> storedValues,
+      SchemaSetup.Keyspace keyspace) {
+    int version =
+        storedValues.containsKey(Schema.SCHEMA_VERSION)
+            ? SchemaVersion.of(storedValues).number()
+            : Schema.VERSION;
+    if (version == Schema.FIRST_VERSION) {
+      add(
+          Kind.WARNING,
+          "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first",
+          null);
+    }
+    List<Addition> missing =
+        Addition.missing(settings, existing.keySet(), storedValues, keyspace.unrecorded());
+    missing.forEach(one -> addMissing(one, existing.containsKey(EventsTable.DEFINITION.name())));
+    compareColumns(existing, missing.stream().map(Addition::name).toList());
+    if (version < Schema.VERSION) {
+      // The additions run first, and raise an earlier version to CLAIMING_VERSION.
+      add(
+          Kind.WARNING,
+          "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
+              .formatted(version, SchemaVersion.of(storedValues).limits()),
+          schema.changeToLatest(Math.max(version, Schema.CLAIMING_VERSION)));
+    }
+  }
+
   /** Compares the stored settings as a start does, and notes its refusal. */
   private boolean agrees(Map<String, String> storedValues, Optional<String> datacenter) {
     try {
-      stored.checkFound(storedValues, datacenter);
+      settingsTable.checkFound(storedValues, datacenter);
       return true;
     } catch (IllegalStateException refusal) {
       add(Kind.REFUSED, String.valueOf(refusal.getMessage()), null);
@@ -220,14 +231,13 @@ public final class SchemaDiff {
             .map(Node::getDatacenter)
             .distinct()
             .count();
-    for (String name :
+    List<String> neverGuessed =
         datacenters > 1
             ? List.of(Schema.PARTITION_SIZE, Schema.CONSISTENCY)
-            : List.of(Schema.PARTITION_SIZE)) {
+            : List.of(Schema.PARTITION_SIZE);
+    for (String name : neverGuessed) {
       String path = settings.path(requireNonNull(Schema.CONFIGURED.get(name)));
-      if (mayHaveEvents
-          && missing.name().equals(Addition.nameOfSetting(name))
-          && "reference.conf".equals(config.getValue(path).origin().resource())) {
+      if (mayHaveEvents && missing.name().equals(Addition.nameOfSetting(name)) && isDefault(path)) {
         add(
             Kind.MISSING,
             "%s, which must not be guessed: set %s in the file of --config to the value with which the events were written"
@@ -237,6 +247,10 @@ public final class SchemaDiff {
       }
     }
     add(Kind.MISSING, missing.text(), missing.statement());
+  }
+
+  private boolean isDefault(String path) {
+    return "reference.conf".equals(config.getValue(path).origin().resource());
   }
 
   /**

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param logPosition the writer's next free log position when it issued the batch; 0 if the writer
  *     kept no log
  * @param missing the columns that the row was written with and now lacks
- * @param change what shows that the row was changed, for people; null if nothing does
+ * @param change describes the sign that the row was altered after its write; null without one
  * @param subject the subject with whose key the payload is encrypted; null for none
  * @param isFiller whether the row takes a sequence number that has no event
  */
@@ -78,7 +78,7 @@ public record StoredEvent(
         header.writer(),
         header.logPosition(),
         missing.stream().map(ContentColumn::toString).collect(Collectors.toUnmodifiableSet()),
-        missing.isEmpty() ? change(row, header).orElse(null) : null,
+        missing.isEmpty() ? signOfChange(row, header).orElse(null) : null,
         subject(row),
         /* isFiller= */ missing.isEmpty()
             && !ContentColumn.PAYLOAD.isIn(row)
@@ -93,8 +93,8 @@ public record StoredEvent(
         row.getLong("partition_nr"),
         sequenceNr,
         epoch,
-        sequenceNr,
-        sequenceNr,
+        /* batchFirstSequenceNr= */ sequenceNr,
+        /* batchLastSequenceNr= */ sequenceNr,
         /* writer= */ null,
         /* logPosition= */ 0,
         missing,
@@ -108,12 +108,13 @@ public record StoredEvent(
   }
 
   /** A row with checksums is judged by them alone: a restored column may have a new write time. */
-  private static Optional<String> change(Row row, EventHeader header) {
+  private static Optional<String> signOfChange(Row row, EventHeader header) {
     return header.checksums() == null
-        ? UncheckedRows.change(row, header)
+        ? RowsWithoutChecksums.signOfChange(row, header)
         : EventRows.change(persistenceId(row), row, header);
   }
 
+  /** The content type names the subject's key, so the payload's bytes are not needed. */
   private static @Nullable String subject(Row row) {
     String contentType = ContentColumn.CONTENT_TYPE.text(row);
     return contentType == null
@@ -132,17 +133,17 @@ public record StoredEvent(
    * this, since it proves nothing: an application's own serializer may have written text that is no
    * JSON.
    */
-  private static final class UncheckedRows {
+  private static final class RowsWithoutChecksums {
     private static final JsonFactory JSON = StoredJson.factory();
 
-    private UncheckedRows() {}
+    private RowsWithoutChecksums() {}
 
     /**
      * The first sign of a change, for people.
      *
      * @param row as the scans of {@code EventsTable} select it
      */
-    static Optional<String> change(Row row, EventHeader header) {
+    static Optional<String> signOfChange(Row row, EventHeader header) {
       long epoch = BatchRows.epoch(row);
       for (ContentColumn column : ContentColumn.values()) {
         if (!column.isIn(row)) {
@@ -167,7 +168,7 @@ public record StoredEvent(
         parser.enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature());
         return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
       } catch (StreamConstraintsException tooDeep) {
-        return true;
+        return true; // The parser's limit is no sign of a change.
       } catch (IOException e) {
         return false;
       }

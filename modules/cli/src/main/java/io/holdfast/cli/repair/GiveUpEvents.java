@@ -63,14 +63,8 @@ record GiveUpEvents(
         torn.isPresent()
             ? Math.max(row.deletedTo(), torn.get().batch().firstSequenceNr() - 1)
             : reads.get(keyspace -> keyspace.readHighestSequenceNr(id, row));
-    for (Finding finding : findings) {
-      boolean isMissing = finding.kind() == FindingKind.MISSING_EVENTS;
-      boolean isLast =
-          finding.first() > end && !(isMissing && beginsBatch(reads, id, finding.last() + 1));
-      boolean isReplaced = !isLast && isMissing && beginsBatch(reads, id, finding.first());
-      if (!isLast && !isReplaced) {
-        return Optional.empty();
-      }
+    if (!findings.stream().allMatch(loss -> leavesNoGap(reads, id, loss, end))) {
+      return Optional.empty();
     }
     Set<LoggedBatch> logged = new HashSet<>();
     report.lost().stream().filter(batch -> batch.persistenceId().equals(id)).forEach(logged::add);
@@ -78,7 +72,18 @@ record GiveUpEvents(
     return Optional.of(new GiveUpEvents(findings, row, end, torn, logged));
   }
 
-  private static boolean beginsBatch(Reads reads, String id, long sequenceNr) {
+  /** A loss covers the sequence numbers from its {@code first} to its {@code last}. */
+  private static boolean leavesNoGap(Reads reads, String id, Finding loss, long end) {
+    boolean isAfterEnd = loss.first() > end;
+    if (loss.kind() != FindingKind.MISSING_EVENTS) {
+      return isAfterEnd;
+    }
+    boolean isLast = isAfterEnd && !hasBatchFrom(reads, id, loss.last() + 1);
+    // A stored batch that begins where the missing one did has replaced it.
+    return isLast || hasBatchFrom(reads, id, loss.first());
+  }
+
+  private static boolean hasBatchFrom(Reads reads, String id, long sequenceNr) {
     long partitionNr = reads.keyspace().partitions().after(sequenceNr - 1);
     return reads
         .get(keyspace -> keyspace.scanEvents(id, partitionNr, sequenceNr, sequenceNr).all())
@@ -106,7 +111,11 @@ record GiveUpEvents(
     return "take the lost batches out of the feed, and let the stream end at event " + end;
   }
 
-  /** Removes the events last, so that the next repair finds the damage if this one is cut off. */
+  /**
+   * Removes the events last, so that the next repair finds the damage if this one is cut off.
+   *
+   * @return why nothing was changed; empty if the change was made
+   */
   @Override
   public Optional<String> apply(WritingNode node) {
     String id = subject();
@@ -114,11 +123,9 @@ record GiveUpEvents(
       return Optional.of("the stream was used meanwhile");
     }
     CassandraStorage storage = node.storage();
-    long highest =
-        findings.stream()
-            .mapToLong(Finding::last)
-            .reduce(torn.map(lost -> lost.batch().lastSequenceNr()).orElse(end), Math::max);
-    node.change(() -> storage.with(tables -> tables.streamSnapshots().deleteEndingBy(id, highest)));
+    long tornTo = torn.map(lost -> lost.batch().lastSequenceNr()).orElse(end);
+    long lostTo = findings.stream().mapToLong(Finding::last).reduce(tornTo, Math::max);
+    node.change(() -> storage.with(tables -> tables.streamSnapshots().deleteEndingBy(id, lostTo)));
     new RemoveCopies(findings).apply(node);
     if (!logged.isEmpty()) {
       new VoidBatches(findings, logged).apply(node);
@@ -130,16 +137,15 @@ record GiveUpEvents(
           new StreamOwnership(
               found.owner(),
               found.epoch() + EPOCH_STEP,
-              end,
+              /* head= */ end,
               found.deletedTo(),
               found.properties());
       node.change(() -> storage.takeOwnership(id, ended, found));
+      // Cassandra also acknowledges a write that has no effect. ReadBack throws in that case.
       ReadBack.takenOver(node.reads(), findings, found);
-      node.change(() -> node.writer().recover(id));
-      ReadBack.eventsGone(
-          node.reads(),
-          new Finding(FindingKind.UNCLEARED_EVENTS, id, end + 1, highest, ""),
-          ended.epoch());
+      node.change(() -> node.writer().recover(id)); // the claim
+      Finding tornRows = new Finding(FindingKind.UNCLEARED_EVENTS, id, end + 1, lostTo, "");
+      ReadBack.eventsGone(node.reads(), tornRows, ended.epoch());
     }
     return Optional.empty();
   }

@@ -15,7 +15,13 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
-/** Checks a keyspace, while nodes use it. Changes nothing. To be run once. */
+/**
+ * Checks a keyspace, while nodes use it. Changes nothing. To be run once.
+ *
+ * <p>Each {@link Pass} has numbered parts, and adds to the shared {@link Knowledge}: the findings,
+ * and the notes for later passes. A {@link Checkpoint} saves that knowledge, the index of the
+ * running pass, and its finished parts.
+ */
 public final class Verification {
   /**
    * The settings of a verification.
@@ -69,13 +75,13 @@ public final class Verification {
     Checkpoint.State state =
         checkpoint
             .flatMap(Checkpoint::load)
-            .orElseGet(() -> new Checkpoint.State(begin(), /* pass= */ 0, new BitSet()));
+            .orElseGet(() -> new Checkpoint.State(initialKnowledge(), /* pass= */ 0, new BitSet()));
     Knowledge knowledge = state.knowledge();
     List<Pass> passes = passes(knowledge);
-    BitSet done = state.done();
+    BitSet doneParts = state.done();
     for (int i = state.pass(); i < passes.size() && !knowledge.findings().areTooMany(); i++) {
-      runPass(passes.get(i), new Checkpoint.State(knowledge, i, done));
-      done = new BitSet();
+      runPass(passes.get(i), new Checkpoint.State(knowledge, i, doneParts));
+      doneParts = new BitSet();
     }
     checkpoint.ifPresent(Checkpoint::delete);
     return new Report(
@@ -89,7 +95,7 @@ public final class Verification {
         Set.copyOf(knowledge.lost()));
   }
 
-  private Knowledge begin() {
+  private Knowledge initialKnowledge() {
     return Knowledge.of(
         LogEnds.read(reads),
         new KeyFilter(settings.filterBytes()),
@@ -104,19 +110,19 @@ public final class Verification {
     ChunkPasses chunks = new ChunkPasses(reads, knowledge);
     ChecksumPasses checksums = new ChecksumPasses(reads, knowledge.findings());
     return List.of(
-        logs.note(),
-        logs.latest(),
-        new SubjectKeyPass(reads, knowledge).note(),
-        events.events(),
-        events.streams(),
-        logs.compare(),
+        logs.note(), // fills the filter "logged", and finds missing log rows
+        logs.latest(), // adds the batches that were in flight at the start
+        new SubjectKeyPass(reads, knowledge).note(), // notes the subjects with a key or an erasure
+        events.events(), // checks the batches, and fills the filter "stored"
+        events.streams(), // finds streams that have lost all their events
+        logs.compare(), // finds logged batches that have no rows
         new CopyPass(reads, knowledge).copies(),
         new SnapshotPass(reads, knowledge.findings()).snapshots(),
         checksums.snapshots(),
         checksums.streamSnapshots(),
         checksums.states(),
-        chunks.note(),
-        chunks.compare(),
+        chunks.note(), // notes the snapshots that have chunks
+        chunks.compare(), // finds chunks without such a snapshot
         new UnloggedPass(reads, knowledge, logs, begins).unlogged(),
         new WriterPass(reads, knowledge).writers(),
         new SubscriptionPass(reads, knowledge.findings()).subscriptions());
@@ -145,11 +151,12 @@ public final class Verification {
   private void save(Checkpoint.State state) {
     checkpoint.ifPresent(
         file -> {
-          BitSet done;
+          BitSet doneParts;
+          // The runner's threads add finished parts under this lock.
           synchronized (state.done()) {
-            done = (BitSet) state.done().clone();
+            doneParts = (BitSet) state.done().clone();
           }
-          file.save(new Checkpoint.State(state.knowledge(), state.pass(), done));
+          file.save(new Checkpoint.State(state.knowledge(), state.pass(), doneParts));
           savedNanos = System.nanoTime();
         });
   }

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * <p>Copies are stored by writer and log position (their <em>place</em>), so they must be found:
  *
  * <ol>
- *   <li>Each event's header names the place. Like {@code EventOutlines}, this reads no payloads.
- *   <li>If the header of event 7 is lost, the writer log usually has its place soon after event 6.
+ *   <li>Each event's header names the place. No payloads are read.
+ *   <li>If a header is lost, the writer log is searched near the place of a neighbouring batch.
  *   <li>If that fails, too, all copies are scanned.
  * </ol>
  */
@@ -69,7 +69,7 @@ public final class CopyRemoval {
     Removal removal =
         new Removal(
             persistenceId,
-            Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR),
+            Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR), // Later events have no copies.
             new LogSearch(logs));
     return removal.removeByHeaders(0).thenCompose(done -> removal.removeRemaining());
   }
@@ -99,7 +99,7 @@ public final class CopyRemoval {
                   statements
                       .get(EventsTable.SELECT_OUTLINES)
                       .bind(persistenceId, partitionNr, 1L, to),
-                  this::batchOf)
+                  this::noteBatchOf)
               .thenCompose(removed -> removeByHeaders(partitionNr + 1));
     }
 
@@ -135,7 +135,9 @@ public final class CopyRemoval {
               from,
               from + MAX_LOG_ROWS,
               entry ->
-                  isOwn(entry) && entry.firstSequenceNr() <= lost && lost <= entry.lastSequenceNr())
+                  isOfStream(entry)
+                      && entry.firstSequenceNr() <= lost
+                      && lost <= entry.lastSequenceNr())
           .thenApply(
               found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
     }
@@ -148,10 +150,10 @@ public final class CopyRemoval {
       return removeAll(
           new LargestLately(),
           statements.get(EventCopiesTable.SCAN).bind(Long.MIN_VALUE, Long.MAX_VALUE),
-          row -> copies.copies(row).batches().stream().filter(this::isOwn).toList());
+          row -> copies.copies(row).batches().stream().filter(this::isOfStream).toList());
     }
 
-    private boolean isOwn(LogEntry batch) {
+    private boolean isOfStream(LogEntry batch) {
       return batch.persistenceId().equals(persistenceId);
     }
 
@@ -179,14 +181,15 @@ public final class CopyRemoval {
 
     private void markKnown(LogEntry batch) {
       long last = Math.min(to, batch.lastSequenceNr());
-      known.set((int) Math.max(1, Math.min(last, batch.firstSequenceNr())), (int) last + 1);
+      long first = Math.max(1, Math.min(last, batch.firstSequenceNr()));
+      known.set((int) first, (int) last + 1);
       if (batch.copy() != null) {
         places.put(batch.firstSequenceNr(), batch.copy());
       }
     }
 
-    /** The row's batch, as far as the key of its copy needs it; empty if it names no copy. */
-    private List<LogEntry> batchOf(Row row) {
+    /** Marks the row's batch as known if it can. Returns the batch if it may have a copy. */
+    private List<LogEntry> noteBatchOf(Row row) {
       long sequenceNr = row.getLong("seq_nr");
       ByteBuffer encoded = row.getByteBuffer("header");
       if (encoded == null) {
@@ -200,14 +203,14 @@ public final class CopyRemoval {
       try {
         header = EventHeader.decode(encoded);
       } catch (IllegalStateException changed) {
-        return List.of();
+        return List.of(); // Like a lost header, this is left to removeRemaining.
       }
       LogEntry batch =
           new LogEntry(
               persistenceId,
               header.batchFirstSequenceNr(),
               Math.max(sequenceNr, header.batchLastSequenceNr()),
-              0,
+              /* epoch= */ 0, // A copy's key needs no epoch, types or tags.
               Set.of(),
               Set.of(),
               header.logPosition() == StoredBatch.UNLOGGED

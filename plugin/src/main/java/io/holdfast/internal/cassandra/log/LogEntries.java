@@ -29,18 +29,19 @@ import org.jspecify.annotations.Nullable;
 final class LogEntries {
   private LogEntries() {}
 
+  /** Encodes the list. Behind its limit, the buffer has a spare byte for each entry. */
   static ByteBuffer encode(List<LogEntry> entries) {
-    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + sizeOf(entries) + entries.size());
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + maxSize(entries) + entries.size());
     bytes.putInt(entries.size());
     for (LogEntry entry : entries) {
-      int start = begin(bytes);
+      int start = reserveLength(bytes);
       put(bytes, entry.persistenceId());
       put(bytes, entry.firstSequenceNr());
       put(bytes, entry.lastSequenceNr());
       put(bytes, entry.epoch());
       put(bytes, entry.eventTypes());
       put(bytes, entry.tags());
-      end(bytes, start);
+      fillInLength(bytes, start);
     }
     return bytes.flip();
   }
@@ -54,23 +55,23 @@ final class LogEntries {
     if (entries.stream().allMatch(entry -> entry.copy() == null)) {
       return bytes;
     }
-    bytes.position(bytes.limit()).limit(bytes.capacity());
+    bytes.position(bytes.limit()).limit(bytes.capacity()); // continues in the spare bytes
     for (LogEntry entry : entries) {
       CopyPlace copy = entry.copy();
-      long distance = copy == null ? 0 : 1 + position - copy.position();
-      bytes.put((byte) (distance > 0xff ? 0 : distance));
+      long copyCode = copy == null ? 0 : 1 + position - copy.position();
+      bytes.put((byte) (copyCode > 0xff ? 0 : copyCode)); // too far: readers use the stream
     }
     return bytes.flip();
   }
 
   /** Reads what {@link #encode(List, long)} wrote. */
   static List<LogEntry> decode(@Nullable ByteBuffer column, UUID writer, long position) {
-    List<LogEntry> entries = decode(column);
+    List<LogEntry> entries = decode(column); // leaves only the bytes about copies, if any
     if (column != null && column.remaining() >= entries.size()) {
       for (int i = 0; i < entries.size(); i++) {
-        int distance = column.get() & 0xff;
-        if (distance > 0) {
-          entries.set(i, entries.get(i).copiedAt(new CopyPlace(writer, 1 + position - distance)));
+        int copyCode = column.get() & 0xff;
+        if (copyCode > 0) {
+          entries.set(i, entries.get(i).copiedAt(new CopyPlace(writer, 1 + position - copyCode)));
         }
       }
     }
@@ -78,17 +79,17 @@ final class LogEntries {
   }
 
   /** An upper limit for the number of bytes: no character takes more than three. */
-  private static int sizeOf(List<LogEntry> entries) {
+  private static int maxSize(List<LogEntry> entries) {
     int size = 0;
     for (LogEntry entry : entries) {
-      size += 6 * Integer.BYTES + 3 * Long.BYTES;
-      size += Integer.BYTES + sizeOf(List.of(entry.persistenceId()));
-      size += sizeOf(entry.eventTypes()) + sizeOf(entry.tags());
+      size += 7 * Integer.BYTES + 3 * Long.BYTES; // lengths of the tuple and its fields; numbers
+      size += maxSize(List.of(entry.persistenceId()));
+      size += maxSize(entry.eventTypes()) + maxSize(entry.tags());
     }
     return size;
   }
 
-  private static int sizeOf(Collection<String> texts) {
+  private static int maxSize(Collection<String> texts) {
     int size = Integer.BYTES;
     for (String text : texts) {
       size += Integer.BYTES + 3 * text.length();
@@ -97,12 +98,12 @@ final class LogEntries {
   }
 
   /** Leaves room for a length, and returns the position where the counted bytes begin. */
-  private static int begin(ByteBuffer bytes) {
+  private static int reserveLength(ByteBuffer bytes) {
     bytes.putInt(0);
     return bytes.position();
   }
 
-  private static void end(ByteBuffer bytes, int start) {
+  private static void fillInLength(ByteBuffer bytes, int start) {
     bytes.putInt(start - Integer.BYTES, bytes.position() - start);
   }
 
@@ -116,10 +117,10 @@ final class LogEntries {
   }
 
   private static void put(ByteBuffer bytes, Set<String> texts) {
-    int start = begin(bytes);
+    int start = reserveLength(bytes);
     bytes.putInt(texts.size());
     texts.forEach(text -> put(bytes, text));
-    end(bytes, start);
+    fillInLength(bytes, start);
   }
 
   /** Reads the list, and moves the buffer behind it. */
@@ -127,7 +128,7 @@ final class LogEntries {
     if (column == null) {
       return List.of();
     }
-    int size = size(column);
+    int size = readSize(column);
     List<LogEntry> entries = new ArrayList<>(size);
     for (int i = 0; i < size; i++) {
       column.getInt(); // skips the tuple's length, because all of it is read
@@ -144,7 +145,7 @@ final class LogEntries {
   }
 
   /** A length or a count. A damaged one must not allocate memory. */
-  private static int size(ByteBuffer bytes) {
+  private static int readSize(ByteBuffer bytes) {
     int size = bytes.getInt();
     if (size < 0 || size > bytes.remaining()) {
       throw new BufferUnderflowException();
@@ -153,7 +154,7 @@ final class LogEntries {
   }
 
   private static long number(ByteBuffer bytes) {
-    bytes.getInt();
+    bytes.getInt(); // skips the length
     return bytes.getLong();
   }
 
@@ -165,7 +166,7 @@ final class LogEntries {
     if (bytes.getInt() < 0) {
       return Set.of();
     }
-    int size = size(bytes);
+    int size = readSize(bytes);
     if (size <= 1) {
       return size == 1 ? Set.of(text(bytes)) : Set.of();
     }

@@ -61,7 +61,7 @@ public final class DurableStatesTable {
             payload blob,
             refused_writes map<bigint, boolean>)
           WITH read_repair = 'BLOCKING'""",
-          "refused_writes map<bigint, boolean>");
+          "refused_writes map<bigint, boolean>"); // added to the tables of earlier builds
 
   private static final String SELECT_ROWS =
       "SELECT persistence_id, revision, write_id, stored_at, deleted, tag, ser_id, ser_manifest,"
@@ -94,7 +94,7 @@ public final class DurableStatesTable {
               + " tag = ?, ser_id = ?, ser_manifest = ?, payload = ? WHERE persistence_id = ?"
               + " IF revision = ? AND write_id != ? AND refused_writes[?] = null");
 
-  /** A row that this creates has no revision, and counts as deleted. */
+  /** Sets {@code deleted} too, so that a row which this creates does not look like a state. */
   private static final TableStatement REFUSE =
       DEFINITION.statement(
           "UPDATE %s.durable_states SET refused_writes[?] = true, deleted = ?"
@@ -126,14 +126,14 @@ public final class DurableStatesTable {
     this.budget = budget;
   }
 
-  /** The number of a write, which the log has instead of its id. Always negative. */
+  /** The number by which the log names a write. The variant bits of a UUID make it negative. */
   static long numberOf(UUID writeId) {
     return writeId.getLeastSignificantBits();
   }
 
   /**
-   * Reads the latest revision for an actor. The read also completes a write that was agreed on and
-   * then cut off. After a read without it, such a write could appear later.
+   * Reads the latest revision for an actor. The serial read also completes a write that Paxos had
+   * accepted before it was cut off. After a plain read, such a write could appear later.
    */
   public CompletionStage<DurableStateRow> recover(String persistenceId, Use use) {
     return read(
@@ -193,6 +193,7 @@ public final class DurableStatesTable {
                 ObjectColumns.bytes(row.getBytesUnsafe("payload"))));
   }
 
+  /** Whether the row is damaged. A write's id contains the checksum of its revision. */
   private static boolean isChanged(DurableStateRow latest, Row row) {
     UUID writeId = row.getUuid("write_id");
     return writeId != null && ChecksumIds.isStateChanged(writeId, latest.checksum());
@@ -226,12 +227,12 @@ public final class DurableStatesTable {
                 state.manifest(),
                 state.bytes().asByteBuffer(),
                 row.persistenceId(),
-                before(row.revision()),
+                asColumn(row.revision() - 1),
                 writeId,
                 numberOf(writeId));
     return requests
         .sendUntilCertain(
-            row.state() == null ? update.unset("tag") : update,
+            row.state() == null ? update.unset("tag") : update, // A deletion keeps the last tag.
             () ->
                 "store revision %s of the state of '%s'"
                     .formatted(row.revision(), row.persistenceId()))
@@ -242,9 +243,9 @@ public final class DurableStatesTable {
                     : stored(answer));
   }
 
-  /** The previous revision as the table has it: null before the first. */
-  private static @Nullable Long before(long revision) {
-    return revision == 1 ? null : revision - 1;
+  /** A revision as a condition must name it: the column is null before the first write. */
+  private static @Nullable Long asColumn(long revision) {
+    return revision == 0 ? null : revision;
   }
 
   /** If there is no row, the answer has none of its columns. */
@@ -282,7 +283,7 @@ public final class DurableStatesTable {
                     write.epoch(), // a state's entry has the write's number here
                     latest.state() == null,
                     write.persistenceId(),
-                    before(latest.revision() + 1)),
+                    asColumn(latest.revision())),
             () ->
                 "refuse revision %s of the state of '%s'"
                     .formatted(write.firstSequenceNr(), write.persistenceId()))

@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data that all readers of an actor system share: the list of writers, and the latest rows of
- * their logs. Thread-safe.
+ * their logs. It also checks a new reader's positions against them. Thread-safe.
  *
  * <p>While there are readers, the ends of the logs are read for all of them: when their writers
- * send notifications, and at intervals. Rows that this actor system writes are known without a
- * read. A reader that is further behind reads for itself, and for others that come to the same rows
- * soon. So do all readers of logs that have ended.
+ * send notifications, and by {@link LogPolls}. Rows that this actor system writes are known without
+ * a read. A reader that is further behind reads for itself, and for others that come to the same
+ * rows soon. So do all readers of logs that have ended.
  *
  * <p>A reader calls {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers
  * from a log's cached <em>tail</em>, and then {@link #readShared}. Reads fetch only the {@link
@@ -56,12 +56,12 @@ public final class LogCache {
   private static final Duration SILENCE = Duration.ofMinutes(3);
 
   private final LogStorage storage;
-  private final LogQueries table;
+  private final LogQueries queries;
   private final FeedSettings settings;
   private final Clocks clocks;
 
   private final WriterListReader writers;
-  private final CatchUpReads pages;
+  private final CatchUpReads sharedPages;
   private final Runnable onUnused;
   private final CompletableFuture<Void> firstReader = new CompletableFuture<>();
 
@@ -71,7 +71,7 @@ public final class LogCache {
   /** For each writer that sends notifications, the end of its log according to the last one. */
   private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
 
-  /** For each log in which a read has met a gap, its {@link LogPage#storedTo}. */
+  /** For each log in which a read has met a gap, the position below which rows must exist. */
   private final Map<UUID, Long> storedTo = new ConcurrentHashMap<>();
 
   private final Listeners listeners;
@@ -86,7 +86,7 @@ public final class LogCache {
    */
   public LogCache(
       LogStorage storage,
-      LogQueries table,
+      LogQueries queries,
       FeedSettings settings,
       Clocks clocks,
       long sharedBytes,
@@ -94,10 +94,10 @@ public final class LogCache {
     this.clocks = clocks;
     this.listeners = new Listeners(clocks);
     this.storage = storage;
-    this.table = table;
-    this.writers = new WriterListReader(storage, this::ended, this::replaced, listeners::wake);
+    this.queries = queries;
+    this.writers = new WriterListReader(storage, this::dropLog, this::dropTails, listeners::wake);
     this.settings = settings;
-    this.pages = new CatchUpReads(clocks, sharedBytes);
+    this.sharedPages = new CatchUpReads(clocks, sharedBytes);
     this.onUnused = onUnused;
   }
 
@@ -153,7 +153,7 @@ public final class LogCache {
   }
 
   /** Readers read the rest of a log that has ended for themselves. */
-  private void ended(UUID writer) {
+  private void dropLog(UUID writer) {
     synchronized (this) {
       tails.remove(writer);
     }
@@ -161,24 +161,24 @@ public final class LogCache {
     storedTo.remove(writer);
   }
 
-  private synchronized void replaced() {
+  private synchronized void dropTails() {
     LOG.warn("Rows of the table 'writers' were deleted. The list is read anew");
     tails.clear();
   }
 
-  /** See {@link PositionChecks#requireReachable}. */
+  /** Fails if no reader of this feed can have come to these positions. */
   public CompletionStage<KnownWriters> check(LogPositions positions) {
-    return new PositionChecks(this, storage, table).requireReachable(positions);
+    return new PositionChecks(this, storage, queries).requireReachable(positions);
   }
 
-  /** See {@link PositionChecks#requireKept(LogPositions)}. */
+  /** Fails if rows are deleted that a reader needs, including those of entries that it awaits. */
   public CompletionStage<Void> requireKept(LogPositions positions) {
-    return new PositionChecks(this, storage, table).requireKept(positions.beforeAwaited());
+    return new PositionChecks(this, storage, queries).requireKept(positions.beforeAwaited());
   }
 
   /**
-   * Finds a writer that a row refers to. If it is not in the list, its entry was deleted. It is
-   * then registered again at the end of the list.
+   * Finds a writer that a row refers to, reading the list backwards as far as needed. If it is not
+   * there, its entry was deleted. It is then registered again at the end of the list.
    */
   public CompletionStage<KnownWriters> find(UUID writer) {
     return readWriters()
@@ -217,24 +217,23 @@ public final class LogCache {
    *     may have begun before the row was stored
    */
   CompletionStage<List<LogRow>> read(UUID writer, long from, boolean isKnownStored) {
-    CompletableFuture<List<LogRow>> joined;
+    CompletableFuture<List<LogRow>> newRead;
     synchronized (this) {
       CachedLogTail tail = tails.get(writer);
       boolean cannotJoin =
           tail != null && tail.reading != null && (isKnownStored || tail.readFrom != from);
-      boolean mayBeDeleted = from < storedTo(writer);
-      if (tail == null || tail.end() != from || cannotJoin || mayBeDeleted) {
+      boolean isAtGap = from < storedTo(writer); // Only readAlone checks for a deletion.
+      if (tail == null || tail.end() != from || cannotJoin || isAtGap) {
         return readAlone(writer, from);
       }
-      joined = tail.reading;
-      if (joined != null) {
-        return joined;
+      if (tail.reading != null) {
+        return tail.reading;
       }
-      joined = new CompletableFuture<>();
-      tail.reading = joined;
+      newRead = new CompletableFuture<>();
+      tail.reading = newRead;
       tail.readFrom = from;
     }
-    return extendTail(writer, from, joined);
+    return extendTail(writer, from, newRead);
   }
 
   /** Reads a whole row that was stored. Fails if it is deleted or lost. */
@@ -262,6 +261,7 @@ public final class LogCache {
             .formatted(position, writer));
   }
 
+  /** Reads with a request of its own, which no other read of the tail joins. */
   private CompletionStage<List<LogRow>> readAlone(UUID writer, long from) {
     return readPage(writer, from)
         .thenCompose(
@@ -288,23 +288,24 @@ public final class LogCache {
    */
   public CompletionStage<List<LogRow>> readShared(
       UUID writer, long from, boolean isKnownStored, Moment since, Lanes lanes) {
-    boolean hasCachedLanes = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
+    boolean isRowCached = latest(writer, from).filter(rows -> !rows.isEmpty()).isPresent();
     // A reader that begins later could not use the rows of a lone one.
     CompletionStage<List<LogRow>> shared =
         listeners.size() <= 1
             ? read(writer, from, isKnownStored)
-            : pages.read(writer, from, since, () -> read(writer, from, isKnownStored));
+            : sharedPages.read(writer, from, since, () -> read(writer, from, isKnownStored));
     return shared
+        // A shared read may have begun before this reader's lanes were wanted.
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
         .thenCompose(
             rows ->
                 rows.isEmpty() && isKnownStored
                     ? readRow(writer, from).thenApply(List::of)
                     : completedFuture(rows))
-        // The row's other lanes have no quorum yet. Without a pause, the reader would spin.
+        // The cached row's other lanes have no quorum yet. Without a pause, the reader would spin.
         .thenCompose(
             rows ->
-                rows.isEmpty() && hasCachedLanes
+                rows.isEmpty() && isRowCached
                     ? clocks.pause(settings.pollInterval()).thenApply(passed -> rows)
                     : completedFuture(rows));
   }
@@ -319,7 +320,7 @@ public final class LogCache {
 
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
-    return table
+    return queries
         .read(writer, from, lanes())
         .thenApply(
             page -> {
@@ -372,7 +373,7 @@ public final class LogCache {
       later.readFrom = tail.readFrom;
     }
     tails.put(writer, later);
-    return tail != null;
+    return tail != null; // Readers wait only at the end of a tail.
   }
 
   /** This actor system has stored a row. */
@@ -414,21 +415,21 @@ public final class LogCache {
   private void followHints(UUID writer) {
     long hinted = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
     long end;
-    CompletionStage<List<LogRow>> earlier;
+    CompletionStage<List<LogRow>> inFlight;
     synchronized (this) {
       CachedLogTail tail = tails.get(writer);
       if (tail == null || tail.end() >= hinted || tail.end() < storedTo(writer)) {
         return;
       }
       end = tail.end();
-      earlier = tail.reading;
-      if (earlier == null && tail.hasMore()) {
-        return;
+      inFlight = tail.reading;
+      if (inFlight == null && tail.hasMore()) {
+        return; // The last page left rows behind, so readers read on by themselves.
       }
     }
-    if (earlier != null) {
+    if (inFlight != null) {
       // The read in flight may have begun before the row was stored.
-      earlier.whenComplete((rows, failure) -> followHints(writer));
+      inFlight.whenComplete((rows, failure) -> followHints(writer));
     } else {
       read(writer, end, /* isKnownStored= */ false);
     }
@@ -438,16 +439,17 @@ public final class LogCache {
   synchronized boolean stopIfUnused() {
     polling = listeners.size() > 0;
     if (!polling) {
-      pages.clear();
+      sharedPages.clear();
       onUnused.run();
       tails.clear();
     }
     return !polling;
   }
 
+  /** Searches for a log's end, beginning where its writer last reported it, if it ever did. */
   CompletionStage<Long> readEnd(RegisteredWriter writer) {
     long near = Math.max(writer.idleAt(), hintedEnds.getOrDefault(writer.id(), 0L));
-    return near == 0 ? storage.readLogEnd(writer.id()) : table.readEnd(writer.id(), near);
+    return near == 0 ? storage.readLogEnd(writer.id()) : queries.readEnd(writer.id(), near);
   }
 
   /**

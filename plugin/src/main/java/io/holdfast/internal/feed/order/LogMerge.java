@@ -21,10 +21,12 @@ import java.util.function.Consumer;
 
 /**
  * Chooses the logs that one reader has open, and moves its positions; {@link MergedLogs} orders
- * their rows. A log has <em>ended</em> when its writer is retired, and is <em>finished</em> when
- * the reader has taken all its rows. Logs that have ended are begun a few at a time: the oldest
- * first, and those that other logs wait for. A log costs nothing until it is begun. Not
- * thread-safe.
+ * their rows. A log is <em>living</em> until its writer is retired, and has then <em>ended</em>.
+ * For the reader, it is <em>unread</em> until a row of it is passed, and <em>finished</em> when all
+ * are. Living logs are opened at once, and ended ones a few at a time: the oldest first, and those
+ * that other logs wait for. A log costs nothing until it is opened. Positions name a log by its
+ * writer's number in the list of writers. A reader that resumes in the middle of a row has a {@link
+ * UsedPart} of that row. Not thread-safe.
  *
  * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to
  * each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
@@ -33,7 +35,7 @@ public final class LogMerge {
   /** A log is read further when at most this many of its rows are left. */
   private static final int ROWS_AHEAD = 30;
 
-  /** The most ended logs that are read at a time. More are begun when half of them are finished. */
+  /** The most ended logs that are read at a time. More are opened when half are finished. */
   private static final int MAX_ENDED_LOGS = 64;
 
   private final KnownWriters writers;
@@ -41,23 +43,24 @@ public final class LogMerge {
   private final ReadingPositions positions;
   private final MergedLogs merged;
 
-  /** The logs that are begun and not finished, with the numbers of their writers. */
+  /** The logs that are opened and not finished, with the numbers of their writers. */
   private final Map<UUID, Long> open = new HashMap<>();
 
-  /** All ended logs of writers below this number have been begun. */
+  /** All ended logs of writers below this number have been opened. */
   private long nextEnded = RegisteredWriter.FIRST_NUMBER;
 
   public LogMerge(KnownWriters writers, FeedRange range, ReadingPositions positions) {
     this.writers = writers;
     this.range = range;
     this.positions = positions;
+    // A writer that is not listed yet counts as the newest, so its log is not finished.
     this.merged =
         new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
-    positions.begun().forEach(this::begin);
-    beginLiving(RegisteredWriter.FIRST_NUMBER);
+    positions.begun().forEach(this::openLog);
+    openLiving(RegisteredWriter.FIRST_NUMBER);
     UsedPart part = positions.usedPart();
     if (part != null) {
-      beginIfUnread(part.writer());
+      openIfUnread(part.writer());
     }
   }
 
@@ -74,46 +77,48 @@ public final class LogMerge {
   }
 
   /**
-   * Finishes and begins logs.
+   * Finishes logs, and opens those of new writers, further ended ones, and awaited ones.
    *
    * @param unknown gets the writers that rows wait for, and that are not in the list
    */
   public void update(Consumer<UUID> unknown) {
-    long last = Math.min(writers.last(), range.lastWriter());
-    long first = positions.nextWriter();
-    if (last >= first) {
-      positions.addWriters(last);
-      beginLiving(first);
+    long lastNumber = Math.min(writers.last(), range.lastWriter());
+    long firstNumber = positions.nextWriter();
+    if (lastNumber >= firstNumber) {
+      positions.addWriters(lastNumber);
+      openLiving(firstNumber);
     }
     List.copyOf(open.keySet()).forEach(this::finishIfAtEnd);
-    beginEnded();
+    openEnded();
     for (UUID id : merged.awaited()) {
-      writers.numberOf(id).ifPresentOrElse(this::beginIfUnread, () -> unknown.accept(id));
+      writers.numberOf(id).ifPresentOrElse(this::openIfUnread, () -> unknown.accept(id));
     }
   }
 
-  private void beginLiving(long first) {
-    writers.living(first, positions.nextWriter()).forEach(writer -> beginIfUnread(writer.number()));
+  private void openLiving(long firstNumber) {
+    writers
+        .living(firstNumber, positions.nextWriter())
+        .forEach(writer -> openIfUnread(writer.number()));
   }
 
-  private void beginIfUnread(long number) {
+  private void openIfUnread(long number) {
     if (positions.unread().contains(number)) {
-      begin(number);
+      openLog(number);
     }
   }
 
-  private void beginEnded() {
-    long reading =
+  private void openEnded() {
+    long endedInUse =
         open.keySet().stream().filter(id -> endOf(id).isPresent() && !merged.isAtEnd(id)).count();
-    if (reading > MAX_ENDED_LOGS / 2) {
+    if (endedInUse > MAX_ENDED_LOGS / 2) {
       return;
     }
     for (OptionalLong next = nextUnread();
-        next.isPresent() && reading < MAX_ENDED_LOGS;
+        next.isPresent() && endedInUse < MAX_ENDED_LOGS;
         next = nextUnread()) {
       nextEnded = next.getAsLong() + 1;
-      if (begin(next.getAsLong())) {
-        reading++;
+      if (openLog(next.getAsLong())) {
+        endedInUse++;
       }
     }
   }
@@ -123,7 +128,7 @@ public final class LogMerge {
   }
 
   /** Returns false if the log is open already or has nothing to read. */
-  private boolean begin(long number) {
+  private boolean openLog(long number) {
     UUID id = writers.get(number).id();
     if (open.putIfAbsent(id, number) != null) {
       return false;
@@ -220,7 +225,7 @@ public final class LogMerge {
         : merged.take();
   }
 
-  /** The next row of a log, if it could be taken but is not final. */
+  /** The next row of a log, if it could be taken but no later row says which entries are void. */
   public Optional<LogRow> undecided(UUID id) {
     UsedPart used = positions.usedPart();
     return open.containsKey(id) && (used == null || used.writer() == numberOf(id))
@@ -228,6 +233,7 @@ public final class LogMerge {
         : Optional.empty();
   }
 
+  /** Takes the {@link #undecided} row, with the indexes of its void entries. */
   public Taken decide(UUID id, Set<Integer> voided) {
     return merged.decide(id, voided);
   }

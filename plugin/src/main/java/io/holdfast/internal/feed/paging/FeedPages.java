@@ -25,28 +25,29 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the events that rows of the logs refer to, in pages, and emits them. A page is held until
- * its last event has been used and the reader asks for more. For a slow reader, no other page is
- * held and no more rows are taken from the logs.
+ * Turns log rows into their events. Incoming rows queue up in {@link WantedEvents}, from which
+ * {@link ReadAhead} reads pages. A page holds memory of the budget until its last event has been
+ * used and the reader asks for more. A reader is <em>fast</em> if it has used its last page
+ * quickly. For a slow one, no other page is held and no more rows are taken from the logs.
  */
 public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedRow>> {
   private final Inlet<List<WantedRow>> in = Inlet.create("FeedPages.in");
   private final Outlet<FeedRow> out = Outlet.create("FeedPages.out");
   private final FlowShape<List<WantedRow>, FeedRow> shape = FlowShape.of(in, out);
 
-  private final Supplier<WantedEvents> cursors;
+  private final Supplier<WantedEvents> newQueue;
   private final ReadBudget budget;
   private final Use use;
   private final int maxEventsAhead;
   private final Measurements measurements;
 
   public FeedPages(
-      Supplier<WantedEvents> cursors,
+      Supplier<WantedEvents> newQueue,
       ReadBudget budget,
       Use use,
       int maxEventsAhead,
       Measurements measurements) {
-    this.cursors = cursors;
+    this.newQueue = newQueue;
     this.budget = budget;
     this.use = use;
     this.maxEventsAhead = maxEventsAhead;
@@ -66,7 +67,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
   private final class Logic extends GraphStageLogic {
     private final AsyncCallback<Runnable> callback = createAsyncCallback(Runnable::run);
 
-    private final WantedEvents wanted = cursors.get();
+    private final WantedEvents wanted = newQueue.get();
     private final ReadAhead<FeedRow> pages = new ReadAhead<>(budget, use, wanted, System::nanoTime);
     private final Queue<FeedRow> restOfPage = new ArrayDeque<>();
     private boolean awaitsPage;
@@ -82,20 +83,19 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
             public void onPush() {
               grab(in).forEach(wanted::add);
               if (!awaitsPage) {
-                pages.readAhead();
+                pages.readAhead(); // For a fast reader, requests the new events at once.
               }
-              goOn();
+              emitAndPull();
             }
 
             @Override
             public void onPull() {
-
-              goOn();
+              emitAndPull();
             }
 
             @Override
             public void onUpstreamFinish() {
-              goOn();
+              emitAndPull();
             }
 
             @Override
@@ -103,7 +103,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
               // Resuming at the interruption's offset would skip the events that still wait here.
               failStage(
                   failure instanceof FeedInterruptedException interrupted && !isDone()
-                      ? interrupted.reason()
+                      ? interrupted.reason() // the same failure, without the offset
                       : failure);
             }
           });
@@ -114,7 +114,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
       pages.close();
     }
 
-    private void goOn() {
+    private void emitAndPull() {
       if (isAvailable(out) && !awaitsPage) {
         emit();
       }
@@ -136,7 +136,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
         awaitsPage = true;
         pages.next().whenComplete((page, failure) -> callback.invoke(() -> arrived(page, failure)));
       } else {
-        pages.release();
+        pages.release(); // Returns the last page's memory while there is nothing to read.
       }
     }
 
@@ -148,7 +148,7 @@ public final class FeedPages extends GraphStage<FlowShape<List<WantedRow>, FeedR
       awaitsPage = false;
       page.ifPresent(restOfPage::addAll);
       measurements.add(Quantity.FEED_EVENTS, restOfPage.size());
-      goOn();
+      emitAndPull();
     }
 
     /** Whether the events of all rows have been emitted. */

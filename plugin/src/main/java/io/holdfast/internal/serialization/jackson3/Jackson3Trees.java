@@ -23,7 +23,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Lets Jackson 2 write and read the trees of Jackson 3, which it would take for beans. */
+/**
+ * Lets Jackson 2 write and read the trees of Jackson 3, which it would take for beans. A tree
+ * passes between them as JSON text. NaN is not quoted there, so it cannot pass for a string.
+ */
 public final class Jackson3Trees {
   private Jackson3Trees() {}
 
@@ -50,7 +53,7 @@ public final class Jackson3Trees {
           Lazy.JACKSON_2.createParser(Lazy.JACKSON_3.writeValueAsString(tree))) {
         while (tokens.nextToken() != null) {
           if (tokens.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
-            json.writeNumber(tokens.getText());
+            json.writeNumber(tokens.getText()); // A copy as a double could lose digits.
           } else {
             json.copyCurrentEvent(tokens);
           }
@@ -73,6 +76,7 @@ public final class Jackson3Trees {
               Lazy.JACKSON_3, context.readTree(json).toString().getBytes(UTF_8), type));
     }
 
+    /** An explicit null becomes a node if the type allows that. A missing field stays null. */
     @Override
     public @Nullable T getNullValue(DeserializationContext context) {
       return type == JsonNode.class ? type.cast(NullNode.getInstance()) : null;

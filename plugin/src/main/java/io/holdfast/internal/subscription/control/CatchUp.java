@@ -98,9 +98,9 @@ public final class CatchUp {
   /** Each look is complete by itself, because the number of instances may have changed. */
   private void checkInstances(LocalSubscription local) {
     local
-        .read()
+        .read() // the stored definition
         .thenCompose(
-            now -> Stages.results(now.instances(), instance -> catchUp(local, now, instance)))
+            stored -> Stages.results(stored.instances(), index -> catchUp(local, stored, index)))
         .thenAccept(
             pauses -> {
               Optional<Duration> pause =
@@ -124,23 +124,23 @@ public final class CatchUp {
   }
 
   private CompletionStage<Optional<Duration>> catchUp(
-      LocalSubscription local, Subscription now, int instance) {
+      LocalSubscription local, Subscription stored, int instance) {
     return local
         .report(instance)
-        .thenCompose(reported -> catchUpFromStore(local, now, instance, reported));
+        .thenCompose(reported -> catchUpFromStore(local, stored, instance, reported));
   }
 
   private CompletionStage<Optional<Duration>> catchUpFromStore(
-      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported) {
-    CompletionStage<Optional<Position>> read = local.progress().read(now, instance, reported);
-    // A read that waits for the handler must not keep the caller from learning the lag.
+      LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
+    CompletionStage<Optional<Position>> read = local.progress().read(stored, instance, reported);
+    // That read may wait for the handler. If time ends, fail with the lag of the reported offset.
     clocks.onTimeout(
         read,
         clocks.remaining(timeout, began),
         () -> {
           if (local.handling().calls().isHandling(instance)) {
-            EventsAhead.read(local.reads(now, instance), now.offsetOf(instance, reported))
-                .thenCompose(ahead -> behind(local, instance, reported, ahead.lag()))
+            EventsAhead.read(local.reads(stored, instance), stored.offsetOf(instance, reported))
+                .thenCompose(ahead -> retryForLag(local, instance, reported, ahead.lag()))
                 .thenRun(this::giveUp);
           }
         });
@@ -148,55 +148,55 @@ public final class CatchUp {
             (position, failure) -> {
               if (failure != null) {
                 String cause = FailureText.of(Stages.unwrap(failure));
-                return pollAgain(local, State.RETRYING, "its database fails: " + cause);
+                return retrySoon(local, State.RETRYING, "its database fails: " + cause);
               }
               return position.isEmpty()
-                  ? pollAgain(local, State.STOPPED, "its number of instances is changing")
-                  : EventsAhead.read(local.reads(now, instance), position.get().offset())
+                  ? retrySoon(local, State.STOPPED, "its number of instances is changing")
+                  : EventsAhead.read(local.reads(stored, instance), position.get().offset())
                       .thenCompose(
-                          ahead ->
-                              awaitEvents(local, now, instance, reported, position.get(), ahead));
+                          list ->
+                              awaitEvents(local, stored, instance, reported, position.get(), list));
             })
         .thenCompose(stage -> stage);
   }
 
   private CompletionStage<Optional<Duration>> awaitEvents(
       LocalSubscription local,
-      Subscription now,
+      Subscription stored,
       int instance,
       Optional<Progress> reported,
       Position from,
       EventsAhead ahead) {
-    // The list is incomplete if there are too many events, or if one is unreadable.
-    if (ahead.lag().atLeast()) {
-      return behind(local, instance, reported, ahead.lag());
+    boolean isListIncomplete = ahead.lag().atLeast(); // too many events, or an unreadable one
+    if (isListIncomplete) {
+      return retryForLag(local, instance, reported, ahead.lag());
     }
     State state = state(local, reported);
     List<AwaitedEvents> events = List.copyOf(ahead.events().values());
     // The chains run in parallel. Of 100, the first awaits the streams 0, 100, 200, … in turn.
-    int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / now.instances()));
+    int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / stored.instances()));
     Function<Integer, CompletionStage<Void>> awaitChain =
         chain ->
             Stages.oneByOne(
                 IntStream.iterate(chain, i -> i < events.size(), i -> i + chains).boxed().toList(),
-                i -> awaitPassed(events.get(i).in(now.generation())));
+                i -> awaitPassed(events.get(i).in(stored.generation())));
     return Stages.results(Math.min(chains, events.size()), awaitChain)
-        .thenCompose(handled -> awaitReplays(local, now, instance, state, from))
+        .thenCompose(handled -> awaitReplays(local, stored, instance, state, from))
         .thenCompose(
             pause ->
                 pause.isPresent() || lastErasure == 0
                     ? completedFuture(pause)
-                    : awaitErasures(local, now, instance, reported));
+                    : awaitErasures(local, stored, instance, reported));
   }
 
   private CompletionStage<Optional<Duration>> awaitErasures(
-      LocalSubscription local, Subscription now, int instance, Optional<Progress> reported) {
+      LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
     ErasureLog log = local.handling().erasures().orElseThrow().log();
     String error = reported.map(Progress::error).map(text -> ": " + text).orElse("");
     return local
         .progress()
-        .erased(now, instance)
-        .thenCompose(log::verified)
+        .erased(stored, instance)
+        .thenCompose(log::verified) // A mark that the log does not have counts as none.
         .thenCompose(mark -> log.next(mark.number(), lastErasure))
         .handle(
             (next, failure) ->
@@ -210,19 +210,20 @@ public final class CatchUp {
             details ->
                 details.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : pollAgain(local, state(local, reported), details.get()));
+                    : retrySoon(local, state(local, reported), details.get()));
   }
 
   private static State state(LocalSubscription local, Optional<Progress> reported) {
     return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
   }
 
-  private CompletionStage<Optional<Duration>> behind(
+  private CompletionStage<Optional<Duration>> retryForLag(
       LocalSubscription local, int instance, Optional<Progress> reported, Lag lag) {
     State state = state(local, reported);
     HandledAnswer.Behind behind =
         new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
-    obstacle = late(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+    obstacle =
+        timedOut(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
     return completedFuture(Optional.of(local.settings().heartbeatInterval()));
   }
 
@@ -231,28 +232,25 @@ public final class CatchUp {
    * undone: the ledger lists them again, but they have no row yet.
    */
   private CompletionStage<Optional<Duration>> awaitReplays(
-      LocalSubscription local, Subscription now, int instance, State state, Position position) {
+      LocalSubscription local, Subscription stored, int instance, State state, Position position) {
+    String details = "instance %s has parked events to replay".formatted(instance);
     return local
-        .parked(now)
-        .ofInstance(instance)
+        .parked(stored)
+        .ofInstance(instance) // empty if there are too many tombstones to read the rows
         .thenCompose(
-            rows ->
-                WaitReason.dueQueues(
-                        rows.orElse(List.of()).stream()
-                            .filter(row -> !now.paused() || ParkedRows.isRetried(row))
-                            .toList(),
-                        local.build().keepsOrder(),
-                        local.selection(now))
-                    .thenApply(
-                        due -> due.isEmpty() && rows.map(position::isCoveredBy).orElse(true)))
+            rows -> {
+              // While the subscription is paused, only events that are set aside count.
+              var counted =
+                  rows.orElse(List.of()).stream()
+                      .filter(row -> !stored.paused() || ParkedRows.isRetried(row))
+                      .toList();
+              boolean noRowIsMissing = rows.map(position::isCoveredBy).orElse(true);
+              boolean keepsOrder = local.build().keepsOrder();
+              return WaitReason.dueQueues(counted, keepsOrder, local.selection(stored))
+                  .thenApply(due -> due.isEmpty() && noRowIsMissing);
+            })
         .thenCompose(
-            hasCaughtUp ->
-                hasCaughtUp
-                    ? completedFuture(Optional.empty())
-                    : pollAgain(
-                        local,
-                        state,
-                        "instance %s has parked events to replay".formatted(instance)));
+            done -> done ? completedFuture(Optional.empty()) : retrySoon(local, state, details));
   }
 
   private CompletionStage<Void> awaitPassed(AwaitedEvents events) {
@@ -266,13 +264,13 @@ public final class CatchUp {
                     : failedFuture(failure));
   }
 
-  private CompletionStage<Optional<Duration>> pollAgain(
+  private CompletionStage<Optional<Duration>> retrySoon(
       LocalSubscription local, State state, String details) {
-    obstacle = late(state, /* lag= */ null, details);
+    obstacle = timedOut(state, /* lag= */ null, details);
     return completedFuture(Optional.of(local.settings().pollInterval()));
   }
 
-  private NotHandledException late(State state, @Nullable Lag lag, String details) {
+  private NotHandledException timedOut(State state, @Nullable Lag lag, String details) {
     return new NotHandledException(
         SubscriptionFailures.ALL_STREAMS,
         0,
@@ -289,7 +287,7 @@ public final class CatchUp {
   private void giveUp() {
     NotHandledException known = obstacle;
     String guess = "the subscription is not started yet, or a database does not answer";
-    result.completeExceptionally(known != null ? known : late(State.UNKNOWN, null, guess));
+    result.completeExceptionally(known != null ? known : timedOut(State.UNKNOWN, null, guess));
   }
 
   private @Nullable Void fail(Throwable failure) {
@@ -303,7 +301,7 @@ public final class CatchUp {
                 0,
                 "cannot wait until subscription '%s' has caught up: %s"
                     .formatted(subscription, cause.getMessage()),
-                SubscriptionFailures.of(subscription, cause, false)));
+                SubscriptionFailures.of(subscription, cause, /* isChange= */ false)));
     return null;
   }
 }

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out {@code awaitHandled} on this node: checks the events, and limits the number of calls.
- * The {@link CallerActor} does the rest. Thread-safe.
+ * The {@link CallerActor} then waits until they are handled. Thread-safe.
  */
 final class HandledCalls {
   private static final int MAX_CALLS = 10_000;
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
-  /** The actor completes its calls in time. This is the limit if there is no actor. */
+  /** The actor times its calls out. A call that never reaches it fails this much later. */
   static final Duration GRACE = Duration.ofSeconds(1);
 
   private final Clocks clocks;
@@ -46,21 +46,21 @@ final class HandledCalls {
   /** The filter for appended events, with the types that upcasters may turn into wanted ones. */
   private final FeedFilter storedTypes;
 
-  private final CompletionStage<Consumer<WaitingCalls.Call>> caller;
+  private final CompletionStage<Consumer<WaitingCalls.Call>> actor;
 
-  /** See {@link AwaitedEvents#generation}. */
+  /** From this node's last reset, if any. An instance that has missed it must not answer yet. */
   private volatile @Nullable UUID generation;
 
   /** For each call that waits, an action that fails it because the subscription has stopped. */
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param caller completes when the subscription is started
+   * @param actor takes the calls; completes when the subscription is started
    * @param ended completes when the subscription has stopped on this node
    */
   HandledCalls(
       EventConsumer consumer,
-      CompletionStage<Consumer<WaitingCalls.Call>> caller,
+      CompletionStage<Consumer<WaitingCalls.Call>> actor,
       Clocks clocks,
       CompletableFuture<?> ended) {
     this.clocks = clocks;
@@ -68,7 +68,7 @@ final class HandledCalls {
     this.consumer = consumer;
     FeedFilter filter = consumer.filter();
     this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
-    this.caller = caller;
+    this.actor = actor;
     var unused = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
 
@@ -138,21 +138,21 @@ final class HandledCalls {
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
     String stopped = "it is stopped on this node, or the actor system has ended";
-    Runnable end =
+    Runnable failAsStopped =
         () -> result.completeExceptionally(failure(Reason.UNAVAILABLE, events, stopped, null));
-    waiting.add(end);
+    waiting.add(failAsStopped);
     if (ended.isDone()) {
-      end.run();
+      failAsStopped.run();
     }
-    CompletionStage<Consumer<WaitingCalls.Call>> waiter =
-        isWanted ? caller : completedFuture(call -> call.result().complete(null));
+    CompletionStage<Consumer<WaitingCalls.Call>> actorOrSkip =
+        isWanted ? actor : completedFuture(call -> call.result().complete(null));
     streamVersion
         .get()
         .thenAcceptBoth(
-            waiter,
-            (version, actor) -> {
+            actorOrSkip,
+            (version, receiver) -> {
               if (version >= events.toVersion()) {
-                actor.accept(new WaitingCalls.Call(events, timeout, result));
+                receiver.accept(new WaitingCalls.Call(events, timeout, result));
               } else {
                 result.completeExceptionally(notStored(events, version));
               }
@@ -162,17 +162,17 @@ final class HandledCalls {
               result.completeExceptionally(unavailable(events, Stages.unwrap(failure)));
               return null;
             });
-
     clocks.onTimeout(
         result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
-    CompletableFuture<Void> answer = new CompletableFuture<>();
+    // The caller learns the result only when its call no longer counts against the limit.
+    CompletableFuture<Void> afterRemoval = new CompletableFuture<>();
     var unused =
         result.whenComplete(
             (done, failure) -> {
-              waiting.remove(end);
-              Stages.complete(answer, null, failure);
+              waiting.remove(failAsStopped);
+              Stages.complete(afterRemoval, null, failure);
             });
-    return answer;
+    return afterRemoval;
   }
 
   private NotHandledException notStored(AwaitedEvents events, long streamVersion) {

@@ -33,12 +33,12 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
     return local
         .read()
         .thenCompose(
-            now -> {
-              requireNoRescaling(now, now.instances());
+            definition -> {
+              requireNoRescaling(definition, definition.instances()); // Any number will do here.
               return local
                   .events()
-                  .findOffset(from.orElse(now.beginning()))
-                  .thenApply(begin -> OffsetText.divided(begin, now.instances()))
+                  .findOffset(from.orElse(definition.beginning()))
+                  .thenApply(begin -> OffsetText.divided(begin, definition.instances()))
                   .thenApply(offsets -> offsets.stream().map(OffsetText::text).toList());
             });
   }
@@ -48,25 +48,27 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
     return local
         .read()
         .thenCompose(
-            now -> {
-              requireNoRescaling(now, instances);
-              ParkedRows rows = local.parked(now);
+            definition -> {
+              requireNoRescaling(definition, instances);
+              ParkedRows rows = local.parked(definition);
               return Stages.oneByOne(
                   new TreeMap<>(parked).entrySet(),
                   stream -> removeFrom(rows, stream.getKey(), Collections.min(stream.getValue())));
             });
   }
 
+  /** Removes a stream's whole queue, from the first version that the ledger lists. */
   private CompletionStage<Void> removeFrom(ParkedRows rows, String streamId, long version) {
     return rows.ofStream(streamId, version, Long.MAX_VALUE)
         .thenCompose(found -> Stages.oneByOne(found, row -> remove(rows, row)));
   }
 
+  /** A stamp that changes with each request to resume; empty while the subscription is paused. */
   @Override
   public CompletionStage<OptionalLong> lastResume() {
     return local
         .read()
-        .thenApply(now -> now.paused() ? OptionalLong.empty() : OptionalLong.of(now.pauseStamp()));
+        .thenApply(row -> row.paused() ? OptionalLong.empty() : OptionalLong.of(row.pauseStamp()));
   }
 
   @Override
@@ -79,6 +81,7 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
     return local.isClosed();
   }
 
+  /** First removes any old record of a discard, which would drop the event after a restore. */
   private static CompletionStage<Void> remove(ParkedRows rows, ParkedEvent event) {
     return new Discards(rows)
         .unmark(event.streamId(), event.version())
@@ -86,8 +89,8 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
         .thenCompose(rows::removeRows);
   }
 
-  private void requireNoRescaling(Subscription now, int instances) {
-    if (now.isRescaling() || now.instances() != instances) {
+  private void requireNoRescaling(Subscription definition, int instances) {
+    if (definition.isRescaling() || definition.instances() != instances) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,
           "read model '%s' is changing its number of instances. Rebuild it when that is done"
