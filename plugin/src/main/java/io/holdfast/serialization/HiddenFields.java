@@ -75,15 +75,13 @@ final class HiddenFields extends BeanSerializerModifier {
           .filter(BeanPropertyDefinition::couldSerialize)
           .forEach(property -> written.add(property.getInternalName()));
       Set<String> ignored = ignoredNames(config, description);
+      Predicate<Field> isLeftOut =
+          one -> ignored.contains(plainName(one.getName())) || isIgnored(config, description, one);
       List<Field> wanted =
           ObjectFields.data(description.getBeanClass()).stream()
-              .filter(
-                  field ->
-                      written.contains(field.getName())
-                          || !(ignored.contains(plainName(field.getName()))
-                              || isIgnored(config, description, field)))
+              .filter(field -> written.contains(field.getName()) || !isLeftOut.test(field))
               .toList();
-      // A property stands for one field, not for another one of its name in a superclass.
+      // The first field of a name uses its property up, so a namesake in a superclass is hidden.
       List<HiddenField> hidden =
           wanted.stream()
               .filter(field -> !written.remove(field.getName()))
@@ -108,6 +106,7 @@ final class HiddenFields extends BeanSerializerModifier {
         || Boolean.TRUE.equals(config.getConfigOverride(field.getType()).getIsIgnoredType());
   }
 
+  /** All names that a field may have if an annotation keeps its property from being written. */
   private static Set<String> ignoredNames(SerializationConfig config, BeanDescription bean) {
     AnnotationIntrospector annotations = config.getAnnotationIntrospector();
     AnnotatedClass type = bean.getClassInfo();
@@ -183,7 +182,7 @@ final class HiddenFields extends BeanSerializerModifier {
     return lost.or(() -> lostInOwnCopy(owner, isRelevant));
   }
 
-  /** For an object that comes back as another class, such as a map in an {@code Object}. */
+  /** For an owner without a copy of its class: declared as {@code Object}, it is read as a map. */
   private Optional<Field> lostInOwnCopy(Object owner, Predicate<HiddenField> isRelevant) {
     try {
       return differingField(
@@ -197,12 +196,12 @@ final class HiddenFields extends BeanSerializerModifier {
       Object owner, Object copy, Predicate<HiddenField> isRelevant) {
     return in(owner).stream()
         .filter(isRelevant)
-        .filter(field -> field.isLost(owner, copy, this::compared))
+        .filter(field -> field.isLost(owner, copy, this::fieldsToCompare))
         .map(HiddenField::field)
         .findFirst();
   }
 
-  private List<Field> compared(Class<?> type) {
+  private List<Field> fieldsToCompare(Class<?> type) {
     return beans.containsKey(type) ? bean(type).wanted() : ObjectFields.data(type);
   }
 }

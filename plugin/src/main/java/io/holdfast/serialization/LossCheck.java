@@ -44,16 +44,16 @@ final class LossCheck {
   /** A shape is the structure of JSON without its values. Further shapes are checked each time. */
   private static final int MAX_SHAPES = 10_000;
 
-  private static final int MAX_SHOWN = 100;
+  private static final int MAX_SHOWN_CHARS = 100;
 
-  /** Which losses reject an event. Each loss rejects a snapshot. */
+  /** Which losses reject an event. Each loss rejects a snapshot, through {@link StrictWrites}. */
   enum Level {
-    LENIENT,
-    STRICT,
-    LOSSLESS
+    LENIENT, // Changed JSON, and lost fields that are "visible": read by Jackson or an accessor.
+    STRICT, // Also all other lost fields.
+    LOSSLESS // Also each copy that is not equal.
   }
 
-  private enum Answer {
+  private enum Equality {
     EQUAL,
     DIFFERENT,
     UNKNOWN
@@ -94,15 +94,15 @@ final class LossCheck {
   }
 
   /** Throws a {@link SerializationException} if the payload loses something, and must not. */
-  void check(Written written, Class<?> treeType, Function<Object, byte[]> write) {
+  void check(Written written, Class<?> jsonTreeType, Function<Object, byte[]> toJson) {
     Object copy = written.read().get();
-    boolean isCopyWritten =
+    boolean haveGettersRun =
         oncePerShape(
-            written.type(), written.shape(), () -> compareJson(written, write.apply(copy)));
+            written.type(), written.shape(), () -> compareJson(written, toJson.apply(copy)));
     if (hiddenFields != null) {
-      compareHiddenFields(hiddenFields, written, copy, isCopyWritten);
+      compareHiddenFields(hiddenFields, written, copy, haveGettersRun);
     }
-    if (!treeType.isInstance(written.payload())) { // Trees with the same JSON may not be equal.
+    if (!jsonTreeType.isInstance(written.payload())) { // Trees with the same JSON may not be equal.
       compareObjects(written, copy);
     }
   }
@@ -154,17 +154,17 @@ final class LossCheck {
 
   private static String shown(JsonNode node) {
     String text = node.toString();
-    return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
+    return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "…";
   }
 
   private void compareHiddenFields(
-      HiddenFields fields, Written written, Object copy, boolean isCopyWritten) {
-    List<Object> owners = fields.owners(written.payload());
+      HiddenFields fields, Written written, Object copy, boolean haveGettersRun) {
+    List<Object> owners = fields.owners(written.payload()); // The objects that have hidden fields.
     if (owners.isEmpty()) {
       return;
     }
     // A getter or an accessor may fill a cache in the copy, and mislead the next comparison.
-    boolean needsOwnCopy = isCopyWritten || owners.stream().anyMatch(fields::hasAccessor);
+    boolean needsOwnCopy = haveGettersRun || owners.stream().anyMatch(fields::hasAccessor);
     List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
     Predicate<HiddenField> isRejected = field -> field.isVisible() || isAtLeast(Level.STRICT);
     for (int i = 0; i < owners.size(); i++) {
@@ -193,13 +193,13 @@ final class LossCheck {
     if (!lossyClasses.isEmpty() && lossyClasses.stream().anyMatch(one -> one.isInstance(payload))) {
       return;
     }
-    Answer answer = askEquals(payload, copy, written.read());
-    if (answer == Answer.DIFFERENT) {
-      report(written, isAtLeast(Level.LOSSLESS));
-    } else if (needsFields(answer)
+    Equality equality = askEquals(payload, copy, written.read());
+    if (equality == Equality.DIFFERENT) {
+      rejectOrWarn(written, isAtLeast(Level.LOSSLESS));
+    } else if (needsFields(equality)
         && !Language.SCALA.has(payload.getClass()) // Equal collections have other fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
-      report(written, isAtLeast(Level.STRICT));
+      rejectOrWarn(written, isAtLeast(Level.STRICT));
     }
   }
 
@@ -208,23 +208,23 @@ final class LossCheck {
    * no check of hidden fields, so it needs this more often: also for each snapshot, because the
    * {@code equals} of a state may compare only its id.
    */
-  private boolean needsFields(Answer answer) {
+  private boolean needsFields(Equality equality) {
     return hiddenFields != null
-        ? answer == Answer.UNKNOWN && level == Level.LOSSLESS
-        : answer == Answer.UNKNOWN || StrictWrites.areRequested();
+        ? equality == Equality.UNKNOWN && level == Level.LOSSLESS
+        : equality == Equality.UNKNOWN || StrictWrites.areRequested();
   }
 
   /** A second copy tests {@code equals} itself: with an array, even two copies are not equal. */
-  private static Answer askEquals(Object payload, Object copy, Supplier<Object> another) {
+  private static Equality askEquals(Object payload, Object copy, Supplier<Object> another) {
     try {
       if (ScalaValues.differInPrimitives(payload, copy)) {
-        return Answer.DIFFERENT;
+        return Equality.DIFFERENT;
       } else if (payload.equals(copy)) {
-        return Answer.EQUAL;
+        return Equality.EQUAL;
       }
-      return copy.equals(another.get()) ? Answer.DIFFERENT : Answer.UNKNOWN;
+      return copy.equals(another.get()) ? Equality.DIFFERENT : Equality.UNKNOWN;
     } catch (RuntimeException | StackOverflowError e) { // equals may follow a back reference
-      return Answer.UNKNOWN;
+      return Equality.UNKNOWN;
     }
   }
 
@@ -233,7 +233,7 @@ final class LossCheck {
   }
 
   /** Quotes no value, because the payload may belong to a subject. */
-  private void report(Written written, boolean rejects) {
+  private void rejectOrWarn(Written written, boolean rejects) {
     if (!rejects && !reportedPayloads.add(written.payload().getClass())) {
       return;
     }

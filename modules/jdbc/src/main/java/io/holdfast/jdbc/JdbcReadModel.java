@@ -91,7 +91,7 @@ public final class JdbcReadModel {
    */
   public static CompletionStage<Void> delete(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
-    DurableSubscription.named(name);
+    requireValidName(name);
     return SubscriptionRegistry.get(system, store)
         .retire(name, rowsIn(dataSource), names -> names.delete(name));
   }
@@ -104,10 +104,14 @@ public final class JdbcReadModel {
    */
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String from, String to) {
-    DurableSubscription.named(from);
-    DurableSubscription.named(to);
+    requireValidName(from);
+    requireValidName(to);
     return SubscriptionRegistry.get(system, store)
         .retire(from, rowsIn(dataSource), names -> names.rename(from, to));
+  }
+
+  private static void requireValidName(String name) {
+    DurableSubscription.named(name); // The builder checks the name.
   }
 
   private static Optional<LedgerRows> rowsIn(DataSource dataSource) {
@@ -149,6 +153,10 @@ public final class JdbcReadModel {
         (connection, work) -> runner.call(definition.dataSource(), connection, work));
   }
 
+  /**
+   * @param runner begins and ends each transaction that may run the application's code
+   * @param binding lets a framework see the connection while that code runs
+   */
   private synchronized JdbcReadModel start(
       ActorSystem<?> system, TransactionRunner runner, Transaction.Binding binding) {
     if (started != null && !started.subscription().stopped().toCompletableFuture().isDone()) {
@@ -156,6 +164,7 @@ public final class JdbcReadModel {
           "read model '%s' is started already. Start it once; the Spring Boot starter does that for a bean"
               .formatted(definition.name()));
     }
+    // Tells a new database from one that has lost its offsets, where events must not apply twice.
     OffsetMemory memory = new OffsetMemory();
     Database database = new Database(definition, runner, binding, memory);
     LedgerTransactions transactions = new LedgerTransactions(definition, database, memory);
@@ -163,14 +172,12 @@ public final class JdbcReadModel {
     if (definition.onErased().isPresent()) {
       definition.subscription().onErasedInTransaction(transactions::erase);
     }
-    started =
-        new Started(
-            definition
-                .subscription()
-                .startInTransactions(
-                    system, definition.store(), definition.batchSize(), transactions),
-            transactions,
-            blocking);
+    DurableSubscription subscription =
+        definition
+            .subscription()
+            .startInTransactions(system, definition.store(), definition.batchSize(), transactions);
+    started = new Started(subscription, transactions, blocking);
+    // Polls the database, so that a node without instances learns of offsets and restores, too.
     memory.watch(database, system.scheduler(), blocking);
     return this;
   }
@@ -213,16 +220,15 @@ public final class JdbcReadModel {
   private CompletionStage<Void> beginAgain(Optional<FeedOffset> from, JdbcWork clear) {
     requireNonNull(clear, "clear");
     Started running = started();
+    Executor blocking = running.blocking();
+    var subscriptionStart = running.subscription().started().toCompletableFuture();
     return Stages.translated(
-        Stages.limited(
-                START_TIMEOUT,
-                running.subscription().started().toCompletableFuture(),
-                running.blocking())
-            .thenRunAsync(() -> running.transactions().rebuild(from, clear), running.blocking()),
+        Stages.limited(START_TIMEOUT, subscriptionStart, blocking)
+            .thenRunAsync(() -> running.transactions().rebuild(from, clear), blocking),
         failure ->
             failure instanceof TimeoutException
                 ? SubscriptionFailures.notStarted(definition.name(), failure)
-                : SubscriptionFailures.of(definition.name(), failure, false));
+                : SubscriptionFailures.of(definition.name(), failure, /* isChange= */ false));
   }
 
   private Started started() {

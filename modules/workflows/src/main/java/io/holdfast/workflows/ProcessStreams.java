@@ -41,8 +41,9 @@ import java.util.stream.Stream;
  * Suppose that node A freezes before it sends a command. B sends it, gets a refusal, and the
  * process compensates. Then A wakes and sends the command, which the target might now accept.
  *
- * <p><b>The idea.</b> The stream of the process stores one answer for each command. A command is
- * sent in a transaction with that stream, which refuses if it has an answer already. So A's late
+ * <p><b>The idea.</b> The stream of the process stores one <em>answer</em> for each command:
+ * accepted, through an {@link Accept}, or refused, through a {@link Take} of the refusal. A command
+ * is sent in a transaction with that stream, which refuses if it has an answer already. So A's late
  * command has no effect. Timed commands have no order and no answer, and need no transaction.
  */
 final class ProcessStreams {
@@ -68,10 +69,17 @@ final class ProcessStreams {
     this.streams = store.streams(manager.name() + ".process", Object.class);
     this.service = CommandService.of(streams, new ProcessDecider<>(manager, targets));
     for (Class<?> type : manager.commandTypes()) {
-      // Throws if the two cannot share a transaction. Nothing is sent.
-      var unused =
-          service.command("any", new Accept("")).and(targets.serviceFor(type).command("any", type));
+      requireSharedTransactions(type);
     }
+  }
+
+  /**
+   * Joins two placeholder commands, which throws if their services cannot share a transaction.
+   * Nothing is sent.
+   */
+  private void requireSharedTransactions(Class<?> type) {
+    var unused =
+        service.command("any", new Accept("")).and(targets.serviceFor(type).command("any", type));
   }
 
   TypedStreams<Object> streams() {
@@ -88,18 +96,20 @@ final class ProcessStreams {
   }
 
   private CompletionStage<?> storeStep(Take take, EventMetadata metadata) {
-    return unlessClosed(service.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
+    return ignoringClosed(
+        service.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
   }
 
   /**
    * Delivers a message, unless it is erased or deleted.
    *
-   * @param version of the {@link ProcessCommandQueued} or {@link ProcessDeadlineSet} that follows
-   *     the message in its stream
+   * @param version of the message's <em>envelope</em>: the {@link ProcessCommandQueued} or {@link
+   *     ProcessDeadlineSet} that follows it in its stream, and says when and where it goes
    */
   CompletionStage<?> deliver(String processId, long version) {
-    ReadStreamOptions both = ReadStreamOptions.all().fromVersion(version - 1).toVersion(version);
-    return read(streams.streamId(processId), both)
+    ReadStreamOptions messageAndEnvelope =
+        ReadStreamOptions.all().fromVersion(version - 1).toVersion(version);
+    return read(streams.streamId(processId), messageAndEnvelope)
         .thenCompose(read -> deliverRead(processId, read));
   }
 
@@ -118,7 +128,8 @@ final class ProcessStreams {
   }
 
   private CompletionStage<?> deliverRead(String processId, List<StreamDomainEvent<?>> read) {
-    if (read.size() < 2 || read.get(0).payload() instanceof ErasedPayload) {
+    boolean isDeletedOrDropped = read.size() < 2;
+    if (isDeletedOrDropped || read.get(0).payload() instanceof ErasedPayload) {
       return completedFuture(read);
     } else if (read.size() > 2) {
       throw new IllegalStateException(
@@ -126,12 +137,13 @@ final class ProcessStreams {
               .formatted(read.get(0).version(), read.get(0).streamId(), read.size() - 1));
     }
     StreamDomainEvent<?> message = read.get(0);
+    StreamDomainEvent<?> envelope = read.get(1);
     CompletionStage<?> delivered =
-        read.get(1).payload() instanceof ProcessDeadlineSet deadline
+        envelope.payload() instanceof ProcessDeadlineSet deadline
             ? fire(processId, deadline, message.payload(), following(message))
             : send(
                 processId,
-                read.get(1).payloadAs(ProcessCommandQueued.class),
+                envelope.payloadAs(ProcessCommandQueued.class),
                 message.payload(),
                 following(message));
     // A message with a subject has personal data, which the text of a failure might quote.
@@ -142,7 +154,7 @@ final class ProcessStreams {
   private CompletionStage<?> fire(
       String processId, ProcessDeadlineSet deadline, Object message, EventMetadata metadata) {
     if (!deadline.target().isEmpty()) {
-      return unlessClosed(
+      return ignoringClosed(
           targets
               .serviceFor(message.getClass())
               .tryHandleOnce(deadline.target(), deadline.id(), message, metadata));
@@ -154,7 +166,7 @@ final class ProcessStreams {
   }
 
   /** A closed stream refuses everything for ever, so a retry would be of no use. */
-  private static CompletionStage<?> unlessClosed(CompletionStage<?> call) {
+  private static CompletionStage<?> ignoringClosed(CompletionStage<?> call) {
     return StageFailures.caught(() -> call)
         .exceptionallyCompose(
             failure ->
@@ -168,17 +180,17 @@ final class ProcessStreams {
    */
   private CompletionStage<?> send(
       String processId, ProcessCommandQueued queued, Object command, EventMetadata metadata) {
-    Commands both =
+    Commands transaction =
         service
             .command(processId, new Accept(queued.id()))
             .and(targets.serviceFor(command.getClass()).command(queued.target(), command))
             .withId(queued.id())
             .withMetadata(metadata);
-    return inTurn(queued.target(), () -> refusalOf(both, streams.streamId(processId)))
+    return inTurn(queued.target(), () -> refusalOf(transaction, streams.streamId(processId)))
         .thenCompose(
             reason -> {
               if (reason.isEmpty() || reason.get() instanceof AnsweredException) {
-                return completedFuture(reason);
+                return completedFuture(reason); // This call or an earlier one has stored an answer.
               }
               Input refusal = new Input.Refusal<>(queued.target(), command, reason.get());
               return StageFailures.caught(
@@ -190,8 +202,9 @@ final class ProcessStreams {
 
   /** Runs the transaction; empty if it is accepted. A closed target counts as a refusal. */
   private static CompletionStage<Optional<CommandRefusedException>> refusalOf(
-      Commands both, String processStream) {
-    return both.tryHandle()
+      Commands transaction, String processStream) {
+    return transaction
+        .tryHandle()
         .thenApply(
             result ->
                 result instanceof CommandResult.Refused<?> refused

@@ -12,13 +12,13 @@ import java.util.function.Supplier;
  * The streams on which a decision depends, and their combined state {@code S}. A command to one
  * stream uses {@link #of}. A transfer joins the scopes of two accounts with {@link #and}.
  *
- * @param mark captures the state for a command's result, in two calls. If commands 1 and 2 share an
- *     append, {@link Group} calls it between their decisions. After the append, it calls the
- *     returned supplier, which gives the state with the events of 1, but without those of 2
+ * @param mark notes the present point, and returns a supplier of the state there, for use after the
+ *     append. If commands 1 and 2 share an append, {@link Group} marks between their decisions. So
+ *     the result of 1 has the state with the events of 1, but without those of 2
  * @param shown runs a decision on the present state, and returns its new events by stream id
  */
 record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, Shown<S> shown) {
-  /** Shows the states to a decision, as {@link Folding#show} does. */
+  /** Lends the state for one call, so that a decision's changes to it do not last. */
   interface Shown<S> {
     Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
   }
@@ -30,11 +30,11 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
   <R> Scope<R> map(Function<S, R> convert) {
     return new Scope<>(
         streams,
-        () -> {
+        /* mark= */ () -> {
           Supplier<S> state = mark.get();
           return () -> convert.apply(state.get());
         },
-        decision -> shown.to(convert.andThen(decision)));
+        /* shown= */ decision -> shown.to(convert.andThen(decision)));
   }
 
   <T, R> Scope<R> and(Scope<T> others, BiFunction<S, T, R> join) {
@@ -42,12 +42,12 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
     all.putAll(others.streams);
     return new Scope<>(
         all,
-        () -> {
+        /* mark= */ () -> {
           Supplier<S> these = mark.get();
           Supplier<T> those = others.mark.get();
           return () -> join.apply(these.get(), those.get());
         },
-        decision ->
+        /* shown= */ decision ->
             shown.to(one -> others.shown.to(other -> decision.apply(join.apply(one, other)))));
   }
 }

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 
 /**
  * The snapshots in a store's keyspace. It connects like {@link CassandraStorage}, and shares its
- * session. Thread-safe; nothing blocks.
+ * session. A shutdown does not interrupt a {@code change}. Thread-safe; nothing blocks.
  */
 public final class SnapshotStorage {
   private final CassandraConnection connection;
@@ -43,13 +43,10 @@ public final class SnapshotStorage {
       String persistenceId,
       SnapshotCriteria criteria,
       Function<Optional<SnapshotRow>, CompletionStage<T>> use) {
-    return connection
-        .started()
-        .thenCompose(
-            started ->
-                connected(
-                    tables ->
-                        tables.snapshotLoads().load(persistenceId, criteria, roomTimeout, use)));
+    Function<Tables, CompletionStage<T>> load =
+        tables -> tables.snapshotLoads().load(persistenceId, criteria, roomTimeout, use);
+    // A recovery waits for the first connection, up to connect.recovery-timeout.
+    return connection.started().thenCompose(started -> connected(load));
   }
 
   public CompletionStage<Void> delete(String persistenceId, SnapshotCriteria criteria) {

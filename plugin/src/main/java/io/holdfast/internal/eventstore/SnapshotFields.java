@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,9 +54,9 @@ final class SnapshotFields {
 
   /** The state as the serializer has written it. */
   static SerializedPayload unmarked(SerializedPayload stored) {
-    String type = stored.contentType();
-    return type.endsWith(CHECKED)
-        ? new SerializedPayload(type.substring(0, type.length() - CHECKED.length()), stored.bytes())
+    String mime = stored.contentType();
+    return mime.endsWith(CHECKED)
+        ? new SerializedPayload(mime.substring(0, mime.length() - CHECKED.length()), stored.bytes())
         : stored;
   }
 
@@ -67,7 +68,8 @@ final class SnapshotFields {
   static void requireWhole(
       EventSerializer writer, EventSerializer reader, SerializedSnapshot data, TypedPayload read) {
     String type = data.type();
-    if (data.state().contentType().endsWith(CHECKED) || !read.type().equals(type)) {
+    boolean isUpcast = !read.type().equals(type);
+    if (data.state().contentType().endsWith(CHECKED) || isUpcast) {
       return;
     }
     Optional<Field> missing = missing(reader, type, data.state(), read);
@@ -87,10 +89,9 @@ final class SnapshotFields {
   private static Optional<Field> missing(
       EventSerializer serializer, String type, SerializedPayload stored, TypedPayload read) {
     Map<Class<?>, List<Field>> byClass = new LinkedHashMap<>();
-    var unused =
+    var unused = // Only the classes that this walk meets are needed.
         ObjectFields.reachable(
-            read.payload(),
-            found -> byClass.computeIfAbsent(found, SnapshotFields::expectedFields));
+            read.payload(), met -> byClass.computeIfAbsent(met, SnapshotFields::expectedFields));
     List<List<Field>> classes = byClass.values().stream().filter(all -> !all.isEmpty()).toList();
     SerializedPayload plain = classes.isEmpty() ? null : serializer.unwrap(type, stored);
     if (plain == null || !plain.isJson()) {
@@ -101,11 +102,9 @@ final class SnapshotFields {
     for (List<Field> fields : classes) {
       List<String> names = fields.stream().map(SnapshotFields::name).toList();
       if (namesByObject.stream().noneMatch(object -> object.containsAll(names))) {
-        return fields.stream()
-            .filter(
-                field -> namesByObject.stream().noneMatch(object -> object.contains(name(field))))
-            .findFirst()
-            .or(() -> Optional.of(fields.get(0)));
+        Predicate<Field> isNowhere =
+            field -> namesByObject.stream().noneMatch(object -> object.contains(name(field)));
+        return Optional.of(fields.stream().filter(isNowhere).findFirst().orElse(fields.get(0)));
       }
     }
     return Optional.empty();

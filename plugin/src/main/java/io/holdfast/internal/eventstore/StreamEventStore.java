@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
@@ -68,7 +67,7 @@ final class StreamEventStore implements EventStore {
   private final Clocks clocks;
   private final @Nullable Measurements measurements;
   private final EventStoreSettings settings;
-  private final @Nullable Duration limit;
+  private final @Nullable Duration callTimeout; // Of withTimeout; null if only settings apply.
   private final StreamLimits limits;
   private final TimeLimit time;
   private final Duration appendTimeout;
@@ -97,9 +96,6 @@ final class StreamEventStore implements EventStore {
     this(config, streams, codec, clocks, measurements, settings, null);
   }
 
-  /**
-   * @param limit the longest that a call may take; {@code null} if only the settings limit it
-   */
   private StreamEventStore(
       String config,
       Streams streams,
@@ -107,22 +103,22 @@ final class StreamEventStore implements EventStore {
       Clocks clocks,
       @Nullable Measurements measurements,
       EventStoreSettings settings,
-      @Nullable Duration limit) {
+      @Nullable Duration callTimeout) {
     this.config = config;
     this.streams = streams;
     this.codec = codec;
     this.clocks = clocks;
     this.measurements = measurements;
     this.settings = settings;
-    this.limit = limit;
+    this.callTimeout = callTimeout;
     this.limits = settings.limits();
-    this.time = new TimeLimit(clocks, limit);
+    this.time = new TimeLimit(clocks, callTimeout);
     this.appendTimeout =
-        limit == null || limit.compareTo(settings.appendTimeout()) > 0
+        callTimeout == null || callTimeout.compareTo(settings.appendTimeout()) > 0
             ? settings.appendTimeout()
-            : limit;
-    RetryWindow attempts =
-        new RetryWindow(streams, clocks, appendTimeout, limit == null ? null : appendTimeout);
+            : callTimeout;
+    Duration answerWithin = callTimeout == null ? null : appendTimeout;
+    RetryWindow attempts = new RetryWindow(streams, clocks, appendTimeout, answerWithin);
     this.appends = new StreamAppends(attempts, codec, limits, measurements);
     this.severalAppends = new SeveralAppends(appends);
     this.changes = new StreamChanges(attempts);
@@ -176,20 +172,20 @@ final class StreamEventStore implements EventStore {
   }
 
   StoreView view() {
-    return new StoreView(this, this, append -> append, appendTimeout, streams);
+    return new StoreView(this, this, /* tracing= */ append -> append, appendTimeout, streams);
   }
 
   private StreamEventStore within(Duration timeout) {
     return new StreamEventStore(config, streams, codec, clocks, measurements, settings, timeout);
   }
 
-  /** The store for a round of an append, which has all of its time only in the first one. */
-  private StreamAppends forRound(EventCodec once, Duration left) {
+  /** Sends one of the tries of {@link UpcastAppends}, within the time that the others have left. */
+  private StreamAppends appendsWithin(EventCodec caching, Duration left) {
     StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
-    return new StreamAppends(view.appends.attempts(), once, limits, measurements);
+    return new StreamAppends(view.appends.attempts(), caching, limits, measurements);
   }
 
-  /** Views of one store are equal, so that subscriptions know them for one. */
+  /** Views of one store are equal, whatever their timeouts, so they share their subscriptions. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof StreamEventStore view && view.streams == streams;
@@ -202,7 +198,7 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input) {
-    return stored(
+    return resultOrThrow(
         tryAppend(input),
         stored -> {
           StreamDomainEvent<?> event = stored.events().get(0);
@@ -213,13 +209,15 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input) {
-    return stored(
-        tryAppend(input),
-        stored -> new AppendBatchResult(stored.events(), stored.currentVersion()));
+    return resultOrThrow(tryAppend(input), StreamEventStore::batchResult);
+  }
+
+  private static AppendBatchResult batchResult(AppendOutcome.Stored stored) {
+    return new AppendBatchResult(stored.events(), stored.currentVersion());
   }
 
   /** Failures are exceptions of the event store, without a wrapper. */
-  private static <T> CompletionStage<T> stored(
+  private static <T> CompletionStage<T> resultOrThrow(
       CompletionStage<AppendOutcome> outcome, Function<AppendOutcome.Stored, T> answer) {
     return Stages.unwrapped(outcome.thenApply(done -> answer.apply(done.orThrow())));
   }
@@ -241,9 +239,11 @@ final class StreamEventStore implements EventStore {
     if (!upcastAppends.affect(expected)) {
       return appends.tryAppend(streamId, events, expected);
     }
-    EventCodec once = codec.forOneAppend();
+    EventCodec caching = codec.forOneAppend();
     return upcastAppends.tryAppend(
-        streamId, expected, (sent, left) -> forRound(once, left).tryAppend(streamId, events, sent));
+        streamId,
+        expected,
+        (sent, left) -> appendsWithin(caching, left).tryAppend(streamId, events, sent));
   }
 
   @Override
@@ -254,9 +254,7 @@ final class StreamEventStore implements EventStore {
 
   private static Map<String, AppendBatchResult> results(Map<String, AppendOutcome.Stored> streams) {
     Map<String, AppendBatchResult> results = new LinkedHashMap<>();
-    streams.forEach(
-        (id, stored) ->
-            results.put(id, new AppendBatchResult(stored.events(), stored.currentVersion())));
+    streams.forEach((id, stored) -> results.put(id, batchResult(stored)));
     return results;
   }
 
@@ -266,9 +264,9 @@ final class StreamEventStore implements EventStore {
     if (!upcastAppends.affect(input)) {
       return severalAppends.tryAppendAll(input);
     }
-    EventCodec once = codec.forOneAppend();
+    EventCodec caching = codec.forOneAppend();
     return upcastAppends.tryAppendAll(
-        input, (sent, left) -> new SeveralAppends(forRound(once, left)).tryAppendAll(sent));
+        input, (sent, left) -> new SeveralAppends(appendsWithin(caching, left)).tryAppendAll(sent));
   }
 
   @Override
@@ -388,10 +386,7 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public CompletionStage<StreamInfo> setStreamMetadata(String streamId, StreamMetadata metadata) {
-    return change(
-        streamId,
-        new StreamChange.SetMetadata(metadata, OptionalLong.empty()),
-        ExpectedVersion.any());
+    return change(streamId, new StreamChange.SetMetadata(metadata), ExpectedVersion.any());
   }
 
   @Override
@@ -406,14 +401,11 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public CompletionStage<Void> ready() {
-    CompletionStage<Void> ready =
-        RetryUntilReady.ask(
-            streams,
-            clocks,
-            appendTimeout,
-            limit == null
-                ? settings.section() + ".append-timeout"
-                : String.format(Locale.ROOT, "%,d ms", appendTimeout.toMillis()));
+    String timeoutText =
+        callTimeout == null
+            ? settings.section() + ".append-timeout"
+            : String.format(Locale.ROOT, "%,d ms", appendTimeout.toMillis());
+    CompletionStage<Void> ready = RetryUntilReady.ask(streams, clocks, appendTimeout, timeoutText);
     SubjectEncryption encryption = codec.encryption();
     return encryption == null
         ? ready

@@ -23,14 +23,16 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Sources of events that do not end. After a storage failure, a source continues where it was. It
- * fails if it meets damage. Thread-safe.
+ * Endless sources of events, which store no progress, unlike durable subscriptions. Each event is
+ * {@code Ready} to decode: its keys are loaded. After a storage failure, a source continues where
+ * it was. It fails if it meets damage. Thread-safe.
  */
 final class Subscriptions {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
@@ -74,12 +76,12 @@ final class Subscriptions {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  /** One run of a subscription. It restarts at {@code next}, but only once it has begun. */
+  /** One run of a subscription. A failure of {@link #begin} ends it; later ones may restart it. */
   private final class StreamRun {
     private final String streamId;
     private final long fromVersion;
     private volatile boolean begun;
-    private volatile long next;
+    private volatile long nextVersion;
     private volatile long oldestMillis; // What maxAge kept when the subscription began.
 
     StreamRun(String streamId, long fromVersion) {
@@ -90,17 +92,17 @@ final class Subscriptions {
     Source<Ready<VersionedEvent>, NotUsed> events() {
       return RestartSource.onFailuresWithBackoff(
               restarts.withRestartOn(failure -> begun && isTransient(failure)),
-              () -> sources.withKeys(streams.stored().live(streamId, this::next), event -> event))
+              () -> sources.withKeys(streams.stored().live(streamId, this::from), event -> event))
           .map(
               event -> {
-                next = event.item().version() + 1;
+                nextVersion = event.item().version() + 1;
                 return event;
               })
           .filter(event -> event.item().event().timestampMillis() >= oldestMillis);
     }
 
-    private CompletionStage<Long> next() {
-      return begun ? CompletableFuture.completedFuture(next) : checked(this::begin);
+    private CompletionStage<Long> from() {
+      return begun ? CompletableFuture.completedFuture(nextVersion) : checked(this::begin);
     }
 
     private CompletionStage<Long> begin() {
@@ -110,10 +112,10 @@ final class Subscriptions {
           .info(streamId, ReadConsistency.OWNER)
           .thenApply(
               info -> {
-                next = Math.max(fromVersion, KeptEvents.firstVersion(info));
+                nextVersion = Math.max(fromVersion, KeptEvents.firstVersion(info));
                 oldestMillis = KeptEvents.oldestMillis(info.metadata(), clock.instant());
                 begun = true;
-                return next;
+                return nextVersion;
               });
     }
   }
@@ -163,6 +165,8 @@ final class Subscriptions {
                   lastRead.set(item.offset());
                   return item;
                 });
+    // The reader is told why it waits. An attempt that has advanced is not held up.
+    Predicate<Throwable> holdsUpReader = cause -> isTransient(cause) && begin.equals(next.get());
     return sources
         .withKeys(items, FeedItem::event)
         .mapError(
@@ -172,10 +176,6 @@ final class Subscriptions {
               next.compareAndSet(lastRead.get(), failure.offset());
               return failure;
             })
-        .via(
-            new RetryNotice<Ready<FeedItem>>(
-                // An attempt that has advanced is not held up.
-                failure -> isTransient(failure) && begin.equals(next.get()),
-                MAX_BACKOFF));
+        .via(new RetryNotice<Ready<FeedItem>>(holdsUpReader, MAX_BACKOFF));
   }
 }

@@ -29,10 +29,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Sends appends with an {@link UpcastCondition}. Each <em>round</em> sends the append, and checks
- * whether a conflict is <em>real</em>: whether an event still matches after upcasting. If none
- * does, the next round begins. After too many rounds, the append is refused as unavailable.
- * Thread-safe.
+ * Sends appends with an {@link UpcastCondition}. A stream knows only stored types, so it reports a
+ * conflict for each event that upcasters might turn into a match. Each <em>round</em> sends the
+ * append, and checks whether a conflict is <em>real</em>: whether an event matches after upcasting.
+ * If none does, the next round's condition leaves the checked events out. After too many rounds,
+ * the append is refused as unavailable. Thread-safe.
  *
  * @param timeout for all rounds of an append together
  */
@@ -118,28 +119,25 @@ record UpcastAppends(
           checks);
     }
 
-    /**
-     * @param refusals those in an outcome; all are of the same kind
-     * @param refused the outcome for refusals
-     */
+    /** Runs rounds until one has no conflict, or a real one. Its refusals are all of one kind. */
     <O> CompletionStage<O> run(
         Function<Duration, CompletionStage<O>> send,
-        Function<O, List<AppendOutcome.Refused>> refusals,
-        Function<List<AppendOutcome.Refused>, O> refused) {
+        Function<O, List<AppendOutcome.Refused>> refusalsIn,
+        Function<List<AppendOutcome.Refused>, O> outcomeOf) {
       round++;
       return send.apply(round == 1 ? timeout : timeLeft())
           .thenCompose(
               outcome -> {
-                List<AppendOutcome.Refused> reported = refusals.apply(outcome);
+                List<AppendOutcome.Refused> reported = refusalsIn.apply(outcome);
                 if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
                   return completedFuture(outcome);
                 }
-                return realConflicts(reported)
+                return finalRefusals(reported)
                     .thenCompose(
                         real ->
                             real.isEmpty()
-                                ? run(send, refusals, refused)
-                                : completedFuture(refused.apply(real)));
+                                ? run(send, refusalsIn, outcomeOf)
+                                : completedFuture(outcomeOf.apply(real)));
               });
     }
 
@@ -147,23 +145,24 @@ record UpcastAppends(
       return Duration.ofMillis(Math.max(1, clocks.remaining(timeout, began).toMillis()));
     }
 
-    /** The conflicts that stand, or else the first failure of a check. */
-    private CompletionStage<List<AppendOutcome.Refused>> realConflicts(
+    /** The real conflicts, or else the first failure of a check. Empty if a round should follow. */
+    private CompletionStage<List<AppendOutcome.Refused>> finalRefusals(
         List<AppendOutcome.Refused> reported) {
       return Stages.results(reported, one -> check(one.exception()))
           .thenApply(
               refusals -> {
-                List<AppendOutcome.Refused> real =
+                List<AppendOutcome.Refused> all =
                     refusals.stream()
                         .flatMap(Optional::stream)
                         .map(refusal -> (AppendOutcome.Refused) AppendOutcome.of(refusal))
                         .toList();
                 List<AppendOutcome.Refused> conflicts =
-                    real.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
-                return conflicts.isEmpty() ? real.stream().limit(1).toList() : conflicts;
+                    all.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
+                return conflicts.isEmpty() ? all.stream().limit(1).toList() : conflicts;
               });
     }
 
+    /** The final refusal for one stream; empty if its conflict is not real, and rounds are left. */
     private CompletionStage<Optional<EventStoreException>> check(EventStoreException refusal) {
       String streamId = refusal.streamId();
       UpcastCondition condition = conditions.get(streamId);

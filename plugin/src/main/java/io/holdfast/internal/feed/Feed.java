@@ -99,8 +99,8 @@ public final class Feed {
   private final EntryReads reads;
   private final Measurements measurements;
 
-  /** Shared by readers that begin together, such as those that count the lags of instances. */
-  private final SharedRead<FeedSnapshot> snapshots;
+  /** Where all logs end now. Readers that begin together, as for counting lags, share the read. */
+  private final SharedRead<FeedSnapshot> logEnds;
 
   /** Sources may run in another actor system, where nothing else would end them with this one. */
   private final SharedKillSwitch systemEnd = KillSwitches.shared("holdfast-feed");
@@ -118,23 +118,17 @@ public final class Feed {
     this.logs =
         new LogCache(
             storage, LogQueries.of(storage), settings, clocks, sharedBytes, this::forgetCopies);
+    this.measurements = Measurements.get(system);
     this.copies =
-        new CopyReads(
-            storage, clocks, Measurements.get(system), logs::readers, logs::lanes, sharedBytes);
+        new CopyReads(storage, clocks, measurements, logs::readers, logs::lanes, sharedBytes);
     notifyOfRows(logs, system, storage);
-    this.node =
-        new LogCursor.Node(
-            logs,
-            new EntryVerdicts(storage, clocks, settings.settleDelay()),
-            settings,
-            clocks,
-            Measurements.get(system));
-    this.snapshots = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
+    EntryVerdicts verdicts = new EntryVerdicts(storage, clocks, settings.settleDelay());
+    this.node = new LogCursor.Node(logs, verdicts, settings, clocks, measurements);
+    this.logEnds = new SharedRead<>(() -> FeedSnapshot.atPresent(storage, logs));
     this.states =
         new StateReads(
             system, storage, new DurableStateStorage(system, store), logs, settings, clocks);
     this.reads = new EntryReads(storage, clocks, settings.maxParallelReads());
-    this.measurements = Measurements.get(system);
     this.isEnabled = sections.flag("journal.feed");
     this.enabledSetting = sections.pathOf("journal.feed");
     system
@@ -179,16 +173,14 @@ public final class Feed {
         : events(filter, from, /* ends= */ true);
   }
 
+  /** Whether the offset has a separate place for each of several ranges of slices. */
   private static boolean isMerged(FeedOffset offset) {
     return FeedPosition.of(offset).merged().isPresent();
   }
 
   private Source<FeedRow, NotUsed> merged(
       FeedFilter filter, FeedOffset from, Function<MergedReads, Source<FeedRow, NotUsed>> read) {
-    return Source.lazyCompletionStageSource(
-            () -> storeId().thenCompose(id -> mergedReads(id, filter, from)).thenApply(read))
-        .via(systemEnd.flow())
-        .mapMaterializedValue(ignored -> NotUsed.getInstance());
+    return atEachRun(storeId -> mergedReads(storeId, filter, from), read);
   }
 
   private CompletionStage<MergedReads> mergedReads(String id, FeedFilter filter, FeedOffset from) {
@@ -196,7 +188,7 @@ public final class Feed {
     return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
         .thenApply(begin -> rangesOf(FeedPosition.of(begin), slices))
         .thenCompose(
-            ranges -> snapshots.get().thenCompose(end -> mergedReadsTo(end, id, filter, ranges)));
+            ranges -> logEnds.get().thenCompose(end -> mergedReadsTo(end, id, filter, ranges)));
   }
 
   private static List<SliceOffsets.Range> rangesOf(FeedPosition begin, SliceRange slices) {
@@ -208,7 +200,7 @@ public final class Feed {
 
   private CompletionStage<MergedReads> mergedReadsTo(
       FeedSnapshot end, String id, FeedFilter filter, List<SliceOffsets.Range> ranges) {
-    SeenStreams seen = new SeenStreams();
+    SeenStreams seen = new SeenStreams(); // Lets the reader skip batches that are logged twice.
     return startAt(end, settings.settleDelay())
         .thenApply(
             after ->
@@ -241,7 +233,7 @@ public final class Feed {
   }
 
   private CompletionStage<Optional<FeedSnapshot>> presentEnd() {
-    return snapshots.get().thenApply(Optional::of);
+    return logEnds.get().thenApply(Optional::of);
   }
 
   /** A source that resolves its beginning and then its end at each run, and reads that range. */
@@ -249,9 +241,13 @@ public final class Feed {
       FeedOffset from,
       Supplier<CompletionStage<Optional<FeedSnapshot>>> end,
       Function<FeedRange, Source<T, NotUsed>> read) {
+    return atEachRun(storeId -> range(storeId, from, end), read);
+  }
+
+  private <R, T> Source<T, NotUsed> atEachRun(
+      Function<String, CompletionStage<R>> resolve, Function<R, Source<T, NotUsed>> read) {
     // flatMapConcat would take an event before its reader asks for one.
-    return Source.lazyCompletionStageSource(
-            () -> storeId().thenCompose(id -> range(id, from, end)).thenApply(read))
+    return Source.lazyCompletionStageSource(() -> storeId().thenCompose(resolve).thenApply(read))
         .via(systemEnd.flow())
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
@@ -265,37 +261,38 @@ public final class Feed {
   private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedOffset from, boolean ends) {
     Supplier<CompletionStage<Optional<FeedSnapshot>>> end = ends ? this::presentEnd : Feed::noEnd;
     FeedPosition begin = FeedPosition.of(from);
-    if (begin.isStreamsFirst() || begin.logPositions().map(LogPositions::streams).isPresent()) {
+    boolean resumesStreamScan = begin.logPositions().map(LogPositions::streams).isPresent();
+    if (begin.isStreamsFirst() || resumesStreamScan) {
       return run(from, end, range -> eventsIn(filter, range, new SeenStreams()));
     }
     // Each element of an inner source costs several messages, so only rows of logs come from it.
     return run(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
-        .via(pages(filter, use(ends)))
+        .via(pages(filter, budgetUse(ends)))
         .via(systemEnd.flow());
   }
 
   /** Scans the streams if the range begins there, and then reads the logs. Run it only once. */
   private Source<FeedRow, NotUsed> eventsIn(FeedFilter filter, FeedRange range, SeenStreams seen) {
-    Use use = use(range.end().isPresent());
+    Use use = budgetUse(range.end().isPresent());
     FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
         part -> logRows(unseen(filter, seen), part).via(pages);
     if (range.begin().streams() == null) {
       return logged.apply(range);
     }
-    Function<Tables, StreamGroups> groups =
+    Function<Tables, StreamGroups> groupsIn =
         tables -> new StreamGroups(storage, tables, use, filter, settings.maxParallelReads());
     return Source.lazyCompletionStageSource(
             () ->
                 StreamReads.begin(storage, node, new StreamReads.Reader(range, filter, seen))
                     .thenCombine(
-                        storage.connect().thenApply(groups),
-                        (streams, scan) -> streams.rows(scan, pages, logged)))
+                        storage.connect().thenApply(groupsIn),
+                        (scan, groups) -> scan.rows(groups, pages, logged)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private static Use use(boolean ends) {
-    return ends ? Use.byConsumer() : Use.bySubscriber();
+  private static Use budgetUse(boolean ends) {
+    return ends ? Use.byConsumer() : Use.bySubscriber(); // A subscriber waits longer for memory.
   }
 
   private FeedPages pages(FeedFilter filter, Use use) {
@@ -378,9 +375,9 @@ public final class Feed {
     }
     // A reader of the streams finds stored events there, and need not wait for their outcome.
     Duration wait = from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout();
-    return snapshots
+    return logEnds
         .get()
-        .thenCompose(now -> startAt(now, wait))
+        .thenCompose(ends -> startAt(ends, wait))
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 

@@ -4,6 +4,7 @@ package io.holdfast.internal.fence;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.stream.Collectors.toMap;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
@@ -22,7 +23,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +61,7 @@ public final class Adoption {
 
   /**
    * @param temporaryWriter creates a new writer that nobody else uses
-   * @param hasLeft selects the writers whose streams may be claimed
+   * @param hasLeft selects the <em>departed</em> writers, whose streams may be claimed
    */
   public Adoption(
       FenceStorage<?> storage,
@@ -75,20 +75,16 @@ public final class Adoption {
     this.tails = new UnloggedTails(storage);
   }
 
-  /** Inspects those of the streams that one of the writers may own. The stage never fails. */
+  /** Inspects those of the streams that a departed writer may own. The stage never fails. */
   public CompletionStage<Void> inspect(Map<String, StreamOwnership> streams) {
     List<String> ids =
         streams.entrySet().stream()
             .filter(one -> hasDepartedOwner(one.getValue()))
             .map(Map.Entry::getKey)
             .toList();
-    return forEachGroup(
-        ids,
-        group ->
-            forEachUnproved(
-                group.stream()
-                    .collect(Collectors.toMap(id -> id, id -> requireNonNull(streams.get(id)))),
-                this::suspect));
+    Function<List<String>, Map<String, StreamOwnership>> rowsOf =
+        group -> group.stream().collect(toMap(id -> id, id -> requireNonNull(streams.get(id))));
+    return forEachGroup(ids, group -> forEachUnlessLogged(rowsOf.apply(group), this::suspect));
   }
 
   private boolean hasDepartedOwner(StreamOwnership row) {
@@ -96,8 +92,9 @@ public final class Adoption {
   }
 
   /**
-   * Inspects the streams that others have claimed from a writer. Its unproved batches are logged
-   * without a claim, which would disturb the new owner. Fails if the writer's inbox cannot be read.
+   * Inspects the streams that others have claimed from a writer. Its batches that no log proves
+   * (see {@link LogProof}) are logged without a claim, which would disturb the new owner. Fails if
+   * the writer's inbox cannot be read.
    */
   CompletionStage<Void> inspectLost(UUID writer) {
     return storage
@@ -111,27 +108,33 @@ public final class Adoption {
   private CompletionStage<Void> inspectLost(UUID writer, List<String> group) {
     Map<String, StreamOwnership> rows = new ConcurrentHashMap<>();
     return forEachRow(group, (id, row) -> completedFuture(rows.put(id, row)))
-        .thenCompose(
-            read ->
-                forEachUnproved(
-                    rows,
-                    (id, row) ->
-                        tails
-                            .proveHead(id, row, writer)
-                            .thenApply(proof -> !proof.unproved().isEmpty() && toLog.add(proof))));
+        .thenCompose(read -> forEachUnlessLogged(rows, (id, row) -> noteToLog(id, row, writer)));
+  }
+
+  private CompletionStage<?> noteToLog(String id, StreamOwnership row, UUID formerOwner) {
+    return tails
+        .proveHead(id, row, formerOwner)
+        .thenAccept(
+            proof -> {
+              if (!proof.unproved().isEmpty()) {
+                toLog.add(proof);
+              }
+            });
   }
 
   /**
-   * Inspects streams that one of the writers has in doubt. If it still owns one, the stream is
+   * Inspects streams that a departed writer has in doubt. If it still owns one, the stream is
    * claimed whatever it shows, because the lost write may still arrive. The stage never fails.
    */
   public CompletionStage<Void> inspectDoubts(Collection<String> persistenceIds) {
     return forEachRow(
         persistenceIds,
-        (id, row) ->
-            row.isOwnedBy(row.owner()) && hasLeft.test(row.owner())
-                ? completedFuture(toClaim.add(id))
-                : suspect(id, row));
+        (id, row) -> {
+          boolean hasNoRivalBid = row.isOwnedBy(row.owner());
+          return hasNoRivalBid && hasLeft.test(row.owner())
+              ? completedFuture(toClaim.add(id))
+              : suspect(id, row);
+        });
   }
 
   /**
@@ -141,8 +144,12 @@ public final class Adoption {
   public CompletionStage<Void> inspectRevoked(Map<String, Long> epochsByStream) {
     return forEachRow(
         epochsByStream.keySet(),
-        (id, row) ->
-            completedFuture(row.hasEpoch(epochsByStream.getOrDefault(id, 0L)) && toClaim.add(id)));
+        (id, row) -> {
+          if (row.hasEpoch(epochsByStream.getOrDefault(id, 0L))) {
+            toClaim.add(id);
+          }
+          return completedFuture(row);
+        });
   }
 
   private CompletionStage<?> suspect(String persistenceId, StreamOwnership row) {
@@ -155,6 +162,7 @@ public final class Adoption {
             });
   }
 
+  /** The last sequence number of a departed owner's tail, if it seems unlogged; otherwise 0. */
   private CompletionStage<Long> unloggedTail(String persistenceId, StreamOwnership row) {
     return hasDepartedOwner(row) ? tails.find(persistenceId, row) : completedFuture(0L);
   }
@@ -164,7 +172,7 @@ public final class Adoption {
    * could not be inspected or claimed.
    */
   public CompletionStage<Void> finish() {
-    return recheckSuspects().thenCompose(done -> claim()).thenCompose(done -> outcome());
+    return recheckSuspects().thenCompose(done -> claimAndLog()).thenCompose(done -> failIfAny());
   }
 
   private CompletionStage<Void> recheckSuspects() {
@@ -186,7 +194,7 @@ public final class Adoption {
   }
 
   /** If a claim stays in doubt, the temporary writer is not retired, so a later sweep finds it. */
-  private CompletionStage<Void> claim() {
+  private CompletionStage<Void> claimAndLog() {
     if (toClaim.isEmpty() && toLog.isEmpty()) {
       return completedFuture(null);
     }
@@ -195,10 +203,10 @@ public final class Adoption {
         .thenCompose(claimed -> forEach(toLog, writer::logAgain))
         .thenRun(writer::close)
         .thenCompose(
-            done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : outcome()));
+            done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : failIfAny()));
   }
 
-  private CompletionStage<Void> outcome() {
+  private CompletionStage<Void> failIfAny() {
     Throwable known = failure;
     return known == null ? completedFuture(null) : failedFuture(known);
   }
@@ -239,7 +247,7 @@ public final class Adoption {
     return all;
   }
 
-  private CompletionStage<Void> forEachUnproved(
+  private CompletionStage<Void> forEachUnlessLogged(
       Map<String, StreamOwnership> group,
       BiFunction<String, StreamOwnership, CompletionStage<?>> step) {
     return tails

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface FenceStorage<R> extends LogStorage, TailReads {
   /**
-   * Whether a batch of this many rows is to be logged beside them. That is safe only for one row
-   * (see {@link LostBatches}), and only if all readers know such entries.
+   * Whether a batch of this many rows gets an early log entry, sent together with them. That is
+   * safe only for one row (see {@link LostBatches}), and only if all readers know such entries.
    */
   default boolean logsEarly(long rows) {
     return false;
@@ -46,7 +46,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
 
   /**
    * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this
-   * write return the bid, until the stream is claimed, or has a bid for a later ended epoch.
+   * write return the bid, until the stream is claimed, or has a bid that follows a later seal.
    *
    * @return whether the stream must be claimed before it has events, because there may be writers
    *     that do not know births
@@ -61,8 +61,8 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
 
   /**
    * Replaces the stream's row unless a conditional write has changed it. The epoch alone is not
-   * enough: the owner may have deleted events meanwhile, and the new head may rest on deleted
-   * events. The bids may have changed.
+   * enough: the owner may have deleted events meanwhile, and the new head may have been read from
+   * these. The bids may have changed.
    *
    * @param next the new row; its {@code checkedBy} is ignored
    */
@@ -71,9 +71,9 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
 
   /**
    * {@linkplain #replaceRow Replaces the stream's row}, and returns whether it did. A repeated
-   * write may be refused because of its own effect, so the row decides then. The whole row must
-   * match, because two claims can draw the same epoch. Otherwise the stage fails with a {@link
-   * StreamTakenException}: the row may have been stored, and replaced since.
+   * write may be refused because of its own effect, so the row is read then. All of it must match
+   * {@code next}, because two claims can draw the same epoch. If it differs, the stage fails with a
+   * {@link StreamTakenException}: the row may have been stored, and replaced since.
    */
   default CompletionStage<Boolean> takeOwnership(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {

@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.jspecify.annotations.Nullable;
 
-/** Recovers the streams of persistent actors, and replays their events. Thread-safe. */
+/**
+ * Recovers the streams of persistent actors, and replays their events. Deleted events that are
+ * still kept for the feed are hidden by {@link KeptDeletions#applyTo}. Thread-safe.
+ */
 public record ActorRecoveries(
     CassandraStorage storage,
     CurrentWriter writer,
@@ -33,7 +36,7 @@ public record ActorRecoveries(
    * Returns the sequence number after which the actor writes.
    *
    * @param snapshotSequenceNr the sequence number of the actor's snapshot; 0 for none
-   * @param request the last request to replay that the journal has received
+   * @param request the journal's latest one. If it has this id, its actor sets the replay's pace
    */
   public CompletionStage<Long> recover(
       String persistenceId, long snapshotSequenceNr, @Nullable ReplayRequest request) {
@@ -50,16 +53,15 @@ public record ActorRecoveries(
             });
   }
 
-  /**
-   * Passes at most {@code max} events of a recovered stream to the consumer, at its actor's pace.
-   */
+  /** Passes at most {@code max} events of a recovered stream to its actor, at that actor's pace. */
   public CompletionStage<Void> replay(
       String persistenceId,
       long fromSequenceNr,
       long toSequenceNr,
       long max,
-      Consumer<PersistentRepr> replay) {
-    ReplayBackpressure.Replay running = replays.begin(persistenceId);
+      Consumer<PersistentRepr> toActor) {
+    // Even an empty replay must remove the actor that recover() has noted.
+    ReplayBackpressure.Replay pace = replays.begin(persistenceId);
     if (max <= 0) {
       return completedFuture(null);
     }
@@ -71,7 +73,7 @@ public record ActorRecoveries(
                 .thenCompose(
                     stream ->
                         readUndeleted(persistenceId, stream, fromSequenceNr, toSequenceNr, max))
-                .thenCompose(pages -> events.run(pages, max, replay, running)));
+                .thenCompose(pages -> events.run(pages, max, toActor, pace)));
   }
 
   private CompletionStage<ReadAhead<EventRow>> readUndeleted(
@@ -99,13 +101,13 @@ public record ActorRecoveries(
    * not loaded that snapshot: a later recovery from it would skip new events 41–50.
    */
   private CompletionStage<Long> highest(String persistenceId, long snapshotSequenceNr) {
-    CompletionStage<Long> stream = recoverStream(persistenceId);
-    CompletionStage<Long> snapshot =
+    CompletionStage<Long> highestEvent = recoverStream(persistenceId);
+    CompletionStage<Long> highestSnapshot =
         storage.with(
             tables -> tables.snapshotLoads().highestAfter(persistenceId, snapshotSequenceNr));
-    return stream.thenCompose(
+    return highestEvent.thenCompose(
         highest ->
-            snapshot.thenCompose(
+            highestSnapshot.thenCompose(
                 saved ->
                     saved <= highest
                         ? completedFuture(highest)
@@ -116,7 +118,7 @@ public record ActorRecoveries(
   private CompletionStage<Long> recoverStream(String persistenceId) {
     return writer
         .use(w -> w.recover(persistenceId))
-        .thenApply(stream -> deletions.note(persistenceId, stream))
+        .thenApply(stream -> deletions.note(persistenceId, stream)) // So that kept ones expire.
         .thenApply(KeptDeletions::applyTo)
         .thenApply(RecoveredStream::highestSequenceNr);
   }

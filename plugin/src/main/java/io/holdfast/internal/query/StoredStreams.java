@@ -34,12 +34,12 @@ public interface StoredStreams {
   Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion);
 
-  /** The time at which the latest events of the feed begin; empty if it has fewer. */
+  /** When the last {@code events} events before a time begin; empty if the feed has fewer. */
   CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events);
 
   /**
    * Explains why a reader of the feed gets nothing, if its filter names streams that only
-   * {@linkplain RowEvents others} write.
+   * persistent actors write while it reads an event store's, or the other way round.
    */
   default CompletionStage<Optional<String>> blindSpot(FeedFilter filter) {
     return CompletableFuture.completedFuture(Optional.empty());

@@ -55,7 +55,7 @@ public final class ObjectFields {
     return loader == null || loader == ClassLoader.getPlatformClassLoader();
   }
 
-  /** The instance fields, also inherited ones; none that the JDK or a closed module declares. */
+  /** Own and inherited instance fields, except the JDK's. Empty if any is in a closed module. */
   public static List<Field> all(Class<?> type) {
     return FIELDS.get(type);
   }
@@ -72,7 +72,7 @@ public final class ObjectFields {
     return isJdk(type) ? type : jdkBase(type.getSuperclass());
   }
 
-  /** Whether a class inherits no data from the JDK, so that {@link #all} has all of it. */
+  /** Whether {@link #all} has all data. The JDK's abstract classes, except Enum, count as empty. */
   public static boolean hasOnlyOwnFields(Class<?> type) {
     Class<?> base = jdkBase(type);
     return !type.isArray()
@@ -109,23 +109,23 @@ public final class ObjectFields {
   }
 
   /** An object and all that it contains, each once, without the objects of the JDK. */
-  public static List<Object> reachable(Object root, Function<Class<?>, List<Field>> followed) {
+  public static List<Object> reachable(Object root, Function<Class<?>, List<Field>> fieldsOf) {
     List<Object> found = new ArrayList<>();
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Deque<Object> waiting = new ArrayDeque<>(List.of(root));
     while (!waiting.isEmpty()) {
       Object next = waiting.remove();
-      Collection<?> elements = next instanceof Map<?, ?> map ? map.values() : elements(next);
-      if ((elements == null && isJdk(next.getClass())) || !seen.add(next)) {
+      Collection<?> children = next instanceof Map<?, ?> map ? map.values() : elements(next);
+      if ((children == null && isJdk(next.getClass())) || !seen.add(next)) {
         continue;
       }
-      if (elements == null) {
+      if (children == null) { // Not a container, so its fields lead on.
         found.add(next);
-        elements = followed.apply(next.getClass()).stream().map(field -> get(field, next)).toList();
+        children = fieldsOf.apply(next.getClass()).stream().map(field -> get(field, next)).toList();
       }
-      for (Object element : elements) {
-        if (element != null) {
-          waiting.add(element);
+      for (Object child : children) {
+        if (child != null) {
+          waiting.add(child);
         }
       }
     }

@@ -65,9 +65,9 @@ public final class SubscriptionRegistry {
             settings,
             store,
             Clocks.system(),
-            SubscriptionStore::newOwner,
-            () -> shutdown.getShutdownReason().isPresent(),
-            () -> system.getWhenTerminated().toCompletableFuture().isDone(),
+            /* ids= */ SubscriptionStore::newOwner,
+            /* isStopping= */ () -> shutdown.getShutdownReason().isPresent(),
+            /* hasEnded= */ () -> system.getWhenTerminated().toCompletableFuture().isDone(),
             Measurements.get(system)::report);
   }
 
@@ -111,7 +111,7 @@ public final class SubscriptionRegistry {
         stored);
   }
 
-  /** The name of a subscription's processes in the cluster. */
+  /** The common part of the names by which nodes find a subscription's actors. */
   public String processName(String subscription) {
     return scope + "-subscription-" + URLEncoder.encode(subscription, UTF_8);
   }
@@ -138,7 +138,7 @@ public final class SubscriptionRegistry {
     started.remove(name);
   }
 
-  /** Deletes or renames a subscription. Afterwards, it has stopped on this node. */
+  /** Deletes or renames a subscription, with its rows in SQL, if any. Then stops it here. */
   public CompletionStage<Void> retire(
       String name,
       Optional<LedgerRows> ledger,

@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
   private final Feed feed;
-  private final WayBack wayBack;
+  private final WayBack downgrade; // Keeps rows readable for earlier releases, or refuses a write.
 
   /** Opens the store whose sections have this path in the system's configuration. */
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
     this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
-    this.wayBack = new WayBack(storage);
+    this.downgrade = new WayBack(storage);
   }
 
   private <T> CompletionStage<T> definitions(
@@ -55,8 +55,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
-    return feed.storeId()
-        .thenCompose(fed -> definitions(table -> table.read(name)))
+    return feed.storeId() // Fails if the feed is off.
+        .thenCompose(storeId -> definitions(table -> table.read(name)))
         .thenCompose(
             found ->
                 found.isPresent()
@@ -68,7 +68,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   private CompletionStage<SubscriptionRow> registerNew(
       String name, int instances, FeedOffset from) {
     return feed.find(from)
-        .thenCompose(wayBack::allowBeginning)
+        .thenCompose(downgrade::allowBeginning)
         .thenCompose(
             begin -> definitions(table -> table.register(name, instances, begin.toString())));
   }
@@ -145,12 +145,12 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
     return feed.find(to)
-        .thenCompose(wayBack::allowBeginning)
+        .thenCompose(downgrade::allowBeginning)
         .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
-        .thenCompose(done -> done ? completedFuture(null) : resetAgain(name, to));
+        .thenCompose(done -> done ? completedFuture(null) : explainOrRetryReset(name, to));
   }
 
-  private CompletionStage<Void> resetAgain(String name, FeedOffset to) {
+  private CompletionStage<Void> explainOrRetryReset(String name, FeedOffset to) {
     return definitions(table -> table.read(name))
         .thenCompose(
             found -> {
@@ -165,13 +165,11 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
-    CompletionStage<Void> allowed = next == 0 ? completedFuture(null) : wayBack.allowRescaling();
-    return allowed.thenCompose(
-        done ->
-            definitions(
-                table ->
-                    table.setNextInstances(
-                        name, before.generation(), before.nextInstances(), next)));
+    boolean withdraws = next == 0;
+    CompletionStage<Void> allowed = withdraws ? completedFuture(null) : downgrade.allowRescaling();
+    Function<SubscriptionsTable, CompletionStage<Boolean>> write =
+        table -> table.setNextInstances(name, before.generation(), before.nextInstances(), next);
+    return allowed.thenCompose(done -> definitions(write));
   }
 
   @Override
@@ -242,10 +240,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> checkpoint(
       String name, int instance, UUID owner, Progress progress) {
-    return wayBack
+    return downgrade
         .ofProgress(
             progress.offset(),
-            progress.state().equals(Progress.HANDED_OVER),
+            /* isFinal= */ progress.state().equals(Progress.HANDED_OVER),
             () -> storedOffset(name, instance, progress.generation()))
         .thenCompose(offset -> store(name, instance, owner, owner, progress, offset));
   }
@@ -264,8 +262,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   private CompletionStage<Boolean> store(
       String name,
       int instance,
-      @Nullable UUID before,
-      UUID owner,
+      @Nullable UUID expectedOwner,
+      UUID nextOwner,
       Progress progress,
       FeedOffset offset) {
     InstanceRow.Progress row =
@@ -277,17 +275,17 @@ public final class CassandraSubscriptions implements SubscriptionStore {
             progress.error(),
             progress.at(),
             progress.pulse());
-    return instances(table -> table.checkpoint(name, instance, before, owner, row));
+    return instances(table -> table.checkpoint(name, instance, expectedOwner, nextOwner, row));
   }
 
   @Override
   public CompletionStage<Void> park(String name, ParkedEvent event) {
-    return wayBack
+    return downgrade
         .ofParked(event.offset())
         .thenCompose(
-            common ->
+            portable ->
                 storage.with(
-                    tables -> tables.parkedEvents().insert(name, row(event), common.toString())));
+                    tables -> tables.parkedEvents().insert(name, row(event), portable.toString())));
   }
 
   @Override
@@ -356,7 +354,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         event.streamId(),
         event.version(),
         event.generation(),
-        FeedPosition.of(event.offset()).withoutAwaited().toString(),
+        FeedPosition.of(event.offset()).withoutAwaited().toString(), // For earlier releases.
         event.attempts(),
         event.error(),
         event.parkedAt());

@@ -26,11 +26,9 @@ import java.util.concurrent.CompletionStage;
  * outcome of the batch was certain before that: it is proved logged, unless it is recorded as
  * unlogged.
  *
- * <p>Rows from the {@linkplain LogStorage#readLogLimit limit} of a log on prove nothing.
- *
- * <p>An adoption proves a batch only if its {@linkplain AdoptionPlace place} is recorded. Imports
- * do that. Otherwise each claim would log the batch again, after the offset that the import has
- * printed.
+ * <p>A batch without such a proof may be adopted already, in another log. That counts only if the
+ * {@linkplain AdoptionPlace place} is recorded. Imports record it, or each claim would log their
+ * batch again, after the offset that the import has printed.
  */
 public final class LogProof {
 
@@ -84,12 +82,12 @@ public final class LogProof {
   }
 
   private CompletionStage<Result> search(
-      PreviousOwner previous, Optional<StoredBatch> last, List<LogEntry> unproved) {
-    if (last.isEmpty()) {
-      return dependOnAll(previous, unproved);
+      PreviousOwner previous, Optional<StoredBatch> candidate, List<LogEntry> unproved) {
+    if (candidate.isEmpty()) {
+      return afterDeleted(previous, unproved);
     }
-    StoredBatch batch = last.get();
-    if (batch.logPosition() == StoredBatch.UNLOGGED) {
+    StoredBatch batch = candidate.get();
+    if (batch.logPosition() == StoredBatch.UNLOGGED) { // It was written with the feed off.
       return completedFuture(new Result(Map.of(), unproved));
     }
     return logs.find(batch)
@@ -101,9 +99,9 @@ public final class LogProof {
   }
 
   /**
-   * Accepts an entry as proof if it is below its log's limit, after which readers may take no row.
-   * A batch of the present epoch needs no check: before its log is closed, a sweep claims its
-   * stream.
+   * Accepts an entry as proof if it is below its log's <em>limit</em>: readers may take no row from
+   * there on, because the log is being closed. A batch after the head is of the present epoch, and
+   * needs no check: before its log is closed, a sweep claims its stream.
    */
   private CompletionStage<Result> checkLimit(
       PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<LogEntry> unproved) {
@@ -129,7 +127,7 @@ public final class LogProof {
         .thenCompose(
             logged ->
                 logged
-                    ? dependOn(batch.writer(), unproved)
+                    ? afterWholeLog(batch.writer(), unproved)
                     : searchAdopted(previous, batch.entry(), unproved));
   }
 
@@ -152,7 +150,10 @@ public final class LogProof {
                             Map.of(place.get().writer(), place.get().position() + 1), unproved)));
   }
 
-  /** Reads the row, because a restored keyspace may have the record without it. */
+  /**
+   * Reads the row, because a restored keyspace may have the record without it. A missing row counts
+   * only if it is before the log's beginning, and so was deleted.
+   */
   private CompletionStage<Boolean> isAdoptedAt(AdoptionPlace place, LogEntry batch) {
     return storage
         .readLog(place.writer(), place.position(), 1)
@@ -172,7 +173,7 @@ public final class LogProof {
     longer.addAll(unproved);
     long before = batch.firstSequenceNr() - 1;
     return before <= previous.deletedTo()
-        ? dependOnAll(previous, longer)
+        ? afterDeleted(previous, longer)
         : storage
             .readBatch(batch.persistenceId(), before)
             .thenCompose(found -> search(previous, found, longer));
@@ -183,13 +184,13 @@ public final class LogProof {
    * them, from any row of the owner's log, final or not. It must not deliver them after the
    * unproved batches.
    */
-  private CompletionStage<Result> dependOnAll(PreviousOwner previous, List<LogEntry> unproved) {
+  private CompletionStage<Result> afterDeleted(PreviousOwner previous, List<LogEntry> unproved) {
     return previous.deletedTo() == 0
         ? completedFuture(new Result(Map.of(), unproved))
-        : dependOn(previous.writer(), unproved);
+        : afterWholeLog(previous.writer(), unproved);
   }
 
-  private CompletionStage<Result> dependOn(UUID writer, List<LogEntry> unproved) {
+  private CompletionStage<Result> afterWholeLog(UUID writer, List<LogEntry> unproved) {
     return storage.readLogEnd(writer).thenApply(end -> new Result(Map.of(writer, end), unproved));
   }
 }

@@ -44,6 +44,7 @@ final class Fingerprints {
                 + FingerprintsTable.create(reads.keyspace().keyspace()));
   }
 
+  /** Adds the fingerprints that earlier runs have stored in a range to the listing. */
   void list(TokenRange range, IdListing listing) {
     if (table != null) {
       Consumer<Fingerprint> add =
@@ -54,24 +55,27 @@ final class Fingerprints {
     }
   }
 
+  /** Whether an earlier run found the id equal, and the listing shows no change on either side. */
   boolean isUnchanged(ListedId listed) {
-    return table != null
-        && listed.has(Fact.IMPORTED)
-        && listed.has(Fact.FINGERPRINT)
-        && listed.hasEqualSnapshots()
-        && listed.hasLastEventInTarget()
+    boolean isOwnedByImport = listed.has(Fact.IMPORTED);
+    if (table == null || !isOwnedByImport || !listed.has(Fact.FINGERPRINT)) {
+      return false;
+    }
+    boolean targetLooksComplete = listed.hasEqualSnapshots() && listed.hasLastEventInTarget();
+    // The "compared" values are those of the fingerprint.
+    return targetLooksComplete
         && listed.rows().equals(listed.comparedRows())
         && listed.comparedState() == stateHash(table, listed.deletedTo(), listed.owner());
   }
 
   /** Ignores a failed write: without its fingerprint, an id is only compared again. */
-  void store(String id, RowSum rows, long deletedTo, long owner) {
+  void store(String id, RowSum rows, long deletedTo, long ownerHash) {
     if (table != null) {
       Answers.get(
           table
               .store(
                   new Fingerprint(
-                      id, rows.highest(), rows.hash(), stateHash(table, deletedTo, owner)))
+                      id, rows.highest(), rows.hash(), stateHash(table, deletedTo, ownerHash)))
               .thenRun(stored::increment)
               .exceptionally(failure -> null));
     }
@@ -82,7 +86,8 @@ final class Fingerprints {
     return stored.sum();
   }
 
-  private static long stateHash(FingerprintsTable table, long deletedTo, long owner) {
-    return Hashes.of(Hashes.of(table.eventsTableId()), deletedTo, owner);
+  /** Includes the id of the table {@code events}, so that a restore outdates all fingerprints. */
+  private static long stateHash(FingerprintsTable table, long deletedTo, long ownerHash) {
+    return Hashes.of(Hashes.of(table.eventsTableId()), deletedTo, ownerHash);
   }
 }

@@ -60,7 +60,6 @@ record IdResult(
 
   /** The result for an id of which nothing was compared. */
   static IdResult of(ImportFinding finding) {
-
     return unread(finding.persistenceId(), !finding.problem(), /* from= */ 0, List.of(finding));
   }
 

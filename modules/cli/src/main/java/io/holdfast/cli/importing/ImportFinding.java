@@ -15,14 +15,23 @@ import org.jspecify.annotations.Nullable;
 record ImportFinding(
     String persistenceId, Kind kind, boolean problem, @Nullable Long sequenceNr, String detail) {
   enum Kind {
+    /** Two writers wrote to the id at once. */
     DUPLICATE,
+    /** The source lacks events. */
     GAP,
+    /** An event, a snapshot or the id is above a limit. */
     TOO_LARGE,
+    /** A row has no bytes, or has the format of an early akka-persistence-cassandra. */
     UNREADABLE,
+    /** The id has other events in the target. */
     CLASH,
+    /** Events or snapshots were changed after their import. */
     DIFFERENT,
+    /** The source has changes that the target lacks. */
     BEHIND,
+    /** The source has lost an imported id, or all its events. */
     REMOVED,
+    /** Cassandra has not answered, or the id kept changing. */
     FAILED;
 
     @JsonValue

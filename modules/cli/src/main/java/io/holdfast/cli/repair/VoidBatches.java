@@ -75,6 +75,7 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     forEachRowToWrite(node, writer, marks, replace);
   }
 
+  /** Reads the rows again, because a tombstone or cell with a later write time may hide a mark. */
   private static void verify(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks) {
     forEachRowToWrite(
         node,
@@ -90,18 +91,19 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
   /** Reads the log in pages, and passes on each row that lacks marks, with these marks added. */
   private static void forEachRowToWrite(
       WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks, Consumer<LogRow> action) {
-    SortedMap<Long, Set<Integer>> left = new TreeMap<>(marks);
+    SortedMap<Long, Set<Integer>> unplaced = new TreeMap<>(marks);
     CassandraStorage storage = node.storage();
     long next = LogRow.FIRST_POSITION;
-    while (!left.isEmpty()) {
+    while (!unplaced.isEmpty()) {
       // A mark never belongs in a row before that of its batch.
-      long from = Math.max(next, left.firstKey());
+      long from = Math.max(next, unplaced.firstKey());
+      // change() also serves reads: it limits the rate, retries, and waits for the answer.
       List<LogRow> rows = node.change(() -> storage.readLog(writer, from));
       if (rows.isEmpty()) {
         return;
       }
       for (LogRow row : rows) {
-        LogRow replaced = withMarks(row, takeMarksFor(row, left));
+        LogRow replaced = withMarks(row, takeMarksFor(row, unplaced));
         if (!replaced.voided().equals(row.voided())) {
           action.accept(replaced);
         }
@@ -110,13 +112,14 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     }
   }
 
-  /** Removes the marks that belong in this row from {@code left}, and returns them. */
+  /** Removes the marks that belong in this row from {@code unplaced}, and returns them. */
   private static Map<Long, Set<Integer>> takeMarksFor(
-      LogRow row, SortedMap<Long, Set<Integer>> left) {
-    SortedMap<Long, Set<Integer>> earlier = left.headMap(row.settledTo());
+      LogRow row, SortedMap<Long, Set<Integer>> unplaced) {
+    SortedMap<Long, Set<Integer>> earlier = unplaced.headMap(row.settledTo());
     Map<Long, Set<Integer>> settled = new TreeMap<>(earlier);
     earlier.clear();
-    Set<Integer> own = row.entries().isEmpty() ? left.remove(row.position()) : null;
+    boolean settlesItself = row.entries().isEmpty(); // Only such a row has adopted batches.
+    Set<Integer> own = settlesItself ? unplaced.remove(row.position()) : null;
     if (own != null) {
       settled.put(row.position(), own);
     }

@@ -38,6 +38,8 @@ final class LogPasses {
   private final Reads reads;
   private final Knowledge knowledge;
   private final LogReader logs;
+
+  /** The logs up to their ends at the verification's start, in one part for each partition. */
   private final List<Part> parts;
 
   /** Up to where the batches of each log are noted. */
@@ -60,14 +62,14 @@ final class LogPasses {
 
   private void note(Part part) {
     String writer = part.writer().toString();
-    logs.read(
-        part,
+    LogReader.Batches addToFilter =
         (row, decided) ->
-            row.entries().values().forEach(entry -> knowledge.logged().add(KeyFilter.batch(entry))),
+            row.entries().values().forEach(entry -> knowledge.logged().add(KeyFilter.batch(entry)));
+    Findings findings = knowledge.findings();
+    LogReader.Gaps report =
         (first, last) ->
-            knowledge
-                .findings()
-                .add(new Finding(FindingKind.MISSING_LOG_ROWS, writer, first, last)));
+            findings.add(new Finding(FindingKind.MISSING_LOG_ROWS, writer, first, last));
+    logs.read(part, addToFilter, report);
   }
 
   /** Notes the batches that were in flight when the verification began. */
@@ -108,24 +110,25 @@ final class LogPasses {
             }
           },
           (first, last) -> {}); // Step 1 has reported the gaps.
-      confirm();
+      reportSuspects();
     }
 
     private void compare(Taken row) {
-      List<LoggedBatch> unknown =
+      List<LoggedBatch> notStored =
           row.entries().entrySet().stream()
               .filter(entry -> !knowledge.stored().mayHave(KeyFilter.batch(entry.getValue())))
               .map(entry -> LoggedBatch.of(row, entry.getKey(), entry.getValue()))
               .toList();
+      // A cached deletion stays true. For the other batches, the cache may be empty or outdated.
       readDeletions(
-          unknown.stream()
+          notStored.stream()
               .filter(batch -> !isDeleted(batch))
               .map(LoggedBatch::persistenceId)
               .distinct()
               .toList());
-      unknown.stream().filter(batch -> !isDeleted(batch)).forEach(suspects::add);
+      notStored.stream().filter(batch -> !isDeleted(batch)).forEach(suspects::add);
       if (suspects.size() >= MAX_SUSPECTS) {
-        confirm();
+        reportSuspects();
       }
     }
 
@@ -144,7 +147,7 @@ final class LogPasses {
       }
     }
 
-    private void confirm() {
+    private void reportSuspects() {
       for (Missing missing : reads.confirm(suspects, LogPasses.this::findMissing)) {
         knowledge.findings().addAll(missing.findings());
         if (missing.hasNoRows()) {
@@ -175,8 +178,14 @@ final class LogPasses {
             .toList();
     // Read the stream's row after the events: a deletion is recorded there before it removes rows.
     long deletedTo = deletedTo(reads.owner(id));
+    List<Finding> missing = faultsIn(id, rows, Math.max(first, deletedTo + 1), last);
+    return missing.isEmpty() ? List.of() : List.of(new Missing(batch, rows.isEmpty(), missing));
+  }
+
+  /** The gaps and incomplete rows between two sequence numbers, both inclusive. */
+  private static List<Finding> faultsIn(String id, List<StoredEvent> rows, long first, long last) {
     List<Finding> missing = new ArrayList<>();
-    long next = Math.max(first, deletedTo + 1);
+    long next = first;
     FindingKind kind = rows.isEmpty() ? FindingKind.MISSING_EVENTS : FindingKind.PARTIAL_BATCH;
     for (StoredEvent row : rows) {
       if (row.sequenceNr() < next) {
@@ -193,6 +202,6 @@ final class LogPasses {
     if (next <= last) {
       missing.add(new Finding(kind, id, next, last));
     }
-    return missing.isEmpty() ? List.of() : List.of(new Missing(batch, rows.isEmpty(), missing));
+    return missing;
   }
 }

@@ -81,21 +81,22 @@ final class LogReader {
    */
   void read(Part part, Batches batches, Gaps gaps) {
     UUID writer = part.writer();
-    long position = firstKept(part, part.from());
-    MergedLogs log = openAt(writer, position);
-    while (position < part.to()) {
-      long next = log.nextToRead(writer);
-      List<LogRow> rows = readPage(writer, next);
+    long nextToPass = firstKept(part, part.from());
+    MergedLogs log = openAt(writer, nextToPass);
+    while (nextToPass < part.to()) {
+      long nextToRead = log.nextToRead(writer); // Ahead by the rows that are held back.
+      List<LogRow> rows = readPage(writer, nextToRead);
+      boolean isAtGapOrEnd = rows.isEmpty();
       log.read(writer, rows);
-      for (Optional<Taken> row = take(log, writer, rows.isEmpty());
-          row.isPresent() && position < part.to();
-          row = take(log, writer, rows.isEmpty())) {
-        batches.accept(row.get(), /* decided= */ !rows.isEmpty());
-        position++;
+      Optional<Taken> row = take(log, writer, isAtGapOrEnd);
+      while (row.isPresent() && nextToPass < part.to()) {
+        batches.accept(row.get(), /* decided= */ !isAtGapOrEnd);
+        nextToPass++;
+        row = take(log, writer, isAtGapOrEnd);
       }
-      if (rows.isEmpty() && position < part.to()) {
-        position = skip(part, next, gaps);
-        log = openAt(writer, position);
+      if (isAtGapOrEnd && nextToPass < part.to()) {
+        nextToPass = skip(part, nextToRead, gaps);
+        log = openAt(writer, nextToPass);
       }
     }
   }
@@ -127,7 +128,10 @@ final class LogReader {
     return Math.min(part.to(), begins.firstKept(part.writer(), position));
   }
 
-  /** Returns where the log goes on after a missing row. */
+  /**
+   * Returns where the log goes on after a missing row. Reports a gap, unless the row was deleted,
+   * or was in flight and appears within a moment.
+   */
   private long skip(Part part, long missing, Gaps gaps) {
     long kept = firstKept(part, missing);
     if (kept > missing) {

@@ -37,12 +37,15 @@ final class UnloggedPass {
     this.logs = logs;
   }
 
-  /** A pass of one part. It repeats {@link #find} for a moment, to rule out writes in flight. */
+  /** A pass of one part. */
   Pass unlogged() {
-    return new Pass(
-        "Unlogged events",
-        1,
-        index -> knowledge.findings().addAll(reads.confirm(List.of(this), UnloggedPass::find)));
+    return new Pass("Unlogged events", 1, index -> knowledge.findings().addAll(findLasting()));
+  }
+
+  /** Repeats {@link #find} for a moment while it finds something, to rule out writes in flight. */
+  private List<Finding> findLasting() {
+    List<UnloggedPass> onlySuspect = List.of(this);
+    return reads.confirm(onlySuspect, UnloggedPass::find);
   }
 
   /** Looks again for batches that were in no log. They may have been logged since. */
@@ -50,17 +53,24 @@ final class UnloggedPass {
     if (knowledge.unlogged().isEmpty()) {
       return List.of();
     }
-    logs.noteLatest();
+    logs.noteLatest(); // Adds the batches of new log rows to the filter.
     knowledge.unlogged().removeIf(batch -> knowledge.logged().mayHave(batch.key()));
-    List<Batch> lastFirst =
-        knowledge.unlogged().stream()
-            .filter(batch -> !knowledge.findings().hasChangedEvents(batch.persistenceId()))
-            .collect(Collectors.groupingBy(Batch::persistenceId))
-            .entrySet()
-            .stream()
-            .flatMap(stream -> stillInStream(stream.getKey(), stream.getValue()))
-            .sorted(Comparator.comparingLong(Batch::firstSequenceNr).reversed())
-            .toList();
+    return judge(remainingLastFirst());
+  }
+
+  /** Leaves out streams with changed events, because a changed header may hide where they end. */
+  private List<Batch> remainingLastFirst() {
+    return knowledge.unlogged().stream()
+        .filter(batch -> !knowledge.findings().hasChangedEvents(batch.persistenceId()))
+        .collect(Collectors.groupingBy(Batch::persistenceId))
+        .entrySet()
+        .stream()
+        .flatMap(stream -> stillInStream(stream.getKey(), stream.getValue()))
+        .sorted(Comparator.comparingLong(Batch::firstSequenceNr).reversed())
+        .toList();
+  }
+
+  private List<Finding> judge(List<Batch> lastFirst) {
     List<Finding> found = new ArrayList<>();
     // For each stream, where the batches begin that a claim logs: all after the last logged one.
     Map<String, Long> unadoptedFrom = new HashMap<>();
@@ -87,8 +97,8 @@ final class UnloggedPass {
 
   /**
    * The batches that are a part of their stream. One may have been deleted since, or cleared by a
-   * claim, and other events may have taken its place. So its row is read after the owner. The last
-   * batch may belong to a transaction that is not committed.
+   * claim, and other events may have taken its place. So the batch is read again, after the
+   * stream's row.
    */
   private Stream<Batch> stillInStream(String id, List<Batch> batches) {
     Optional<StreamOwnership> found = reads.owner(id);
@@ -97,6 +107,7 @@ final class UnloggedPass {
     }
     StreamOwnership owner = found.get();
     List<Batch> stored = batches.stream().filter(batch -> isStored(batch, owner)).toList();
+    // A stored last batch is beyond the stream's end if its transaction is not committed.
     long highest =
         stored.isEmpty() ? 0 : reads.get(keyspace -> keyspace.readHighestSequenceNr(id, owner));
     return stored.stream().filter(batch -> batch.lastSequenceNr() <= highest);

@@ -25,7 +25,10 @@ import java.util.stream.Collectors;
  * lost their end, logs of dead writers that nobody has ended, and logs whose writer is not listed.
  */
 final class WriterPass {
-  /** Other writers end a log after three days, and look for such logs each hour. */
+  /**
+   * A silent writer's log is usually closed within minutes. Below schema version 9, other writers
+   * end it only after three days, and look for such logs each hour.
+   */
   private static final Duration SILENCE = Duration.ofDays(3).plusHours(2);
 
   private final Reads reads;
@@ -36,12 +39,15 @@ final class WriterPass {
     this.knowledge = knowledge;
   }
 
-  /** A pass of one part. It repeats {@link #find} for a moment, to rule out writes in flight. */
+  /** A pass of one part. */
   Pass writers() {
-    return new Pass(
-        "Writers",
-        1,
-        index -> knowledge.findings().addAll(reads.confirm(List.of(this), WriterPass::find)));
+    return new Pass("Writers", 1, index -> knowledge.findings().addAll(findLasting()));
+  }
+
+  /** Repeats {@link #find} for a moment while it finds something, to rule out writes in flight. */
+  private List<Finding> findLasting() {
+    List<WriterPass> onlySuspect = List.of(this);
+    return reads.confirm(onlySuspect, WriterPass::find);
   }
 
   private List<Finding> find() {
@@ -78,14 +84,15 @@ final class WriterPass {
    * Their number depends on a setting of that node, so this allows for the highest possible value.
    */
   private Optional<Finding> checkLogEnd(RegisteredWriter writer) {
-    Long named = knowledge.laterPositions().get(writer.id());
-    if (named == null) {
-      return Optional.empty();
+    Long highestNamed = knowledge.laterPositions().get(writer.id());
+    if (highestNamed == null) {
+      return Optional.empty(); // No event names a position after the log's end.
     }
     long end = LogEnds.readStored(reads, writer);
-    return named - end > WriterSettings.MOST_OPEN_LOG_ROWS
+    return highestNamed - end > WriterSettings.MOST_OPEN_LOG_ROWS
         ? Optional.of(
-            new Finding(FindingKind.MISSING_LOG_ROWS, writer.id().toString(), end, named - 1))
+            new Finding(
+                FindingKind.MISSING_LOG_ROWS, writer.id().toString(), end, highestNamed - 1))
         : Optional.empty();
   }
 

@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 /**
  * Finds a stream's last batch, its <em>tail</em>, and checks which rows of a batch are stored. A
  * claim (takeover) keeps or clears the tail by these reads; {@code FenceStorage} specifies them.
- * The <em>head</em> is where the stream ended when its present owner took it.
+ * The <em>head</em> is where the stream ended when its present owner took it. All rows of a batch
+ * that begins after row n are in the partition {@code partitions().after(n)}.
  *
  * <p>One row proves nothing about the rest of its batch:
  *
@@ -65,7 +66,7 @@ public final class BatchReads {
 
   /**
    * The last batch between two sequence numbers in a partition. A row without a header is skipped,
-   * and noted in {@code headerless}.
+   * because it names no batch. {@code headerless} keeps the highest such sequence number.
    *
    * @param after excludes deleted rows. If a replica has missed their deletion, Cassandra would
    *     fetch them from it one by one, because the query's limit is 1
@@ -117,7 +118,7 @@ public final class BatchReads {
         header.sizes());
   }
 
-  /** A damaged row gives no limit. A reader of that row reports the damage. */
+  /** The bound on row sizes in a row's header; none if it is damaged, which its reader reports. */
   public CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
     return readRowAfter("read the sizes of", persistenceId, sequenceNr - 1)
         .thenApply(
@@ -149,7 +150,7 @@ public final class BatchReads {
         .thenApply(done -> found);
   }
 
-  /** Cassandra orders several partitions only if the limit is not above the size of a page. */
+  /** Reads without paging: Cassandra orders several partitions only if the limit fits a page. */
   private CompletionStage<List<StoredBatch>> readLastBatches(
       long partitionNr, Map<String, StreamOwnership> streams) {
     long deletedTo =
@@ -249,13 +250,11 @@ public final class BatchReads {
   private CompletionStage<List<Row>> selectBatch(
       String persistenceId, long partitionNr, long first, long last) {
     int rows = Math.toIntExact(last - first + 1);
-    return table.read(
-        "read a batch of stream '" + persistenceId + "'",
-        Math.min(rows * table.largestRow(), Math.max(maxBatchBytes, table.largestRow())),
-        statements
-            .get(EventsTable.SELECT_BATCH)
-            .bind(persistenceId, partitionNr, first, last)
-            .setPageSize(rows + 1));
+    long room = Math.min(rows * table.largestRow(), Math.max(maxBatchBytes, table.largestRow()));
+    BoundStatement select =
+        statements.get(EventsTable.SELECT_BATCH).bind(persistenceId, partitionNr, first, last);
+    BoundStatement onePage = select.setPageSize(rows + 1); // A full page would cost another read.
+    return table.read("read a batch of stream '" + persistenceId + "'", room, onePage);
   }
 
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
@@ -273,10 +272,10 @@ public final class BatchReads {
 
   /** Finds the row only in the partition of a batch that begins with it. */
   private CompletionStage<List<Row>> readRowAfter(
-      String operation, String persistenceId, long head) {
-    long partitionNr = table.partitions().after(head);
+      String operation, String persistenceId, long previous) {
+    long partitionNr = table.partitions().after(previous);
     BoundStatement select =
-        statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, head + 1);
+        statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, previous + 1);
     return readRow(operation, persistenceId, select);
   }
 

@@ -54,7 +54,7 @@ public final class EventRanges {
   private record Reading(
       int index, EventPages pages, List<EventRow> rows, CompletableFuture<Long> deletedTo) {
     Part part() {
-      long gone = Math.max(deletedTo.getNow(0L), pages.goneTo());
+      long gone = Math.max(deletedTo.getNow(0L), pages.goneTo()); // Pages may meet a deletion, too.
       return new Part(
           rows.stream().filter(row -> row.sequenceNr() > gone).toList(),
           Math.max(gone, pages.readTo()),
@@ -64,7 +64,7 @@ public final class EventRanges {
 
   private final EventsTable table;
   private final List<StreamRange> ranges;
-  private final Function<String, CompletionStage<Long>> deletedTo;
+  private final Function<String, CompletionStage<Long>> readDeletedTo;
   private final int parallelism;
   private final CompletableFuture<Found> result = new CompletableFuture<>();
 
@@ -87,16 +87,15 @@ public final class EventRanges {
   @GuardedBy("this")
   private @Nullable Throwable failure;
 
-  /** {@code deletedTo} reads up to where a stream's events are deleted. */
   public EventRanges(
       EventsTable table,
       List<StreamRange> ranges,
-      Function<String, CompletionStage<Long>> deletedTo,
+      Function<String, CompletionStage<Long>> readDeletedTo,
       int parallelism,
       long room) {
     this.table = table;
     this.ranges = ranges;
-    this.deletedTo = deletedTo;
+    this.readDeletedTo = readDeletedTo;
     this.parallelism = Math.min(parallelism, ranges.size());
     this.freeRoom = room;
   }
@@ -168,18 +167,18 @@ public final class EventRanges {
     if (freeRoom < (inFlight > 0 ? pageRoom : oneRowRoom)) {
       return false;
     }
-    send(due.remove(), Math.min(freeRoom, Math.max(pageRoom, freeRoom / parallelism)));
+    long evenShare = freeRoom / parallelism;
+    send(due.remove(), Math.min(freeRoom, Math.max(pageRoom, evenShare)));
     return true;
   }
 
   @GuardedBy("this")
   private void begin(StreamRange range) {
     String id = range.persistenceId();
-    EventPages pages =
-        table.read(
-            id,
-            new EventPages.Range(range.from(), range.to(), Long.MAX_VALUE, MAX_PAGE_ROWS, false),
-            () -> deletedTo.apply(id));
+    long limit = Long.MAX_VALUE;
+    EventPages.Range rows =
+        new EventPages.Range(range.from(), range.to(), limit, MAX_PAGE_ROWS, /* reverse= */ false);
+    EventPages pages = table.read(id, rows, () -> readDeletedTo.apply(id));
     Reading reading =
         new Reading(begun.size(), pages, new ArrayList<>(), new CompletableFuture<>());
     begun.add(reading);
@@ -188,12 +187,10 @@ public final class EventRanges {
 
   @GuardedBy("this")
   private void send(Reading reading, long room) {
+    String id = ranges.get(reading.index()).persistenceId();
+    CompletableFuture<Long> deletedTo = reading.deletedTo(); // Read once, beside the first page.
     CompletionStage<?> deletion =
-        reading.deletedTo().isDone()
-            ? reading.deletedTo()
-            : deletedTo
-                .apply(ranges.get(reading.index()).persistenceId())
-                .thenAccept(reading.deletedTo()::complete);
+        deletedTo.isDone() ? deletedTo : readDeletedTo.apply(id).thenAccept(deletedTo::complete);
     CompletionStage<EventPages.Page> read =
         reading.pages().read(room).thenCombine(deletion, (page, known) -> page);
     freeRoom -= room;

@@ -8,10 +8,11 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Sends the requests of {@linkplain DeferredActions steps that happen together} in one packet. If
- * the first one left alone, Cassandra would often begin a sync before the others arrive.
+ * the first one left alone, Cassandra would often begin a sync before the others arrive. The
+ * flushes of one channel are equal records, so only one of them is deferred.
  */
 record DeferredFlush(Channel channel) implements Runnable {
-  /** The driver already joins the requests that a connection's own thread makes. */
+  /** Defers flushes, except on a connection's own thread, where the driver joins the requests. */
   static WriteCoalescer around(WriteCoalescer driver) {
     return (channel, request) -> {
       if (!DeferredActions.areCollected() || channel.eventLoop().inEventLoop()) {
@@ -25,7 +26,7 @@ record DeferredFlush(Channel channel) implements Runnable {
   @Override
   public void run() {
     try {
-      // The second turn lets a busy connection first take the requests that have come meanwhile.
+      // Queued twice, so that a busy connection first takes the requests that have come meanwhile.
       channel.eventLoop().execute(() -> channel.eventLoop().execute(channel::flush));
     } catch (RejectedExecutionException closed) {
       // The session has failed its requests.

@@ -46,19 +46,17 @@ public record Replication(TreeMap<String, String> options) {
    */
   static Optional<Replication> completed(Map<String, String> options) {
     TreeMap<String, String> all = new TreeMap<>(options);
-    if (Set.of(FACTOR).containsAll(all.keySet())) {
+    if (Set.of(FACTOR).containsAll(all.keySet())) { // No option, or only the factor.
       all.put(CLASS, SIMPLE);
     }
     String strategy = String.valueOf(all.get(CLASS));
     if (strategy.endsWith(SIMPLE)) {
       all.putIfAbsent(FACTOR, "1");
     }
+    boolean hasOnlyZeros =
+        all.keySet().stream().allMatch(key -> key.equals(CLASS) || "0".equals(all.get(key)));
     boolean lacksReplicas =
-        "0".equals(all.get(FACTOR))
-            || (strategy.endsWith(NETWORK_TOPOLOGY)
-                && all.entrySet().stream()
-                    .allMatch(
-                        option -> option.getKey().equals(CLASS) || option.getValue().equals("0")));
+        "0".equals(all.get(FACTOR)) || (strategy.endsWith(NETWORK_TOPOLOGY) && hasOnlyZeros);
     return all.containsKey(CLASS) && !lacksReplicas
         ? Optional.of(new Replication(all))
         : Optional.empty();
@@ -130,7 +128,7 @@ public record Replication(TreeMap<String, String> options) {
    * @param nodes the number of nodes in each data centre whose replicas make a quorum
    */
   public Placed place(Map<String, Integer> nodes) {
-    Map<String, Integer> wanted = counted(null);
+    Map<String, Integer> wanted = counted(/* datacenter= */ null);
     int replicas = 0;
     int possible = 0;
     if (NETWORK_TOPOLOGY.equals(options.get(CLASS))) {
@@ -157,11 +155,11 @@ public record Replication(TreeMap<String, String> options) {
     }
     Map<String, Integer> before = earlier.counted(datacenter);
     Map<String, Integer> now = counted(datacenter);
-    TreeSet<String> places = new TreeSet<>(before.keySet());
-    places.addAll(now.keySet());
+    TreeSet<String> keys = new TreeSet<>(before.keySet());
+    keys.addAll(now.keySet());
     int more = 0;
-    for (String place : places) {
-      int added = now.getOrDefault(place, 0) - before.getOrDefault(place, 0);
+    for (String key : keys) {
+      int added = now.getOrDefault(key, 0) - before.getOrDefault(key, 0);
       if (added < 0) {
         return Change.OTHER;
       }
@@ -173,13 +171,13 @@ public record Replication(TreeMap<String, String> options) {
   }
 
   /**
-   * The number of replicas by data centre. Only NetworkTopologyStrategy distinguishes data centres;
-   * other strategies count all replicas everywhere.
+   * The numbers of replicas by option, which is a data centre or {@link #FACTOR}. Only with
+   * NetworkTopologyStrategy does a given data centre exclude the other options.
    */
   private Map<String, Integer> counted(@Nullable String datacenter) {
     boolean local = datacenter != null && NETWORK_TOPOLOGY.equals(options.get(CLASS));
     return options.entrySet().stream()
-        .filter(option -> option.getValue().matches("[0-9]+(/[0-9]+)?"))
+        .filter(option -> option.getValue().matches("[0-9]+(/[0-9]+)?")) // "3", or "3/1"
         .filter(option -> !local || option.getKey().equals(datacenter))
         .collect(
             Collectors.toMap(

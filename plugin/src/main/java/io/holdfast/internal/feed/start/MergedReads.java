@@ -27,7 +27,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * @param begin resolved offsets, for just the slices of the filter
  * @param end the common place; taken after the offsets were resolved
- * @param afterEnd the positions there, which await the events that the ranges may have left out
+ * @param afterEnd where all slices go on. It awaits undecided entries, which ranges may leave out
  * @param events reads a part of the feed
  */
 public record MergedReads(
@@ -42,7 +42,7 @@ public record MergedReads(
   public Source<FeedRow, NotUsed> current() {
     return Source.from(IntStream.range(0, begin.size()).boxed().toList())
         .flatMapConcat(this::catchUp)
-        // The place of an interruption is that of one range only.
+        // Drops the failure's offset: it is that of one range only, so no reader may resume there.
         .mapError(FeedInterruptedException.class, FeedInterruptedException::reason);
   }
 
@@ -52,16 +52,17 @@ public record MergedReads(
     return current().concatLazy(Source.lazySource(() -> events.apply(filter, rest)));
   }
 
+  /** Reads one range to the common place. In its events' offsets, only its own place moves. */
   private Source<FeedRow, NotUsed> catchUp(int index) {
     FeedPosition common = FeedPosition.of(afterEnd).in(storeId);
     List<Range> ranges = new ArrayList<>(begin);
     ranges.subList(0, index).replaceAll(done -> done.at(common));
     SliceOffsets places = new SliceOffsets(ranges);
     Range range = begin.get(index);
+    LogPositions from = range.offset().logPositions().orElseThrow();
+    FeedRange toCommon = new FeedRange(storeId, from, Optional.of(end));
     return events
-        .apply(
-            filter.slices(range.min(), range.max()),
-            new FeedRange(storeId, range.offset().logPositions().orElseThrow(), Optional.of(end)))
+        .apply(filter.slices(range.min(), range.max()), toCommon)
         .map(
             event ->
                 new FeedRow(

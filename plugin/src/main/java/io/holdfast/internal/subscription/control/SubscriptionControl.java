@@ -51,7 +51,7 @@ public final class SubscriptionControl {
 
   private static final Backoff RESCALE_PAUSES = Backoff.ofMillis(100, 100);
 
-  private static final boolean WRITES = true;
+  private static final boolean WRITES = true; // A failure may then have an unknown outcome.
   private static final boolean ONLY_READS = false;
 
   private final String name;
@@ -60,7 +60,7 @@ public final class SubscriptionControl {
   private final HandledCalls calls;
   private final EventConsumer consumer;
   private final Clocks clocks;
-  private final Optional<SubscriptionStart> start;
+  private final Optional<SubscriptionStart> start; // Empty if the actor system had ended.
 
   private SubscriptionControl(
       ActorSystem<?> system, EventConsumer consumer, Optional<SubscriptionStart> start) {
@@ -140,7 +140,7 @@ public final class SubscriptionControl {
 
   private CompletionStage<Void> awaitRescaled(
       LocalSubscription local, int instances, Moment began) {
-    Supplier<CompletionStage<Boolean>> isRescaled =
+    Supplier<CompletionStage<Boolean>> isRescaled = // The handover removes the requested number.
         () ->
             local
                 .read()
@@ -162,9 +162,10 @@ public final class SubscriptionControl {
   public CompletionStage<Void> setPaused(boolean paused) {
     return afterStart(
         local ->
+            // A resume confirms only a restore that was seen, so the handler's store is read first.
             (paused ? completedFuture(true) : local.progress().beforeResume())
                 .thenCompose(seen -> local.store().setPaused(name, paused))
-                // A renaming that has begun meanwhile may have missed the change.
+                // A renaming that has begun meanwhile may have missed the change. Then this fails.
                 .thenCompose(done -> local.read())
                 .thenAccept(inService -> {}),
         WRITES);
@@ -189,7 +190,7 @@ public final class SubscriptionControl {
     return store
         .reset(name, to)
         .thenCompose(done -> store.read(name))
-        .thenAccept(now -> calls.reset(now.generation()));
+        .thenAccept(now -> calls.reset(now.generation())); // So awaitHandled waits anew.
   }
 
   private RejectedException noReset() {
@@ -217,7 +218,6 @@ public final class SubscriptionControl {
         WRITES);
   }
 
-  /** Carries out {@code awaitHandled}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitHandled(
       List<? extends StreamDomainEvent<?>> appended, Duration timeout) {
     return calls.await(appended, timeout);
@@ -227,7 +227,6 @@ public final class SubscriptionControl {
     return calls.await(streamId, version, timeout);
   }
 
-  /** Carries out {@code awaitCaughtUp}. Stages fail with exceptions for that call only. */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
     return CatchUp.await(name, started.thenApply(Started::local), calls, timeout, clocks);
   }
@@ -240,7 +239,7 @@ public final class SubscriptionControl {
                 failure -> {
                   throw failure instanceof TimeoutException
                       ? SubscriptionFailures.notStarted(name, failure)
-                      : SubscriptionFailures.of(name, Stages.unwrap(failure), false);
+                      : SubscriptionFailures.of(name, Stages.unwrap(failure), ONLY_READS);
                 })
             .thenApply(Started::local)
             .thenCompose(operation)

@@ -139,15 +139,12 @@ final class SubscriptionStart {
   }
 
   private CompletionStage<?> closeThenInterrupt(LocalSubscription local) {
-    return inTime(local.close())
-        .thenCompose(
-            hasEnded -> {
-              consumer.handling().calls().interruption("the subscription stops").run();
-              return inTime(local.close());
-            });
+    return awaitOrGiveUp(local.close())
+        .thenRun(() -> consumer.handling().calls().interruption("the subscription stops").run())
+        .thenCompose(interrupted -> awaitOrGiveUp(local.close())); // A second close only waits.
   }
 
-  private static CompletionStage<Boolean> inTime(CompletionStage<?> work) {
+  private static CompletionStage<Boolean> awaitOrGiveUp(CompletionStage<?> work) {
     return Stages.limited(STOPPING_TIME, work.toCompletableFuture().copy(), SharedThreads.workers())
         .handle((done, failure) -> failure == null);
   }
@@ -187,25 +184,26 @@ final class SubscriptionStart {
             .thenAccept(
                 why -> LOG.info("Subscription '{}' stops on this node: {}", consumer.name(), why))
             .thenComposeAsync(logged -> undo(), SharedThreads.workers())
-            .thenRun(() -> running.local().meters().unattended(Duration.ZERO))
+            .thenRun(() -> running.local().meters().unattended(Duration.ZERO)) // Clears the lag.
             .whenComplete((done, unexpected) -> stopped.complete(null));
   }
 
   private <T> CompletionStage<T> retried(Supplier<CompletionStage<T>> step) {
     SubscriptionSettings settings = registry.settings();
     return new Retrying(Clocks.system(), new Backoff(settings.minBackoff(), settings.maxBackoff()))
-        .run(
-            step,
-            (failures, failure) -> {
-              if (started.isDone()
-                  || stopAsked.isDone()
-                  || failure instanceof RejectedException
-                  || FailureKind.of(failure) == FailureKind.INVALID_INPUT) {
-                return false;
-              }
-              warn(failure);
-              return true;
-            });
+        .run(step, (failures, failure) -> warnIfRetried(failure));
+  }
+
+  /** Returns whether to retry: only if the start is still wanted, and may succeed. */
+  private boolean warnIfRetried(Throwable failure) {
+    if (started.isDone()
+        || stopAsked.isDone()
+        || failure instanceof RejectedException
+        || FailureKind.of(failure) == FailureKind.INVALID_INPUT) {
+      return false;
+    }
+    warn(failure);
+    return true;
   }
 
   /** Logs each kind of failure once. The classes of a failure and its causes are its kind. */
@@ -248,7 +246,7 @@ final class SubscriptionStart {
         .thenApply(
             done -> {
               local.meters(); // Registers them, so that a node without instances shows zeros.
-              local.progress().meet(members);
+              local.progress().meet(members); // A ledger asks them whether they have seen offsets.
               marker.ifPresent(actor -> offer(local, members, election, actor));
               return new Started(
                   local, InstanceKeeper.start(actors, local, registry, members, election));
@@ -286,7 +284,8 @@ final class SubscriptionStart {
     if (started.isDone()) {
       return;
     }
-    EventStoreException failure = SubscriptionFailures.of(consumer.name(), cause, false);
+    EventStoreException failure =
+        SubscriptionFailures.of(consumer.name(), cause, /* isChange= */ false);
     LOG.error("Subscription '{}' is not started: {}", consumer.name(), failure.getMessage());
     undo()
         .thenRun(

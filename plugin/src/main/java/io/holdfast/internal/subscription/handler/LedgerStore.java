@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transactional handler whose database also records which events it has, and which are parked.
- * The module {@code holdfast-jdbc} implements it. That database is the truth: a restore or a
- * rebuild may change it at any time, and the subscription follows.
+ * A transactional handler whose database also records which events it has, and a <em>list</em> of
+ * the parked ones. The module {@code holdfast-jdbc} implements it. That database is the truth: a
+ * restore or a rebuild may change it at any time, and the subscription follows.
  *
  * <p>Each method is one transaction. It is called on a thread of its own, and may block. Offsets
  * are strings that the store only compares. A failure counts against the events of the call, unless
@@ -82,7 +82,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
      */
     CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked);
 
-    /** Differs after each request to resume. Empty while the subscription is paused. */
+    /** A stamp that changes with each resume, which may confirm a restore. Empty while paused. */
     CompletionStage<OptionalLong> lastResume();
 
     /**
@@ -101,8 +101,8 @@ public interface LedgerStore extends TransactionalFeedHandler {
   }
 
   /**
-   * Runs an action, which may block, if the call that this thread is in is given up. It frees what
-   * an interrupt does not reach.
+   * Registers an action for the case that this thread's call of the handler is given up, as at a
+   * stop. The action may block, and should free what an interrupt does not reach.
    */
   static void whenGivenUp(Runnable action) {
     HandlerCalls.whenGivenUp(action);
@@ -117,7 +117,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
   /** Is called once, before all transactions. */
   void attach(Host host);
 
-  /** Is called once, before {@link #open}. */
+  /** Lets the store ask if other nodes have seen offsets. Is called once, before {@link #open}. */
   default void meet(OffsetWitnesses witnesses) {}
 
   /**
@@ -160,7 +160,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
    */
   CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) throws Exception;
 
-  /** Like {@link #replay}, but may run as a batch of the stream's instance does. */
+  /** Like {@link #replay}, but may lock only the offset of the stream's instance, like a batch. */
   default CompletionStage<?> retry(
       int instances, String stream, long version, List<FeedEvent> parts) throws Exception {
     return replay(stream, version, parts);

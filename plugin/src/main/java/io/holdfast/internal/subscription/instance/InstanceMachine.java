@@ -94,10 +94,10 @@ record InstanceMachine(
   Transition on(InstanceState state, InstanceInput input, Instant now) {
     return state.phase() instanceof Ended
         ? new Transition(state, List.of())
-        : new Turn(this, state, now).take(input);
+        : new Turn(this, state, now).apply(input);
   }
 
-  /** A mutable copy of the {@link InstanceState}, which explains the fields, for one input. */
+  /** A mutable copy of the {@link InstanceState} for one input. */
   private static final class Turn {
     private final InstanceMachine machine;
     private final SubscriptionSettings settings;
@@ -107,13 +107,13 @@ record InstanceMachine(
     private Reading reading;
     private ReportSchedule reports;
     private InstanceProgress progress;
-    private @Nullable Orders wanted;
-    private @Nullable Orders followed;
+    private @Nullable Orders wanted; // The latest ones; null until the row is taken.
+    private @Nullable Orders followed; // They catch up with wanted between two steps.
     private boolean isStopping;
     private boolean isInspectionDue;
     private int maxEvents;
     private Instant movedAt;
-    private Optional<String> retried;
+    private Optional<String> retried; // The status text about an event that is set aside.
 
     Turn(InstanceMachine machine, InstanceState state, Instant now) {
       this.machine = machine;
@@ -147,7 +147,7 @@ record InstanceMachine(
           retried);
     }
 
-    Transition take(InstanceInput input) {
+    Transition apply(InstanceInput input) {
       if (input instanceof Signal signal) {
         signalled(signal);
       } else if (input instanceof InstanceInput.Defined defined) {
@@ -167,11 +167,12 @@ record InstanceMachine(
         reports =
             isFinal(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
       } else if (input instanceof InstanceInput.NotReported failed) {
-        if (!isFinal(failed.report())) {
+        if (isFinal(failed.report())) {
+          reports = ReportSchedule.OFF;
+        } else {
           effects.add(new Effect.Warn("store its offset", failed.error()));
+          reports = reports.failed(settings, effects::add);
         }
-        reports =
-            isFinal(failed.report()) ? ReportSchedule.OFF : reports.failed(settings, effects::add);
       } else {
         // All other inputs are results of the step in flight.
         Effect.Step step = ((Busy) phase).step();
@@ -180,9 +181,8 @@ record InstanceMachine(
       }
       proceed();
       if (!(phase instanceof Ended)) {
-        reports =
-            reports.next(
-                progress, state().isWaiting(), input == Signal.REPORT_DUE, settings, effects::add);
+        boolean isDue = input == Signal.REPORT_DUE;
+        reports = reports.next(progress, state().isWaiting(), isDue, settings, effects::add);
       }
       return new Transition(state(), effects);
     }
@@ -198,16 +198,17 @@ record InstanceMachine(
         case RESTED ->
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
         case REPORT_DUE -> {}
+        // The shared heartbeat no longer keeps the report fresh, so a new report is due.
         case PULSE_ENDED ->
             reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
-        case SUPERSEDED -> end(/* isReplaced= */ false);
+        case SUPERSEDED -> end(/* isReplaced= */ false); // Another owner has taken the row.
         case INSPECTED -> inspected();
-        case DISPLACED -> reopen();
+        case DISPLACED -> reopen(); // The stored progress, the build or a key has changed.
         case STILL_HANDING_OVER -> {
           phase = new HandingOver();
           effects.add(new Effect.Wake(Signal.RESTED, settings.pollInterval()));
         }
-        case HANDED_OVER -> end(!isStopping);
+        case HANDED_OVER -> end(/* isReplaced= */ !isStopping);
       }
     }
 
@@ -224,16 +225,15 @@ record InstanceMachine(
         reading = new Following(following.backlog(), following.steadyAt(), Optional.empty());
       }
       if ((isSteady || obstacle().isPresent()) && state().isWaiting()) {
-        progress = withoutFailure(progress);
+        progress = withoutOwnFailure(progress);
       }
     }
 
     /** Only notes the cause. The next inspection shows it, which limits reports to one a poll. */
     private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
-        reading =
-            new Following(
-                following.backlog(), steadyAt().plus(waits.interval()), Optional.of(waits.cause()));
+        Instant steadyAt = newSteadyAt().plus(waits.interval());
+        reading = new Following(following.backlog(), steadyAt, Optional.of(waits.cause()));
       }
     }
 
@@ -243,12 +243,12 @@ record InstanceMachine(
       if (!event.equals(retried) && !isOverdue) {
         retried = event;
         if (reading instanceof Following && progress.attempts() == 0) {
-          progress = withoutFailure(progress);
+          progress = withoutOwnFailure(progress);
         }
       }
     }
 
-    private Instant steadyAt() {
+    private Instant newSteadyAt() {
       return now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
     }
 
@@ -258,8 +258,8 @@ record InstanceMachine(
           : Optional.empty();
     }
 
-    /** The feed may be held up in one log, and still deliver the events of others. */
-    private InstanceProgress withoutFailure(InstanceProgress reached) {
+    /** An obstacle stays in the status: the feed may be held up in one log, and deliver others. */
+    private InstanceProgress withoutOwnFailure(InstanceProgress reached) {
       return obstacle().isPresent()
           ? reached.retrying(0, obstacle().get())
           : reached.in(healthyState());
@@ -268,7 +268,7 @@ record InstanceMachine(
     private void defined(Orders orders) {
       if (wanted != null) {
         if (!orders.generation().equals(wanted.generation())) {
-          effects.add(new Effect.Doubt());
+          effects.add(new Effect.Doubt()); // Events may be undone, so awaitHandled must wait.
         }
         wanted = orders;
       }
@@ -289,7 +289,7 @@ record InstanceMachine(
       // An idle instance moves its offset on, or all logs since its last event must be kept.
       if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
         movedAt = now;
-        effects.add(new Effect.Seek(followed, progress.offset()));
+        effects.add(new Effect.Seek(followed, progress.offset())); // May yield NothingBetween.
       }
     }
 
@@ -329,9 +329,8 @@ record InstanceMachine(
           shrink(offer.events());
         }
         closeFeed();
-        fail(
-            step instanceof Effect.Take ? "start" : "go on",
-            ((InstanceInput.Failed) result).error());
+        String operation = step instanceof Effect.Take ? "start" : "go on";
+        fail(operation, ((InstanceInput.Failed) result).error());
       }
     }
 
@@ -339,11 +338,9 @@ record InstanceMachine(
       Subscription definition = taken.orders().definition();
       wanted = taken.orders();
       followed = taken.orders();
-      if (definition.instances() == machine.instances) {
-        progress =
-            InstanceProgress.startingAt(
-                    definition.generation(), definition.offsetOf(machine.number, taken.last()))
-                .in(healthyState());
+      if (definition.instances() == machine.instances) { // Otherwise proceed() leaves.
+        FeedOffset offset = definition.offsetOf(machine.number, taken.last());
+        progress = InstanceProgress.startingAt(definition.generation(), offset).in(healthyState());
         // A report would replace the final offset of a handover.
         reports = definition.isRescaling() ? ReportSchedule.OFF : ReportSchedule.FIRST;
       }
@@ -354,26 +351,26 @@ record InstanceMachine(
       progress = progress.at(progress.generation(), offset);
       isInspectionDue = false;
       if (orders.generation().equals(requireNonNull(wanted).generation())) {
-        effects.add(new Effect.Begin());
+        effects.add(new Effect.Begin()); // Ends the Doubt.
       }
       if (orders.definition().paused()) {
-        reading = new Placed();
+        reading = new Placed(); // The offset is known, but the feed stays closed.
       } else {
-        reading = new Following(Backlog.EMPTY, steadyAt(), Optional.empty());
+        reading = new Following(Backlog.EMPTY, newSteadyAt(), Optional.empty());
         effects.add(new Effect.Follow(orders, offset));
       }
     }
 
     private void passed(InstanceInput.Passed passed) {
-      progress = withoutFailure(progress.after(passed.events(), !machine.storesOffsets));
+      progress = withoutOwnFailure(progress.after(passed.events(), !machine.storesOffsets));
       movedAt = now;
       maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / GROWTH_DIVISOR);
 
       changeBacklog(backlog -> backlog.after(passed.events()));
       if (reading instanceof Following following && following.backlog().isEmpty()) {
-        effects.add(new Effect.Demand());
+        effects.add(new Effect.Demand()); // Asks the feed for more.
       }
-      effects.add(new Effect.Announce(passed));
+      effects.add(new Effect.Announce(passed)); // To the callers of awaitHandled.
     }
 
     private void refused(InstanceInput.Refused refused) {
@@ -398,9 +395,8 @@ record InstanceMachine(
 
     private void changeBacklog(UnaryOperator<Backlog> change) {
       if (reading instanceof Following following) {
-        reading =
-            new Following(
-                change.apply(following.backlog()), following.steadyAt(), following.obstacle());
+        Backlog changed = change.apply(following.backlog());
+        reading = new Following(changed, following.steadyAt(), following.obstacle());
       }
     }
 
@@ -490,14 +486,13 @@ record InstanceMachine(
         }
         return;
       }
-      Subscription old = wanted == null ? null : wanted.definition();
+      Subscription old = wanted == null ? null : wanted.definition(); // A handover replaces it.
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
-        end(!isStopping);
+        end(/* isReplaced= */ !isStopping);
       } else if (phase instanceof Leaving || phase instanceof Idle) {
         boolean isReset = !old.generation().equals(progress.generation());
-        begin(
-            new Effect.HandOver(
-                old, isReset ? old.beginningOf(machine.number) : progress.offset()));
+        FeedOffset offset = isReset ? old.beginningOf(machine.number) : progress.offset();
+        begin(new Effect.HandOver(old, offset));
       }
     }
 

@@ -21,9 +21,9 @@ public final class RunningInstance {
   private final LocalSubscription local;
   private final EventLoop loop;
   private final int number;
-  private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
+  private final Function<List<ParkedEvent>, CompletionStage<?>> replayParked;
   private final Runnable onEnd;
-  private final Runnable stop;
+  private final Runnable askToStop;
   private @Nullable InstanceRunner runner;
 
   /**
@@ -36,20 +36,21 @@ public final class RunningInstance {
       LocalSubscription local,
       EventLoop loop,
       int number,
-      Function<List<ParkedEvent>, CompletionStage<?>> replay,
+      Function<List<ParkedEvent>, CompletionStage<?>> replayParked,
       Runnable onEnd) {
     this.local = local;
     this.loop = loop;
     this.number = number;
-    this.replay = replay;
+    this.replayParked = replayParked;
     this.onEnd = onEnd;
-    this.stop = () -> loop.execute(this::stop);
-    next(local.begin(stop));
+    this.askToStop = () -> loop.execute(this::stop);
+    startRunnerOrEnd(local.begin(askToStop));
   }
 
-  private void next(boolean isWanted) {
+  /** Each runner calls this at its end: with true if the number of instances has changed. */
+  private void startRunnerOrEnd(boolean isWanted) {
     if (isWanted && number < local.definition().instances()) {
-      runner = new InstanceRunner(local, loop, number, replay, this::next);
+      runner = new InstanceRunner(local, loop, number, replayParked, this::startRunnerOrEnd);
     } else {
       runner = null;
       loop.execute(onEnd);
@@ -75,6 +76,6 @@ public final class RunningInstance {
     if (runner != null) {
       runner.close();
     }
-    local.end(stop);
+    local.end(askToStop);
   }
 }

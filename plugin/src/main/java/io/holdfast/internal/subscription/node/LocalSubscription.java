@@ -59,7 +59,7 @@ public final class LocalSubscription {
   private boolean isClosed;
 
   public LocalSubscription(
-      Function<LocalSubscription, ProgressStore> progress,
+      Function<LocalSubscription, ProgressStore> progressOf,
       SubscriptionNode node,
       EventConsumer consumer,
       FeedReader feed,
@@ -76,12 +76,12 @@ public final class LocalSubscription {
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
-    this.definition = new KnownDefinition(consumer, build, first, this::readStored);
+    this.definition = new KnownDefinition(consumer, build, first, this::readOrCloseIfRetired);
     this.retries = new Retries(node);
-    this.progress = progress.apply(this);
+    this.progress = progressOf.apply(this);
   }
 
-  private CompletionStage<Subscription> readStored() {
+  private CompletionStage<Subscription> readOrCloseIfRetired() {
     return store()
         .read(name())
         .whenComplete(
@@ -180,18 +180,19 @@ public final class LocalSubscription {
     return read().thenApply(now -> build.countsIn(now) && used.isSameAs(selection(now)));
   }
 
-  public Selection selection(Subscription in) {
-    return definition.selection(in);
+  /** Which events this build handles, skips, or parks for a newer build after a rollback. */
+  public Selection selection(Subscription row) {
+    return definition.selection(row);
   }
 
   /** Empty if the definition names no build. */
-  public Optional<Build.Stored> storedBuild(Subscription in) {
-    return definition.storedBuild(in);
+  public Optional<Build.Stored> storedBuild(Subscription row) {
+    return definition.storedBuild(row);
   }
 
   /** The events of one instance. */
-  public RangeReads reads(Subscription in, int instance) {
-    return new RangeReads(this, selection(in), InstanceSlices.slicesOf(instance, in.instances()));
+  public RangeReads reads(Subscription row, int instance) {
+    return new RangeReads(this, selection(row), InstanceSlices.slicesOf(instance, row.instances()));
   }
 
   /** The last report of an instance. */
@@ -199,11 +200,14 @@ public final class LocalSubscription {
     return store().progress(name(), instance);
   }
 
-  public ParkedRows parked(Subscription in) {
-    return new ParkedRows(store(), name(), in, this::read);
+  public ParkedRows parked(Subscription row) {
+    return new ParkedRows(store(), name(), row, this::read);
   }
 
-  /** A row for {@link ParkedRows#park}. Its id is new, because a removed row never comes back. */
+  /**
+   * A row for {@link ParkedRows#park}, which replaces the instance 0. Its generation is a new id,
+   * because a removed row never comes back.
+   */
   public ParkedEvent newRow(
       String stream, long version, FeedOffset offset, int attempts, String error) {
     return new ParkedEvent(
