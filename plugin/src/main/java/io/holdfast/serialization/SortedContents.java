@@ -26,7 +26,7 @@ final class SortedContents extends BeanSerializerModifier {
   private static final long serialVersionUID = 1L;
 
   private final ObjectMapper mapper;
-  private final ContentOrder order = new ContentOrder(this::json);
+  private final ContentOrder order = new ContentOrder(this::sortKey);
 
   private SortedContents(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -64,11 +64,11 @@ final class SortedContents extends BeanSerializerModifier {
         : serializer;
   }
 
-  private String json(@Nullable Object element) {
+  private String sortKey(@Nullable Object element) {
     try {
       return mapper.writeValueAsString(element);
     } catch (JsonProcessingException e) {
-      // The set has its own serializer for such elements.
+      // The mapper cannot write it alone, but the set may have its own serializer for elements.
       return String.valueOf(element);
     }
   }
@@ -93,6 +93,7 @@ final class SortedContents extends BeanSerializerModifier {
       delegate.serialize(order.sorted(value), json, provider);
     }
 
+    /** Does not sort. With a sorted copy, the type id would name the class of that copy. */
     @Override
     public void serializeWithType(
         Object value, JsonGenerator json, SerializerProvider provider, TypeSerializer type)

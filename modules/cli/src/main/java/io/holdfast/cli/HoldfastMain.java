@@ -80,34 +80,35 @@ public final class HoldfastMain {
     return new CommandLine(new HoldfastMain())
         .setUsageHelpWidth(HELP_COLUMNS)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setParameterExceptionHandler(
-            (wrong, arguments) -> {
-              CommandLine reached = wrong.getCommandLine();
-              if (message(wrong).startsWith("Missing required subcommand")) {
-                reached.usage(reached.getErr());
-                return ExitCode.WRONG_USE;
-              }
-              String command = reached.getCommandSpec().qualifiedName();
-              reached
-                  .getErr()
-                  .printf("%s. See %s --help.%n", Printable.of(message(wrong)), command);
-              return ExitCode.WRONG_USE;
-            })
+        .setParameterExceptionHandler((wrong, arguments) -> reportWrongUse(wrong))
         .setExecutionExceptionHandler(
-            (failure, command, parsed) -> {
-              if (DamageException.in(failure).isPresent()) {
-                command.getErr().println(Printable.of(message(failure)));
-                return ExitCode.NEGATIVE;
-              } else if (failure instanceof IllegalArgumentException) {
-                command.getErr().println(Printable.of(message(failure)));
-                return ExitCode.WRONG_USE;
-              } else if (isExpected(failure)) {
-                command.getErr().println(Printable.of(message(failure)));
-              } else {
-                failure.printStackTrace(command.getErr());
-              }
-              return ExitCode.FAILED;
-            });
+            (failure, command, parsed) -> reportFailure(failure, command));
+  }
+
+  private static int reportWrongUse(CommandLine.ParameterException wrong) {
+    CommandLine reached = wrong.getCommandLine();
+    if (message(wrong).startsWith("Missing required subcommand")) {
+      reached.usage(reached.getErr());
+    } else {
+      String command = reached.getCommandSpec().qualifiedName();
+      reached.getErr().printf("%s. See %s --help.%n", Printable.of(message(wrong)), command);
+    }
+    return ExitCode.WRONG_USE;
+  }
+
+  private static int reportFailure(Exception failure, CommandLine command) {
+    if (DamageException.in(failure).isPresent()) {
+      command.getErr().println(Printable.of(message(failure)));
+      return ExitCode.NEGATIVE;
+    } else if (failure instanceof IllegalArgumentException) {
+      command.getErr().println(Printable.of(message(failure)));
+      return ExitCode.WRONG_USE;
+    } else if (isExpected(failure)) {
+      command.getErr().println(Printable.of(message(failure)));
+    } else {
+      failure.printStackTrace(command.getErr());
+    }
+    return ExitCode.FAILED;
   }
 
   private static boolean isExpected(Exception failure) {

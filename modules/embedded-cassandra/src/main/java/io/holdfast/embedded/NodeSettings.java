@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param disposable whether the node is never restarted
  * @param overrides settings of {@code cassandra.yaml} by name, with their values in YAML
  * @param jvmOptions more options of the node's JVM
+ * @param ring the node's position in its cluster
  */
 record NodeSettings(
     InetAddress address,

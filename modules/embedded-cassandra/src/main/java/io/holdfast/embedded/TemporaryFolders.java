@@ -35,7 +35,7 @@ final class TemporaryFolders {
     try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
       for (Path folder : folders) {
         if (Files.getLastModifiedTime(folder).toInstant().isBefore(young)) {
-          NodeFolder.openAbandoned(folder).ifPresent(NodeFolder::close);
+          NodeFolder.openAbandoned(folder).ifPresent(NodeFolder::close); // Closing deletes it.
         }
       }
     } catch (IOException e) {

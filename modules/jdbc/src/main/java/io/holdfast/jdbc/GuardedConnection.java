@@ -24,9 +24,12 @@ final class GuardedConnection {
             new Class<?>[] {Connection.class},
             (proxy, method, arguments) -> {
               String called = method.getName();
-              if (called.equals("commit")
-                  || (called.equals("rollback") && arguments == null)
-                  || (called.equals("setAutoCommit") && arguments[0].equals(true))) {
+              // A rollback with an argument only goes back to a savepoint.
+              boolean endsTransaction =
+                  called.equals("commit")
+                      || (called.equals("rollback") && arguments == null)
+                      || (called.equals("setAutoCommit") && arguments[0].equals(true));
+              if (endsTransaction) {
                 throw new SQLException(
                     "%s is not allowed: the read model ends the transaction. Return to commit, or throw to roll back"
                         .formatted(called),

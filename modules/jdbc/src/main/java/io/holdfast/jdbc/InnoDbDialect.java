@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part that MariaDB and MySQL share. The server itself ends the transaction of a silent node.
- * They have no settings for one transaction, so those of the session are changed and put back.
+ * Neither database has timeouts for one transaction, so those of the session are changed and put
+ * back.
  *
  * <p>For the {@link RestoreRule}, the stamp of a table is the time of its creation. A dump replaces
  * one table after the other, in the order of their names, so it may reach the application's tables
  * before those of the ledger. {@code 0_holdfast} sorts first, and so shows that a restore has
- * begun. That table also stores its own stamp, because {@code holdfast_streams} is empty for a
- * moment when the dump reaches it.
+ * begun. The rule compares the stamp with a stored copy, which is in {@code holdfast_streams}. That
+ * table is empty for a moment when the dump reaches it, so {@code 0_holdfast} also stores a copy of
+ * its own stamp.
  *
  * <p>For example, a dump has the application's table {@code accounts}:
  *
@@ -57,7 +59,12 @@ abstract class InnoDbDialect extends Dialect {
         AND table_name IN ('%s', 'holdfast_offsets', 'holdfast_streams', 'holdfast_batches', 'holdfast_parked')"""
           .formatted(LedgerSchema.FIRST_TABLE);
 
-  private static final String UNFIT_TABLES =
+  /**
+   * Selects an {@code ALTER TABLE} for each table of the ledger that has another engine than
+   * InnoDB, a key column that ignores case, or a text column that is too short. Selects another for
+   * each table without a unique key. All three parameters are the schema.
+   */
+  private static final String REPAIR_STATEMENTS =
       """
       SELECT CONCAT('ALTER TABLE ', name, ' ENGINE = InnoDB, CONVERT TO CHARACTER SET utf8mb4 COLLATE utf8mb4_bin',
         IF(text_column = '', '', CONCAT(', MODIFY ', text_column, ' LONGTEXT NOT NULL')))
@@ -87,7 +94,7 @@ abstract class InnoDbDialect extends Dialect {
   /**
    * The session before the transaction.
    *
-   * @param limits the statement that gives it its limits back
+   * @param limits the SQL statement with which {@link InnoDbDialect#end} puts its timeouts back
    */
   record Session(long id, String server, String schema, String limits) {}
 
@@ -126,19 +133,18 @@ abstract class InnoDbDialect extends Dialect {
 
   @Override
   final void begin(String name, WaitLimits limits) throws SQLException {
-    pipeline.query(
-        SESSION + silenceVariable,
-        List.of(),
-        row ->
-            session =
-                new Session(
-                    row.getLong(1),
-                    row.getString(2),
-                    String.valueOf(row.getString(3)),
-                    setTimeoutsSql(row.getLong(4), row.getLong(5), row.getLong(6))));
+    pipeline.query(SESSION + silenceVariable, List.of(), this::rememberSession);
     int lock = WaitLimits.seconds(limits.lock());
     execute(setTimeoutsSql(lock, lock, WaitLimits.seconds(limits.silence())));
-    findSchema(SCHEMA, "`");
+    findSchema(SCHEMA, /* quote= */ "`");
+  }
+
+  private void rememberSession(ResultSet row) throws SQLException {
+    long id = row.getLong(1);
+    String server = row.getString(2);
+    String schema = String.valueOf(row.getString(3));
+    String resetTimeoutsSql = setTimeoutsSql(row.getLong(4), row.getLong(5), row.getLong(6));
+    session = new Session(id, server, schema, resetTimeoutsSql);
   }
 
   private String setTimeoutsSql(long rowLock, long tableLock, long silence) {
@@ -160,12 +166,13 @@ abstract class InnoDbDialect extends Dialect {
 
   @Override
   final List<String> upgrades() throws SQLException {
-    return column(FOREIGN_TABLES, schema(), schema()).isEmpty() ? repairs() : List.of();
+    boolean areCreatedByHoldfast = column(FOREIGN_TABLES, schema(), schema()).isEmpty();
+    return areCreatedByHoldfast ? repairs() : List.of();
   }
 
   @Override
   final List<String> repairs() throws SQLException {
-    return column(UNFIT_TABLES, schema(), schema(), schema());
+    return column(REPAIR_STATEMENTS, schema(), schema(), schema());
   }
 
   @Override
@@ -175,9 +182,9 @@ abstract class InnoDbDialect extends Dialect {
         CREATION_TIMES,
         List.of(schema()),
         row -> stamp.put("#" + row.getString(1), row.getLong(2)));
-    stamp.values().removeIf(time -> time == 0);
+    stamp.values().removeIf(time -> time == 0); // JDBC reads a creation time of NULL as 0.
     stamp.put(RestoreRule.SERVER, Long.valueOf(session().server));
-    return new Tables("", stamp);
+    return new Tables(/* token= */ "", stamp);
   }
 
   @Override
@@ -219,7 +226,11 @@ abstract class InnoDbDialect extends Dialect {
     }
   }
 
-  /** MariaDB takes the times from files, which a copy or a change of their owner renews. */
+  /**
+   * MariaDB takes the creation times from files. So copying the files, or changing their owner,
+   * changes the stamp without a restore. This check accepts such tables once the server has started
+   * on them.
+   */
   @Override
   final boolean areOlderThanServer(Tables tables) throws SQLException {
     long now = Long.parseLong(column("SELECT UNIX_TIMESTAMP()").get(0));

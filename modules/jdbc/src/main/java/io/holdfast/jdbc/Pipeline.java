@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Sends Holdfast's statements of one transaction, in order. A statement whose result is not needed
- * yet may wait, and share the round trip of the next one. They remain separate statements, so each
- * sees what the one before has waited for. For one thread.
+ * yet may wait, and share the round trip of the next one. They remain separate statements: if one
+ * waits for a lock, the next sees what the holder of that lock has committed. For one thread.
  */
 final class Pipeline {
   interface RowReader {

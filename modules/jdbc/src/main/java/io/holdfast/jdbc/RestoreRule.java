@@ -41,7 +41,8 @@ final class RestoreRule {
   /**
    * Holdfast's tables, as the database's catalog describes them now.
    *
-   * @param token differs whenever the tables must be checked again
+   * @param token differs whenever the tables must be checked again although their stamp is the
+   *     same, as after a restart of PostgreSQL. Empty for other databases
    * @param stamp empty if the database cannot tell one creation from another
    */
   record Tables(String token, Map<String, Long> stamp) {
@@ -115,7 +116,10 @@ final class RestoreRule {
     return trust;
   }
 
-  /** Whether the tables have changed since the last call of {@link #stampStored}. */
+  /**
+   * Whether a restore may be in progress: the tables have changed since the last call of {@link
+   * #stampStored}.
+   */
   boolean isInDoubt() {
     return isInDoubt;
   }
@@ -150,9 +154,17 @@ final class RestoreRule {
     // No restore is suspected if a node has stamped these very tables, or no stamp contradicts.
     boolean isStamped = !stored.isEmpty() && stored.equals(found.stamp);
     boolean isFamiliar = isStamped || fitsEarlierStamps(found, stored, known, evidence);
-    if (!isFamiliar || known != initial) {
+    boolean hasChangedSinceLastCheck = known != initial;
+    if (!isFamiliar || hasChangedSinceLastCheck) {
       doubt();
     }
+    requireNoRestore(found, isFamiliar, evidence);
+    trust = new Trust(found);
+  }
+
+  /** Fails unless the tables can work, and either no restore is suspected or it has ended. */
+  private void requireNoRestore(Tables found, boolean isFamiliar, Evidence evidence)
+      throws SQLException {
     // pg_restore --jobs disconnects for a moment before it adds the keys. In the other order, a
     // node could look for the session in that gap, then find the keys, and miss the restore.
     Optional<OutageException> fault = evidence.fault();
@@ -161,7 +173,7 @@ final class RestoreRule {
         isFamiliar
             || hasSeenEnd(found, hasPgRestore, evidence)
             || evidence.areOlderThanServer(found);
-    requireWhole(fault, hasPgRestore);
+    failOnFaultOrRestore(fault, hasPgRestore);
     if (!hasEnded) {
       throw new OutageException(
           "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
@@ -170,7 +182,6 @@ final class RestoreRule {
       // The last repair of a table may have ended between the two questions.
       throw new OutageException("Holdfast's tables have changed while they were checked", null);
     }
-    trust = new Trust(found);
   }
 
   /** Whether neither the stamp in the database nor this node's memory suggests a restore. */
@@ -184,11 +195,11 @@ final class RestoreRule {
   /** Trusts tables without offsets, because a rebuild fills them. */
   void adopt(Evidence evidence) throws SQLException {
     Tables found = evidence.tables();
-    requireWhole(evidence.fault(), evidence.hasRestoreSession());
+    failOnFaultOrRestore(evidence.fault(), evidence.hasRestoreSession());
     trust = new Trust(found);
   }
 
-  private static void requireWhole(Optional<OutageException> fault, boolean hasPgRestore) {
+  private static void failOnFaultOrRestore(Optional<OutageException> fault, boolean hasPgRestore) {
     if (fault.isPresent() || hasPgRestore) {
       throw fault.orElseGet(LedgerSchema::restoring);
     }
@@ -196,15 +207,18 @@ final class RestoreRule {
 
   /** Records a sighting. True if an earlier one saw pg_restore, or came before a resume. */
   private boolean hasSeenEnd(Tables found, boolean hasPgRestore, Evidence evidence) {
-    Optional<Sighting> first = sightingOf(found);
+    // Only a sighting from before this read of lastResume counts. Another thread may record one
+    // meanwhile, so the update looks it up again.
+    Optional<Sighting> earlier = sightingOf(found);
     OptionalLong lastResume = evidence.lastResume();
     synchronized (this) {
-      Sighting kept = sightingOf(found).orElse(new Sighting(found.stamp, lastResume, false));
+      Sighting fresh = new Sighting(found.stamp, lastResume, /* sawPgRestore= */ false);
+      Sighting kept = sightingOf(found).orElse(fresh);
       sighting = new Sighting(kept.stamp, kept.lastResume, kept.sawPgRestore || hasPgRestore);
     }
-    return first.isPresent()
-        && (first.get().sawPgRestore
-            || (lastResume.isPresent() && !lastResume.equals(first.get().lastResume)));
+    return earlier.isPresent()
+        && (earlier.get().sawPgRestore
+            || (lastResume.isPresent() && !lastResume.equals(earlier.get().lastResume)));
   }
 
   private synchronized Optional<Sighting> sightingOf(Tables found) {

@@ -110,7 +110,7 @@ final class Sender implements FeedBatchHandler {
               (stored, cause) -> {
                 try {
                   if (cause != null && firstFailure.compareAndSet(null, new Failure(next, cause))) {
-                    producers.discard(producer);
+                    producers.discard(producer); // Closes it at once.
                   }
                 } finally {
                   // A failure ends the wait for all answers.
@@ -123,7 +123,15 @@ final class Sender implements FeedBatchHandler {
     answers.acquire(batch.size());
   }
 
-  /** Puts the message into a summary, which is not withheld even if the payload has a subject. */
+  /**
+   * The exception for a failed record. If the record itself is at fault, it is
+   * <em>unpublishable</em>: the exception asks the subscription to park the event. Any other
+   * failure is a {@link KafkaException}, which is retried.
+   *
+   * <p>If an event has a subject, Holdfast hides the messages of its failures, because they could
+   * quote personal data. These messages quote none, so they are marked as a <em>summary</em>, which
+   * stays visible.
+   */
   private RuntimeException explain(Failure failure) {
     Exception cause = failure.cause();
     String event = Records.name(failure.outgoing().event());

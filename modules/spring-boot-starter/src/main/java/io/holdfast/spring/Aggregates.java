@@ -18,7 +18,10 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 
-/** Defines a {@link CommandService} bean for each bean that is an {@link Aggregate}. */
+/**
+ * Defines a {@link CommandService} bean for each bean that is an {@link Aggregate}. It also
+ * collects their event types, for the default {@link #serializer}.
+ */
 final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   /** By entity type. */
   private final Map<String, Class<?>> eventTypes = new LinkedHashMap<>();
@@ -27,8 +30,11 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
     ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
     // No bean may be created this early, not even a factory bean.
-    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
-      Aggregate aggregate = beans.findAnnotationOnBean(name, Aggregate.class, false);
+    boolean mayCreateBeans = false;
+    boolean includeNonSingletons = true;
+    String[] names = beans.getBeanNamesForType(Object.class, includeNonSingletons, mayCreateBeans);
+    for (String name : names) {
+      Aggregate aggregate = beans.findAnnotationOnBean(name, Aggregate.class, mayCreateBeans);
       if (aggregate != null) {
         ResolvableType[] arguments = typeArguments(beans, name);
         Class<?> eventType = arguments[2].toClass();

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that are decided in order, each on the state that the earlier ones have left, and whose
- * events are one append. A transaction is a group of one command.
+ * events are one append. A transaction is a group of one command. A command with an id puts a
+ * <em>tag</em> on its events, by which a retry finds them.
  *
  * <p>All decisions rest on the state before the group, and on each other. So none counts before the
  * append is stored, not even a refusal. If the append fails, so do the commands that have events in
@@ -42,15 +43,16 @@ final class Group<S> {
    * The decision on one command.
    *
    * @param events its new events by stream id; no list is empty
-   * @param results by stream id: the events of an earlier call, or none and the version
-   * @param ending passes on what the decider has thrown; {@code null} if it has not
+   * @param results by stream id, for the reply; {@link Group#stored} puts the new events in
+   * @param state gives the state just after this command, which {@link Scope#mark} has captured
+   * @param errorReply passes on what the decider has thrown; {@code null} if it has not
    */
   private record Step<S>(
       Command<S> command,
       Map<String, List<NewEvent<?>>> events,
       Map<String, AppendBatchResult> results,
       Supplier<S> state,
-      @Nullable Runnable ending) {}
+      @Nullable Runnable errorReply) {}
 
   final Scope<S> scope;
   private final List<Command<S>> commands;
@@ -106,6 +108,7 @@ final class Group<S> {
     return stepsWithEvents() > 0;
   }
 
+  /** A mutable state, or a stream whose events expire, allows only one command in a group. */
   private boolean canDecideMore() {
     return steps.isEmpty() || scope.streams().values().stream().allMatch(Folding::goesOn);
   }
@@ -114,35 +117,36 @@ final class Group<S> {
     Map<String, AppendBatchResult> results = new HashMap<>();
     Map<String, ? extends List<?>> decided;
     try {
-      decided = isRepeat(command, results) ? Map.of() : scope.shown().to(command.decision());
+      boolean isRetry = fillInEarlierResults(command, results);
+      decided = isRetry ? Map.of() : scope.shown().to(command.decision()); // runs the decider
     } catch (Throwable thrown) {
-      return ended(command, () -> command.reply().refuse(thrown));
+      return failedStep(command, () -> command.reply().refuse(thrown));
     }
     try {
       return new Step<>(command, newEvents(command, decided), results, scope.mark().get(), null);
     } catch (Throwable thrown) {
-      return ended(command, () -> command.reply().fail(thrown));
+      return failedStep(command, () -> command.reply().fail(thrown));
     }
   }
 
-  /** Whether an earlier call has stored this command. Also fills in the step's results. */
-  private boolean isRepeat(Command<S> command, Map<String, AppendBatchResult> results) {
+  /** Adds each stream's version and an earlier call's events. True if there are such events. */
+  private boolean fillInEarlierResults(Command<S> command, Map<String, AppendBatchResult> results) {
     String tag = command.tag();
-    boolean isRepeat = false;
+    boolean isRetry = false;
     for (var stream : scope.streams().entrySet()) {
-      AppendBatchResult result = stream.getValue().noEvents();
-      if (tag != null && !stream.getValue().earlierCall(tag).isEmpty()) {
-        isRepeat = true;
-        result =
-            EarlierCalls.result(stream.getValue().earlierCall(tag), tag, scope.streams().keySet());
+      Folding<?, ?> folding = stream.getValue();
+      AppendBatchResult result = folding.noEvents();
+      if (tag != null && !folding.earlierCall(tag).isEmpty()) {
+        isRetry = true;
+        result = EarlierCalls.result(folding.earlierCall(tag), tag, scope.streams().keySet());
       }
       results.put(stream.getKey(), result);
     }
-    return isRepeat;
+    return isRetry;
   }
 
-  private Step<S> ended(Command<S> command, Runnable ending) {
-    return new Step<>(command, Map.of(), Map.of(), scope.mark().get(), ending);
+  private Step<S> failedStep(Command<S> command, Runnable errorReply) {
+    return new Step<>(command, Map.of(), Map.of(), scope.mark().get(), errorReply);
   }
 
   private Map<String, List<NewEvent<?>>> newEvents(
@@ -159,7 +163,7 @@ final class Group<S> {
                     .formatted(id, scope.streams().keySet()));
           } else if (!ofStream.isEmpty()) {
             List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
-            if (scope.streams().size() > 1) {
+            if (scope.streams().size() > 1) { // The first stream's store writes all batches.
               stream.requireEncryptedBy(command.view(), batch);
             }
             events.put(id, batch);
@@ -184,7 +188,10 @@ final class Group<S> {
     return true;
   }
 
-  /** Appends the events. Streams that get none are checked. */
+  /**
+   * Appends the events. Streams that get none are checked. Only a group with one stream can have
+   * several steps, so the first step has all batches of a transaction.
+   */
   CompletionStage<Map<String, AppendBatchResult>> append() {
     List<AppendBatchInput> batches = new ArrayList<>();
     for (var stream : scope.streams().entrySet()) {
@@ -201,10 +208,11 @@ final class Group<S> {
   }
 
   /**
-   * Sends the events of all commands as one batch. To keep its own span, each command passes its
-   * tracing with an append that only collects the events, and ends with its share of the result.
+   * Sends the events of all commands as one batch. Each command keeps its own span: its tracing
+   * wraps {@code collect}, which sends nothing. The sender, which has no tracing, then sends all.
    */
-  private CompletionStage<AppendBatchResult> appendTogether(AppendBatchInput first) {
+  private CompletionStage<AppendBatchResult> appendTogether(AppendBatchInput ofFirst) {
+    String streamId = ofFirst.streamId();
     List<NewEvent<?>> allEvents = new ArrayList<>();
     CompletableFuture<AppendBatchResult> whole = new CompletableFuture<>();
     StoreView.Append collect =
@@ -214,17 +222,16 @@ final class Group<S> {
           return whole.thenApply(stored -> share(stored, from, own.events().size()));
         };
     for (Step<S> step : steps) {
-      List<NewEvent<?>> own = step.events().get(first.streamId());
+      List<NewEvent<?>> own = step.events().get(streamId);
       if (own != null) {
         StoreView.Append traced = step.command().view().tracing().apply(collect);
-        var unused =
-            traced.apply(new AppendBatchInput(first.streamId(), own, first.expectedVersion()));
+        var unused = traced.apply(new AppendBatchInput(streamId, own, ofFirst.expectedVersion()));
       }
     }
     return first()
         .view()
         .sender()
-        .appendBatch(new AppendBatchInput(first.streamId(), allEvents, first.expectedVersion()))
+        .appendBatch(new AppendBatchInput(streamId, allEvents, ofFirst.expectedVersion()))
         .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
   }
 
@@ -246,8 +253,8 @@ final class Group<S> {
         from += events;
       }
       replies.add(
-          step.ending() != null
-              ? step.ending()
+          step.errorReply() != null
+              ? step.errorReply()
               : step.command().reply().accepting(step.state(), step.results()));
     }
     return new End<>(replies, commands.subList(steps.size(), commands.size()));

@@ -78,7 +78,7 @@ final class StoredEvents {
               StreamReply.ToRead reply =
                   failure == null
                       ? new StreamReply.Page(
-                          page.events().stream().map(StoredEvents::at).toList(),
+                          page.events().stream().map(StoredEvents::forReply).toList(),
                           page.continueFrom(),
                           info.version())
                       : refusal("the events could not be read", failure);
@@ -86,43 +86,40 @@ final class StoredEvents {
             });
   }
 
-  /** Answers an append whose events may have been stored already. */
-  void compare(PendingAppend append, StreamState.Compare compare, long version) {
+  /** Answers an append that may be a retry, from the events at the versions that it would have. */
+  void compare(PendingAppend append, StreamState.Compare place, long streamVersion) {
     int count = append.events().size();
-    long last = Math.min(compare.fromVersion() + count - 1, version);
+    long last = Math.min(place.fromVersion() + count - 1, streamVersion);
     readPage(
-            StreamReader.Range.of(compare.fromVersion(), last, /* reverse= */ false),
+            StreamReader.Range.of(place.fromVersion(), last, /* reverse= */ false),
             count,
-            // If the events are the same, they were written as one batch.
+            // Ample for a retry, whose events were written as one batch.
             2L * environment.settings().limits().maxBatchBytes())
         .whenComplete(
             (page, failure) -> {
               StreamReply.ToAppend reply =
                   failure == null
-                      ? compared(append, compare, page.events(), version)
+                      ? replyFromStored(append, place, page.events(), streamVersion)
                       : refusal("whether the events are stored already could not be read", failure);
               append.replyTo().tell(reply);
             });
   }
 
-  private static StreamReply.ToAppend compared(
-      PendingAppend append,
-      StreamState.Compare compare,
-      List<VersionedEvent> stored,
-      long version) {
+  private static StreamReply.ToAppend replyFromStored(
+      PendingAppend append, StreamState.Compare place, List<VersionedEvent> stored, long version) {
+    boolean isFirstDeleted = stored.isEmpty() || stored.get(0).version() != place.fromVersion();
     // An earlier attempt of this call may have stored the events that are missing now. A conflict
     // would then be a false answer.
-    if (!append.earlier().isEmpty()
-        && (stored.isEmpty() || stored.get(0).version() != compare.fromVersion())) {
+    if (isFirstDeleted && !append.earlier().isEmpty()) {
       return new StreamReply.Unavailable(
           "events were deleted while the append was compared with them");
     }
     return Duplicates.answer(
         append.events(),
-        stored.stream().map(StoredEvents::at).toList(),
+        stored.stream().map(StoredEvents::forReply).toList(),
         append.expectedVersion(),
         version,
-        compare.otherwise());
+        place.otherwise());
   }
 
   /** Searches until an event matches or the range ends. */
@@ -136,14 +133,14 @@ final class StoredEvents {
     return refusalFor(what + ": " + cause.getMessage(), cause);
   }
 
-  /** The same answer with a reason of the caller. */
+  /** The answer after any failure that has stored nothing; {@code reason} is its whole text. */
   static StreamReply.ToAny refusalFor(String reason, Throwable cause) {
     return FailureKind.of(cause) == FailureKind.OVERLOAD
         ? new StreamReply.Overloaded(reason)
         : new StreamReply.Unavailable(Reason.of(cause, reason).encode());
   }
 
-  private static StreamReply.EventAt at(VersionedEvent event) {
+  private static StreamReply.EventAt forReply(VersionedEvent event) {
     return new StreamReply.EventAt(event.version(), event.event());
   }
 
@@ -151,11 +148,11 @@ final class StoredEvents {
 
   /** The ids that fall into the stream's window of recent ids, ordered by version. */
   CompletionStage<List<KnownId>> readRecent(long deletedTo, long version) {
-    return readRecent(new ArrayList<>(), deletedTo + 1, version, version);
+    return collectRecent(new ArrayList<>(), deletedTo + 1, /* to= */ version, version);
   }
 
-  private CompletionStage<List<KnownId>> readRecent(
-      List<KnownId> youngestFirst, long from, long to, long version) {
+  private CompletionStage<List<KnownId>> collectRecent(
+      List<KnownId> youngestFirst, long from, long to, long lastVersion) {
     EventStoreSettings settings = environment.settings();
     long now = environment.clock().millis();
     return readPage(
@@ -166,13 +163,13 @@ final class StoredEvents {
             page -> {
               for (VersionedEvent event : page.events()) {
                 long millis = event.event().timestampMillis();
-                if (settings.recentIds().excludes(version - event.version(), millis, now)) {
+                if (settings.recentIds().excludes(lastVersion - event.version(), millis, now)) {
                   return oldestFirst(youngestFirst);
                 }
                 youngestFirst.add(new KnownId(event.event().data().id(), event.version(), millis));
               }
               return page.continueFrom().isPresent()
-                  ? readRecent(youngestFirst, from, page.continueFrom().getAsLong(), version)
+                  ? collectRecent(youngestFirst, from, page.continueFrom().getAsLong(), lastVersion)
                   : oldestFirst(youngestFirst);
             });
   }
@@ -184,7 +181,7 @@ final class StoredEvents {
    * @param more whether there may be more after it
    */
   record Expired(long to, boolean more) {
-    static final Expired NONE = new Expired(0, false);
+    static final Expired NONE = new Expired(0, /* more= */ false);
   }
 
   /** Finds the expired events in one page. Nobody waits for the rest, so the next call finds it. */
@@ -199,7 +196,7 @@ final class StoredEvents {
               long expiredTo = 0;
               for (VersionedEvent event : page.events()) {
                 if (event.event().timestampMillis() >= oldest) {
-                  return new Expired(expiredTo, false);
+                  return new Expired(expiredTo, /* more= */ false);
                 }
                 expiredTo = event.version();
               }

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  *       LastBatch} demands, and remembers the end, so that {@link #readAgain} need only find it
  *       unchanged.
  *   <li>{@link Claim} calls {@link #findSealedEnd}. An owner's {@linkplain Sealing seal} says that
- *       it has stopped in order, so the stream can be taken cheaply. It is read before the last
- *       batch.
+ *       it has stopped in order, so the stream can be taken cheaply. The seal is read before the
+ *       last batch.
  * </ul>
  *
- * <p>If the last batch is not plainly settled, the result is empty, and a full claim must decide.
+ * <p>If reads cannot prove the end settled, the result is empty, and a full claim must decide.
  */
 final class ColdStreams {
   /** The settled end that a stream had while it had this row. */
@@ -106,8 +106,8 @@ final class ColdStreams {
       CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
     String id = stream.persistenceId;
     return isSettledIfUnchanged(id, row, tail, seal != null)
-        .thenCompose(settled -> settled ? isPurged(id, row) : completedFuture(false))
-        .thenCompose(plain -> plain ? storage.readOwnership(id) : none())
+        .thenCompose(settled -> settled ? isDeletionComplete(id, row) : completedFuture(false))
+        .thenCompose(needsNoClaim -> needsNoClaim ? storage.readOwnership(id) : none())
         .thenApply(
             now -> {
               Optional<End> end = now.filter(row::isUnchangedIn).map(same -> end(row, tail, seal));
@@ -117,16 +117,16 @@ final class ColdStreams {
   }
 
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
-    long known = row.settledTo();
-    long head = Math.max(known, tail.sequenceNr());
+    long head = Math.max(row.settledTo(), tail.sequenceNr());
+    boolean ownerHasBatch = head > row.settledTo();
     // A writer whose birth fails forgets its doubt if it then finds no row, so its seal does not
     // name the stream. That birth may arrive later, without having won. So a seal covers a created
     // stream only if a batch shows that the birth has won.
-    if (seal == null || (head == known && row.hasOnlyBirths())) {
+    if (seal == null || (!ownerHasBatch && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
     // If the owner wrote no batch here, only its seal may name the earlier owners' logs.
-    Map<UUID, Long> after = new HashMap<>(head > known ? Map.of() : seal.after());
+    Map<UUID, Long> after = new HashMap<>(ownerHasBatch ? Map.of() : seal.after());
     if (seal.hasRows()) {
       after.put(row.owner(), seal.logEnd());
     }
@@ -135,13 +135,15 @@ final class ColdStreams {
 
   private CompletionStage<Boolean> isSettledIfUnchanged(
       String id, StreamOwnership row, Tail tail, boolean isSealed) {
-    if (tail.hasHeaderlessRows() || tail.sequenceNr() <= row.settledTo()) {
-      return completedFuture(!tail.hasHeaderlessRows());
+    if (tail.hasHeaderlessRows()) {
+      return completedFuture(false);
+    } else if (tail.sequenceNr() <= row.settledTo()) {
+      return completedFuture(true);
     }
     CompletionStage<Optional<StoredBatch>> whole =
         tail.single() == null
             ? storage.readWholeTail(id, tail, row.deletedTo())
-            : completedFuture(Optional.of(tail.single()));
+            : completedFuture(Optional.of(tail.single())); // Its only row is read already.
     return whole.thenCompose(
         batch ->
             batch.isPresent()
@@ -149,11 +151,11 @@ final class ColdStreams {
                 : completedFuture(false));
   }
 
-  /** A claim must complete an interrupted deletion, because no write may ever follow it. */
-  private CompletionStage<Boolean> isPurged(String id, StreamOwnership row) {
+  /** An interrupted deletion needs a claim now: the stream might never be written again. */
+  private CompletionStage<Boolean> isDeletionComplete(String id, StreamOwnership row) {
     return row.deletedTo() == 0
         ? completedFuture(true)
-        : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0);
+        : storage.firstUndeleted(id, row.deletedTo()).thenApply(first -> first == 0); // 0: none
   }
 
   private CompletionStage<Boolean> judgeLastBatch(

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The fence read. It tells whether this writer still owns a stream that it has just written to, or
- * that it is asked about.
+ * that it is asked about. {@link #confirmLog} looks only for the notice that closes its log.
  *
  * <p>A fence read reads the writer's own inbox, once for all operations that wait, and begins after
  * the last of them arrived. If it finds no revocation, every batch whose rows were stored before
@@ -42,7 +42,7 @@ final class Fence {
   private final Clocks clocks;
   private final WriterListener listener;
   private final RevocationInbox inbox;
-  private final GroupCommit<CachedStream> rounds;
+  private final GroupCommit<CachedStream> fenceReads;
   private final GroupCommit<Fence> noticeReads;
 
   /** When the latest of the completed reads began. */
@@ -65,10 +65,10 @@ final class Fence {
     this.clocks = clocks;
     this.listener = listener;
     this.inbox = new RevocationInbox(storage, writer, cache);
-    this.rounds =
+    this.fenceReads =
         new GroupCommit<>(
             settings.maxOverlappingFenceReads(),
-            Integer.MAX_VALUE,
+            /* maxEntries= */ Integer.MAX_VALUE,
             waiting -> read(waiting.size()));
     this.noticeReads =
         new GroupCommit<>(
@@ -81,22 +81,19 @@ final class Fence {
   }
 
   /**
-   * Completes if this writer owned the stream in that epoch when the read began that this call
-   * started or joined. Fails with effect {@code UNKNOWN} if it did not, or if nobody can tell.
+   * Waits for the next fence read, and completes if this writer owned the stream in that epoch when
+   * the read began. Fails with effect {@code UNKNOWN} if it did not, or if nobody can tell.
    *
    * @param since when the batch was issued or the query was made
    */
   CompletionStage<Void> pass(CachedStream stream, long epoch, Moment since) {
-    return StorageException.ofUnknownEffect(rounds.join(stream))
+    return StorageException.ofUnknownEffect(fenceReads.join(stream))
         .thenAccept(read -> check(stream, epoch, since));
   }
 
-  /**
-   * Like {@link #pass}, but returns false instead of failing if another writer owns the stream, or
-   * if nobody can tell.
-   */
+  /** Like {@link #pass}, but returns false instead of failing. */
   CompletionStage<Boolean> isOwned(CachedStream stream, long epoch, Moment since) {
-    return rounds
+    return fenceReads
         .join(stream)
         .handle((read, failure) -> failure == null && refusal(stream, epoch, since).isEmpty());
   }
@@ -154,16 +151,17 @@ final class Fence {
     return Optional.empty();
   }
 
+  /** Reading the inbox marks the revoked streams as lost, which {@link #refusal} then finds. */
   private CompletionStage<Void> read(int requests) {
     Moment began = clocks.now();
     return inbox
         .read()
-        .thenAccept(received -> completed(began))
+        .thenAccept(received -> advanceLastRead(began))
         .whenComplete(
             (done, failure) -> listener.fenceRead(requests, clocks.nanosSince(began), failure));
   }
 
-  private synchronized void completed(Moment began) {
+  private synchronized void advanceLastRead(Moment began) {
     if (!isExpired() && began.nanoTime() - lastRead.nanoTime() > 0) {
       lastRead = began;
     }
@@ -189,7 +187,7 @@ final class Fence {
       maintaining = true;
       silent = clocks.hasPassed(IDLE_INTERVAL, lastRead);
     }
-    CompletionStage<Void> read = silent ? read(0) : completedFuture(null);
+    CompletionStage<Void> read = silent ? read(/* requests= */ 0) : completedFuture(null);
     return read.thenCompose(done -> inbox.cleanUp()).whenComplete((done, failure) -> maintained());
   }
 

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * lost write may take effect later, and must not meet a row of its own epoch. A stream that another
  * writer is known to have revoked is treated the same.
  *
+ * <p>The loader's {@code loaded} and {@code loadedForWrite} read a forgotten stream, and fail if it
+ * needs a recovery. {@code reloaded} also checks whether another writer has created a new stream.
+ *
  * @param <R> an event's row, opaque to the protocol
  */
 public final class Writer<R> {
@@ -48,20 +51,19 @@ public final class Writer<R> {
   private final StreamLoader loader;
   private final Fence fence;
   private final BatchWrite<R> batchWrite;
-  private final RowChange streamChange;
+  private final RowChange rowChange;
   private final Sealing sealing;
 
   /** The arguments of {@link #change(String, long, Optional)}. */
   public record Change(long deleteTo, Optional<String> properties) {}
 
-  /** Creates a writer without a predecessor. */
   public Writer(
       UUID id,
       FenceStorage<R> storage,
       Clocks clocks,
       WriterSettings settings,
       WriterListener listener) {
-    this(id, storage, clocks, settings, listener, null);
+    this(id, storage, clocks, settings, listener, /* predecessor= */ null);
   }
 
   /**
@@ -102,8 +104,8 @@ public final class Writer<R> {
             claim,
             listener,
             predecessor == null ? null : predecessor.loader);
-    this.streamChange = new RowChange(storage, id, bidding, claim, fence, listener);
-    this.batchWrite = new BatchWrite<>(storage, id, bidding, streamChange, fence, log, settings);
+    this.rowChange = new RowChange(storage, id, bidding, claim, fence, listener);
+    this.batchWrite = new BatchWrite<>(storage, id, bidding, rowChange, fence, log, settings);
     this.sealing = new Sealing(storage, id, cache, log);
   }
 
@@ -157,6 +159,7 @@ public final class Writer<R> {
    */
   public CompletionStage<Void> confirm(String persistenceId) {
     Moment asked = fence.now();
+    // Not inOrder: later operations need not wait for the fence read. A new stream has epoch 0.
     CachedStream stream = cache.acquire(persistenceId);
     return stream
         .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch()))
@@ -174,10 +177,10 @@ public final class Writer<R> {
    */
   public CompletionStage<Void> write(
       String persistenceId, CompletionStage<List<Batch<R>>> batches) {
-    return inOrder(persistenceId, stream -> batches.thenCompose(all -> write(stream, all, 0)));
+    return inOrder(persistenceId, stream -> batches.thenCompose(all -> writeFrom(stream, all, 0)));
   }
 
-  private CompletionStage<Void> write(CachedStream stream, List<Batch<R>> batches, int next) {
+  private CompletionStage<Void> writeFrom(CachedStream stream, List<Batch<R>> batches, int next) {
     if (next == batches.size()) {
       return completedFuture(null);
     }
@@ -187,9 +190,10 @@ public final class Writer<R> {
       // The batches before this one are stored, so the request as a whole has had an effect.
       written = StorageException.ofUnknownEffect(written);
     }
-    return written.thenCompose(done -> write(stream, batches, next + 1));
+    return written.thenCompose(done -> writeFrom(stream, batches, next + 1));
   }
 
+  /** First registers this writer, so that a command that locks the store can stop it. */
   private CompletionStage<CachedStream> loadedForBatch(CachedStream stream) {
     return storage.admit(id).thenCompose(admitted -> loader.loadedForWrite(stream));
   }
@@ -212,13 +216,11 @@ public final class Writer<R> {
   public CompletionStage<Void> prepare(
       Batch<R> part, Supplier<CompletionStage<Decision>> prepared) {
     UUID transaction = requireNonNull(part.transaction(), "transaction");
+    Supplier<CompletionStage<Decision>> decision = () -> awaitOrAbort(transaction, prepared);
     return inOrder(
         part.persistenceId(),
         stream ->
-            loadedForBatch(stream)
-                .thenCompose(
-                    known ->
-                        batchWrite.prepare(known, part, () -> decision(transaction, prepared))));
+            loadedForBatch(stream).thenCompose(known -> batchWrite.prepare(known, part, decision)));
   }
 
   /**
@@ -233,14 +235,14 @@ public final class Writer<R> {
       long sequenceNr,
       UUID transaction,
       Supplier<CompletionStage<Decision>> prepared) {
-    Supplier<CompletionStage<Decision>> decision = () -> decision(transaction, prepared);
+    Supplier<CompletionStage<Decision>> decision = () -> awaitOrAbort(transaction, prepared);
     return inOrder(
         persistenceId,
         stream ->
             loader
                 .loaded(stream)
                 .thenAccept(known -> requireAt(known, sequenceNr))
-                .thenCompose(unchanged -> streamChange.check(stream, transaction, decision)));
+                .thenCompose(unchanged -> rowChange.check(stream, transaction, decision)));
   }
 
   private static void requireAt(CachedStream stream, long sequenceNr) {
@@ -252,7 +254,7 @@ public final class Writer<R> {
     }
   }
 
-  private CompletionStage<Decision> decision(
+  private CompletionStage<Decision> awaitOrAbort(
       UUID transaction, Supplier<CompletionStage<Decision>> prepared) {
     return StorageException.ofUnknownEffect(
         prepared.get().exceptionallyCompose(untold -> storage.decide(transaction, Decision.ABORT)));
@@ -267,12 +269,13 @@ public final class Writer<R> {
    * @return the result of {@code write}; fails with effect {@code NONE} if the write was not made
    */
   public <T> CompletionStage<T> writeState(LogEntry entry, Supplier<CompletionStage<T>> write) {
-    return log.issue(
-        entry,
-        position ->
-            StorageException.withoutEffect(
-                    log.append(entry, completedFuture(null)).thenCompose(stored -> log.confirm()))
-                .thenCompose(logged -> write.get()));
+    return log.issue(entry, position -> logState(entry).thenCompose(logged -> write.get()));
+  }
+
+  /** A state has no owner to check, but its row must not lie after the end of a closed log. */
+  private CompletionStage<Void> logState(LogEntry entry) {
+    CompletionStage<Void> appended = log.append(entry, /* fenced= */ completedFuture(null));
+    return StorageException.withoutEffect(appended.thenCompose(stored -> log.confirm()));
   }
 
   /**
@@ -287,7 +290,7 @@ public final class Writer<R> {
         stream ->
             loader
                 .reloaded(stream)
-                .thenCompose(known -> streamChange.delete(known, toSequenceNr, asked))
+                .thenCompose(known -> rowChange.delete(known, toSequenceNr, asked))
                 .thenApply(deleted -> null));
   }
 
@@ -316,8 +319,7 @@ public final class Writer<R> {
                 .reloaded(stream)
                 .thenCompose(known -> decide.apply(known.recovered()))
                 .thenCompose(
-                    change ->
-                        streamChange.run(stream, change.deleteTo(), change.properties(), asked))
+                    change -> rowChange.run(stream, change.deleteTo(), change.properties(), asked))
                 .thenApply(CachedStream::recovered));
   }
 
@@ -332,7 +334,7 @@ public final class Writer<R> {
         stream ->
             loader
                 .loadedForWrite(stream)
-                .thenCompose(known -> streamChange.skipTo(known, sequenceNr))
+                .thenCompose(known -> rowChange.skipTo(known, sequenceNr))
                 .thenApply(CachedStream::recovered));
   }
 
@@ -412,7 +414,7 @@ public final class Writer<R> {
     return fence.isLogClosed();
   }
 
-  /** Logs the unproved batches of a stream again, without a claim. They must be history. */
+  /** Adopts batches that no log shows as acknowledged, without a claim. They must be settled. */
   CompletionStage<Void> logAgain(LogProof.Result proof) {
     log.addDependencies(proof.after());
     return log.adopt(proof.unproved());
@@ -440,9 +442,10 @@ public final class Writer<R> {
 
   private CompletionStage<Void> purgeHalfDeleted() {
     return Stages.oneByOne(
-        cache.halfDeleted(), id -> inOrder(id, streamChange::purge).exceptionally(later -> null));
+        cache.halfDeleted(), id -> inOrder(id, rowChange::purge).exceptionally(later -> null));
   }
 
+  /** Runs an operation in the stream's queue. It is refused once the sealing has begun. */
   private <T> CompletionStage<T> inOrder(
       String persistenceId, Function<CachedStream, CompletionStage<T>> operation) {
     return cache.inOrder(persistenceId, stream -> sealing.admit(stream, operation));

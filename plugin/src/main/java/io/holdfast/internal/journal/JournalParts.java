@@ -38,11 +38,11 @@ public record JournalParts(
     Section sections = Section.of(system.settings().config(), store);
     JournalSettings settings = JournalSettings.of(sections, journal, storage.partitionSize());
     Duration callTimeout = journal.positiveTime("circuit-breaker.call-timeout");
-    DeletionSettings kept = DeletionSettings.of(sections);
+    DeletionSettings keepDeleted = DeletionSettings.of(sections);
     LogRetention retention = new LogRetention(storage, sections);
     Measurements measurements = Measurements.get(system);
     EventMapper mapper = new EventMapper(system, clocks.wall());
-    WriterLog log = new WriterLog(clocks.nanoTime());
+    WriterLog operatorLog = new WriterLog(clocks.nanoTime());
     WriteRequests requests =
         new WriteRequests(journal.section("circuit-breaker"), system.scheduler(), clocks);
 
@@ -52,17 +52,17 @@ public record JournalParts(
             clocks,
             settings,
             measurements,
-            log,
+            operatorLog,
             HintSender.start(context, storage.keyspace(), storage::setReadingNodes));
-    FailedWriteAdoption doubts =
+    FailedWriteAdoption adoption =
         new FailedWriteAdoption(clocks, writers::newAdoption, settings.feed());
     CurrentWriter writer =
-        new CurrentWriter(writers::newWriter, doubts, storage.shutdown(), measurements);
-    EventWrites writes = new EventWrites(writer, measurements, log);
-    OwnDeletions own =
-        new OwnDeletions(kept.time().isPresent() ? settings.writer().maxRememberedStreams() : 0);
+        new CurrentWriter(writers::newWriter, adoption, storage.shutdown(), measurements);
+    EventWrites writes = new EventWrites(writer, measurements, operatorLog);
+    int remembered = keepDeleted.time().isPresent() ? settings.writer().maxRememberedStreams() : 0;
+    OwnDeletions ownDeletions = new OwnDeletions(/* maxStreams= */ remembered);
     ActorDeletions deletions =
-        new ActorDeletions(storage, kept, clocks, own, () -> writers.newWriter(null));
+        new ActorDeletions(storage, keepDeleted, clocks, ownDeletions, writers::temporaryWriter);
     return new JournalParts(
         writer,
         new ActorWrites(
@@ -72,7 +72,7 @@ public record JournalParts(
             storage,
             writer,
             settings,
-            own,
+            ownDeletions,
             new EventReplay(mapper, measurements, system.dispatcher()),
             new ReplayBackpressure(context.self()),
             measurements),
@@ -82,7 +82,7 @@ public record JournalParts(
             settings,
             writer,
             requests,
-            log,
+            operatorLog,
             new CassandraWatch(storage, clocks, measurements),
             retention,
             new DeletionExpiry(deletions, writer),
@@ -96,10 +96,14 @@ public record JournalParts(
       Clocks clocks,
       JournalSettings settings,
       Measurements measurements,
-      WriterLog writerLog,
+      WriterLog operatorLog,
       BiConsumer<UUID, LogRow> hints) {
-    Adoption newAdoption(Predicate<UUID> from) {
-      return new Adoption(storage, clocks, () -> newWriter(null), from);
+    Adoption newAdoption(Predicate<UUID> mayClaimFrom) {
+      return new Adoption(storage, clocks, this::temporaryWriter, mayClaimFrom);
+    }
+
+    private Writer<EventRow> temporaryWriter() {
+      return newWriter(/* predecessor= */ null);
     }
 
     Writer<EventRow> newWriter(@Nullable Writer<EventRow> predecessor) {
@@ -109,7 +113,7 @@ public record JournalParts(
           storage,
           clocks,
           settings.writer(),
-          new WriterEvents(id, measurements, writerLog, hints),
+          new WriterEvents(id, measurements, operatorLog, hints),
           predecessor);
     }
   }

@@ -24,13 +24,14 @@ import org.apache.pekko.actor.ActorRef;
 
 /**
  * Executes, for the journal, the {@link OwnerRequest}s of the event store's actors. Thread-safe.
+ * {@code writer.change} is like {@code writer.use}, but a shutdown waits for its end.
  */
 public final class OwnerRequests {
   private final CassandraStorage storage;
   private final JournalSettings settings;
   private final CurrentWriter writer;
   private final EventWrites writes;
-  private final WriteRequests requests;
+  private final WriteRequests circuitBreaker;
   private final Measurements measurements;
 
   public OwnerRequests(
@@ -38,44 +39,37 @@ public final class OwnerRequests {
       JournalSettings settings,
       CurrentWriter writer,
       EventWrites writes,
-      WriteRequests requests,
+      WriteRequests circuitBreaker,
       Measurements measurements) {
     this.storage = storage;
     this.settings = settings;
     this.writer = writer;
     this.writes = writes;
-    this.requests = requests;
+    this.circuitBreaker = circuitBreaker;
     this.measurements = measurements;
   }
 
   /** Executes a request, and answers it when it has ended. */
   public void execute(OwnerRequest request) {
-    begin(request)
-        .whenComplete(
-            (answer, failure) ->
-                request
-                    .replyTo()
-                    .tell(
-                        failure == null
-                            ? answer
-                            : new OwnerAnswer.Failed(request.correlation(), Stages.unwrap(failure)),
-                        ActorRef.noSender()));
+    dispatchOrFail(request)
+        .exceptionally(e -> new OwnerAnswer.Failed(request.correlation(), Stages.unwrap(e)))
+        .thenAccept(answer -> request.replyTo().tell(answer, ActorRef.noSender()));
   }
 
-  private CompletionStage<OwnerAnswer> begin(OwnerRequest request) {
+  private CompletionStage<OwnerAnswer> dispatchOrFail(OwnerRequest request) {
     try {
-      return answer(request);
+      return dispatch(request);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private CompletionStage<OwnerAnswer> answer(OwnerRequest request) {
+  private CompletionStage<OwnerAnswer> dispatch(OwnerRequest request) {
     String persistenceId = request.persistenceId();
     if (request instanceof OwnerRequest.Append append) {
       return append(append);
     }
-    if (request instanceof OwnerRequest.TakePart part) {
+    if (request instanceof OwnerRequest.TakePart part) { // An old schema version forbids it.
       return storage.allowTransactions().thenCompose(allowed -> takePart(part));
     }
     if (request instanceof OwnerRequest.Confirm) {
@@ -89,6 +83,7 @@ public final class OwnerRequests {
           .thenApply(
               found -> {
                 OwnerAnswer.State state = stateOf(request, found.state());
+                // Seen tells the actor that the read has not made this node the owner.
                 return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
               });
     }
@@ -99,11 +94,13 @@ public final class OwnerRequests {
                   w -> w.change(persistenceId, stream -> withKeptDeletions(change, stream))))
           .thenApply(stream -> stateOf(request, stream));
     }
+    // Only OwnerRequest.Recover is left.
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
         .stopAfter(writer.use(w -> w.recover(persistenceId)))
         .thenApply(stream -> stateOf(request, stream));
   }
 
+  /** Deleted events whose rows are kept for the feed count as deleted here. */
   private static OwnerAnswer.State stateOf(OwnerRequest request, RecoveredStream stream) {
     RecoveredStream now = KeptDeletions.applyTo(stream);
     return new OwnerAnswer.State(
@@ -128,7 +125,7 @@ public final class OwnerRequests {
     long last = request.highestSequenceNr() + request.events().size();
     WritePlan plan = plan(persistenceId, request.highestSequenceNr(), request.events());
     EventRange range = new EventRange(persistenceId, request.highestSequenceNr() + 1, last);
-    return requests
+    return circuitBreaker
         .guarded(() -> writes.write(range, CompletableFuture.completedFuture(plan)))
         .thenApply(
             written ->
@@ -160,26 +157,23 @@ public final class OwnerRequests {
    */
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();
-    Supplier<CompletionStage<Decision>> prepared =
-        () ->
-            part.prepared()
-                .get()
-                .thenApply(committed -> committed ? Decision.COMMIT : Decision.ABORT);
+    String id = part.persistenceId();
+    Supplier<CompletionStage<Decision>> awaitDecision =
+        () -> part.prepared().get().thenApply(commit -> commit ? Decision.COMMIT : Decision.ABORT);
     if (part.events().isEmpty()) {
       return writer
-          .change(
-              w -> w.check(part.persistenceId(), part.highestSequenceNr(), transaction, prepared))
+          .change(w -> w.check(id, part.highestSequenceNr(), transaction, awaitDecision))
           .thenApply(decided -> new OwnerAnswer.Confirmed(part.correlation()));
     }
-    WritePlan plan = plan(part.persistenceId(), part.highestSequenceNr(), part.events());
+    WritePlan plan = plan(id, part.highestSequenceNr(), part.events());
     if (!plan.rejections().isEmpty()) {
       return CompletableFuture.completedFuture(
           new OwnerAnswer.Rejected(part.correlation(), plan.rejections().get(0).orElseThrow()));
     }
     Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
     return writer
-        .change(w -> w.prepare(batch, prepared))
-        .thenRun(() -> storage.signalWrite(part.persistenceId()))
+        .change(w -> w.prepare(batch, awaitDecision))
+        .thenRun(() -> storage.signalWrite(id)) // Wakes readers, which find the part only now.
         .thenApply(committed -> appended(part, plan));
   }
 }

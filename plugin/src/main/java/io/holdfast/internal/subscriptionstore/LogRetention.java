@@ -101,11 +101,11 @@ public final class LogRetention {
     lastRun = clocks.now();
   }
 
-  private void run(Duration time) {
+  private void run(Duration maxAge) {
     storage
         .with(
             tables ->
-                tables.version().deletesLogs() ? deleteOlderThan(time) : completedFuture(null))
+                tables.version().deletesLogs() ? deleteOlderThan(maxAge) : completedFuture(null))
         .whenComplete(
             (deleted, failure) -> {
               if (failure != null) {
@@ -117,7 +117,7 @@ public final class LogRetention {
             });
   }
 
-  private CompletionStage<Void> deleteOlderThan(Duration time) {
+  private CompletionStage<Void> deleteOlderThan(Duration maxAge) {
     return readWriters(RegisteredWriter.FIRST_NUMBER, new ArrayList<>())
         .thenCompose(
             writers -> {
@@ -129,7 +129,7 @@ public final class LogRetention {
               return now.isEmpty()
                   ? completedFuture(null)
                   : readPlaces()
-                      .thenCompose(places -> trimLogs(writers, places, now.get().minus(time)));
+                      .thenCompose(places -> trimLogs(writers, places, now.get().minus(maxAge)));
             });
   }
 
@@ -160,7 +160,7 @@ public final class LogRetention {
   private CompletionStage<Void> addPlaces(String name, SubscriptionRow stored, List<Place> places) {
     Subscription subscription = CassandraSubscriptions.subscription(stored);
     if (Retirement.in(subscription.build()).filter(Retirement::needsNoEvents).isPresent()) {
-      return completedFuture(null);
+      return completedFuture(null); // It is being deleted, or has another name now.
     }
     return Stages.oneByOne(
         IntStream.range(0, subscription.instances()).boxed().toList(),
@@ -170,13 +170,14 @@ public final class LogRetention {
                 .thenAccept(row -> places.addAll(places(name, instance, subscription, row))));
   }
 
+  /** One place, or one for each range of slices if the offset was merged from several. */
   private static List<Place> places(
       String name, int instance, Subscription subscription, Optional<InstanceRow> row) {
     Optional<Progress> progress = row.flatMap(CassandraSubscriptions::reported);
     return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
-        // A handler that stores its own offset may name a place that is not resolved yet.
+        // A handler that stores its own offset may name one without positions yet, such as now().
         .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
-        .map(positions -> positions.orElseThrow().beforeAwaited())
+        .map(positions -> positions.orElseThrow().beforeAwaited()) // keeps awaited entries
         .map(needed -> new Place(name, instance, needed, progress.map(Progress::at)))
         .toList();
   }
@@ -196,7 +197,7 @@ public final class LogRetention {
     }
     CompletionStage<Void> all = completedFuture(null);
     for (RegisteredWriter writer : writers) {
-      Long first = needed.remove(writer.id());
+      Long first = needed.remove(writer.id()); // null at the second entry of a writer
       if (first != null && !writer.isTrimmed()) {
         all = all.thenCompose(deleted -> trimLog(writer, first, cutoff));
       }
@@ -215,7 +216,7 @@ public final class LogRetention {
     }
   }
 
-  /** Deletes the rows before the place where the log began in the last run, and moves that on. */
+  /** Deletes rows before both the last run's beginning and {@code needed}; moves the beginning. */
   private CompletionStage<Void> trimLog(RegisteredWriter writer, long needed, Instant cutoff) {
     UUID id = writer.id();
     Long formerBegin = begins.get(id);
@@ -224,10 +225,10 @@ public final class LogRetention {
         .thenCompose(
             begin -> {
               begins.put(id, begin.position());
-              boolean isDeleted =
+              boolean isDeletedUpToBegin =
                   formerBegin != null && formerBegin == begin.position() && needed > formerBegin;
               // The writer has ended, and no more rows can go, so later runs skip its log.
-              if (isDeleted && begin.isLast() && writer.end().isPresent()) {
+              if (isDeletedUpToBegin && begin.isLast() && writer.end().isPresent()) {
                 begins.remove(id);
                 return storage
                     .with(tables -> tables.writers().recordTrimmed(writer))

@@ -73,7 +73,7 @@ final class NextRow {
     return decidedTo > publishedTo;
   }
 
-  /** Makes the row, and moves on to the next position. */
+  /** Makes the row, and moves on. If it {@code adopts}, a claim logs the batches again. */
   LogRow make(List<LogEntry> batches, boolean adopts, long deletableTo, Instant now) {
     assert batches.isEmpty() || namesAllDependencies()
         : WHOLE_FEED.violated("a row with batches names all logs that precede them", this);

@@ -9,10 +9,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of a {@link CommitLog}, which guards it, until its outcome is known. It is in flight, then
- * {@code stored}, then it {@code stands}. It is decided when each {@code waiting} batch is
- * acknowledged or has failed. The next row then publishes the indexes of the failed ones, {@code
- * voided}, so that readers skip them.
+ * A log row whose outcome is not known yet. It is in flight, then {@code stored}, then it {@code
+ * stands}. It is decided when each {@code waiting} batch is acknowledged or has failed. The next
+ * row then publishes the indexes of the failed ones, {@code voided}, so that readers skip them. The
+ * lock of its {@link CommitLog} guards it.
  */
 final class OpenRow {
   LogRow row;
@@ -24,7 +24,7 @@ final class OpenRow {
   /** Whether this row and all earlier ones are stored, so that readers can reach it. */
   boolean stands;
 
-  int undecided;
+  int undecided; // the number of waiting batches without an outcome
 
   /** Whether an attempt to store the row may have taken effect, or may still do so. */
   boolean perhapsStored;
@@ -39,7 +39,7 @@ final class OpenRow {
     this.undecided = waiting.size();
   }
 
-  /** The batches that were logged early, and whose events are still not stored. */
+  /** The batches that were logged early, and whose rows in {@code events} are not stored yet. */
   List<Pending> awaitingRows() {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
@@ -49,9 +49,9 @@ final class OpenRow {
   }
 
   /**
-   * Replaces a refused row by an empty one, if the refused row can never take effect. The batches
-   * in it fail, both if the row was too large and if Cassandra has too few replicas. Their events
-   * are stored, and the next claim of their streams adopts them.
+   * Notes a failed attempt. If no attempt can take effect, as when the row is too large or replicas
+   * are lacking, empties the row and returns true. Its batches then fail. Their events are stored,
+   * and the next claim of their streams adopts them.
    */
   boolean replaceIfRefused(Throwable failure) {
     perhapsStored |= !StorageException.hasNoEffect(failure);
@@ -63,7 +63,7 @@ final class OpenRow {
     return true;
   }
 
-  /** The search in the tests compares states by this string. It ignores deletions of rows. */
+  /** The search in the tests compares states by this string. It omits {@code deletableTo}. */
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();

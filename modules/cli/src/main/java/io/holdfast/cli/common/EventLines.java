@@ -57,7 +57,7 @@ public final class EventLines {
     EventMetadata metadata = MetadataJson.read(data.metadata());
     SerializedPayload stored = data.payload();
     Object payload = json.deserialize(data.type(), stored).get(0).payload();
-    // The content type of a compressed payload is a parameter.
+    // A compressed payload has its original content type in the parameter "content".
     String contentType =
         stored.isJson() ? stored.contentType() : stored.parameter("content").orElseThrow();
     if (!contentType.equals(SerializedPayload.JSON)) {

@@ -34,7 +34,7 @@ public record EventReads(CassandraStorage storage, Reads reads) {
       for (Optional<List<EventRow>> page = Answers.get(pages.next());
           page.isPresent();
           page = Answers.get(pages.next())) {
-        reads.count(page.get().size());
+        reads.count(page.get().size()); // Waits if the rate is exceeded.
         consumer.accept(page.get());
       }
     }

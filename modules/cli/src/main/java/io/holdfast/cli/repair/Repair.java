@@ -42,12 +42,14 @@ final class Repair {
    * Makes the changes. Blocks. After {@link Reads#stop}, the changes that have begun are completed,
    * and no others begin.
    *
-   * @throws RuntimeException the first failure, which also ends the repair. After a {@link
-   *     HiddenChangeException}, the repair goes on
+   * @throws RuntimeException the first failure, which also ends the repair. The repair goes on only
+   *     after a change that Cassandra has acknowledged but does not show ({@link
+   *     HiddenChangeException})
    */
   void run(int threads, Consumer<String> progress) {
     List<Result> planned = results();
     try (WritingNode node = WritingNode.startForRepair(reads)) {
+      // The changes on which others may depend are made first, one at a time.
       BitSet done = new BitSet();
       for (int i = 0; i < planned.size(); i++) {
         if (planned.get(i).mend().comesFirst()) {
@@ -55,12 +57,10 @@ final class Repair {
           done.set(i);
         }
       }
+      // The runner makes the rest in parallel: it skips the indexes that are done.
+      Pass all = new Pass("Repair", planned.size(), i -> apply(i, planned.get(i).mend(), node));
       new PassRunner(reads, threads, progress)
-          .run(
-              new Pass("Repair", planned.size(), i -> apply(i, planned.get(i).mend(), node)),
-              done,
-              () -> false,
-              node::maintain);
+          .run(all, done, /* isEnough= */ () -> false, /* meanwhile= */ node::maintain);
     }
   }
 
@@ -68,10 +68,9 @@ final class Repair {
     reads.count(1); // fails after a stop, before anything has begun
     put(index, new Result(mend, State.BEGUN, ""));
     try {
-      Optional<String> reason = mend.apply(node);
-      put(
-          index,
-          new Result(mend, reason.isEmpty() ? State.DONE : State.SKIPPED, reason.orElse("")));
+      Optional<String> whySkipped = mend.apply(node);
+      State state = whySkipped.isEmpty() ? State.DONE : State.SKIPPED;
+      put(index, new Result(mend, state, whySkipped.orElse("")));
     } catch (HiddenChangeException e) {
       put(index, new Result(mend, State.FAILED, String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {

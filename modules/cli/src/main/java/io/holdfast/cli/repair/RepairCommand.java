@@ -22,7 +22,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Mends a keyspace. */
+/**
+ * Mends a keyspace: verifies it, has the {@link Planner} choose the changes, asks the operator, and
+ * runs the {@link Repair}. With {@code --stopped} or {@code --restored}, it refuses to work while a
+ * node runs. If it is also to apply the changes, it holds the store lock during all these steps.
+ */
 @Command(
     name = "repair",
     description =
@@ -76,43 +80,49 @@ public final class RepairCommand extends KeyspaceCommand {
   @Override
   protected int run(KeyspaceReader keyspace) {
     Consent consent = new Consent(Set.copyOf(giveUpEvents), Set.copyOf(giveUpSnapshots));
-    if (!stopped && !restored && !consent.equals(Consent.NONE)) {
+    if (!needsStoppedNodes() && !consent.equals(Consent.NONE)) {
       throw new IllegalArgumentException(
           "--give-up-events and --give-up-snapshots are safe only while no node runs: stop all nodes, and add --stopped.");
     }
-    if (!stopped && !restored) {
-      return repair(keyspace, consent, () -> {});
+    if (!needsStoppedNodes()) {
+      return verifyAndMend(keyspace, consent, /* beforeChanges= */ () -> {});
     }
     ExclusiveUse store = ExclusiveUse.of(keyspace);
-    String otherwise = "; or leave out --stopped or --restored";
+    String otherRemedy = "; or leave out --stopped or --restored";
     if (!apply) {
-      StoppedNodes.require(store, otherwise);
-      return repair(keyspace, consent, () -> {});
+      StoppedNodes.require(store, otherRemedy);
+      return verifyAndMend(keyspace, consent, /* beforeChanges= */ () -> {});
     }
-    try (StoppedNodes locked = StoppedNodes.lock(store, "repair", otherwise, this::tell)) {
-      keyspace.holdLock(locked.generation());
+    try (StoppedNodes locked = StoppedNodes.lock(store, "repair", otherRemedy, this::tell)) {
+      keyspace.holdLock(locked.generation()); // Lets the command's own node start.
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
-      int code = repair(keyspace, consent, locked::beginChanges);
+      // A failure between beginChanges and finish leaves the half-changed store locked.
+      int exitCode = verifyAndMend(keyspace, consent, locked::beginChanges);
       locked.finish();
-      return code;
+      return exitCode;
     }
   }
 
-  private int repair(KeyspaceReader keyspace, Consent consent, Runnable beforeChanges) {
+  private boolean needsStoppedNodes() {
+    return stopped || restored;
+  }
+
+  private int verifyAndMend(KeyspaceReader keyspace, Consent consent, Runnable beforeChanges) {
     Reads reads = new Reads(keyspace, options.scan().maxRowsPerSecond());
     Report found = options.verify(keyspace, this::tell);
-    Plan plan = new Planner(reads, found, stopped || restored, restored, consent).plan();
-    Report left = found.with(plan.left());
+    Plan plan = new Planner(reads, found, needsStoppedNodes(), restored, consent).plan();
+    Report unmendable = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
       Repair repair = new Repair(reads, plan.mends(), changes);
       int places = plan.mends().size();
       if (!apply || places == 0) {
-        return print(new RepairReport(repair.results(), left));
+        return printReport(repair, unmendable);
       }
       confirm(repair, places);
       beforeChanges.run();
-      return GracefulEnd.run(reads::stop, () -> run(repair, left));
+      // After Ctrl-C, the changes that have begun get time to complete, and no others begin.
+      return GracefulEnd.run(reads::stop, () -> applyAndPrint(repair, unmendable));
     }
   }
 
@@ -125,17 +135,19 @@ public final class RepairCommand extends KeyspaceCommand {
   }
 
   /** Prints the result even if the repair has ended early. */
-  private int run(Repair repair, Report left) {
+  private int applyAndPrint(Repair repair, Report unmendable) {
     try {
       repair.run(options.scan().threads(), this::tell);
     } catch (RuntimeException e) {
-      print(new RepairReport(repair.results(), left));
+      printReport(repair, unmendable);
       throw e;
     }
-    return print(new RepairReport(repair.results(), left));
+    return printReport(repair, unmendable);
   }
 
-  private int print(RepairReport report) {
+  /** Returns the exit code. */
+  private int printReport(Repair repair, Report unmendable) {
+    RepairReport report = new RepairReport(repair.results(), unmendable);
     print(report.toJson(), report::print);
     return report.leavesDamage() ? ExitCode.NEGATIVE : ExitCode.FINE;
   }

@@ -18,6 +18,7 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -31,7 +32,7 @@ final class InstanceReports {
   private static final int PARALLELISM = 8;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  /** An older report says nothing about today's events: its node may have died. */
+  /** An older report does not show that the instance is still idle: its node may have died. */
   private static final Duration RECENT = Duration.ofSeconds(15);
 
   private final LocalNode node;
@@ -60,25 +61,32 @@ final class InstanceReports {
       String name, Subscription subscription, int instance, SliceRange slices) {
     return store
         .progress(name, instance)
-        .thenCompose(
-            reported -> {
-              FeedOffset offset = subscription.offsetOf(instance, reported);
-              return count(slices, offset)
-                  .thenCombine(
-                      new ParkedRows(store, name, subscription).count(instance),
-                      (counted, parked) ->
-                          new InstanceReport(
-                              name,
-                              instance,
-                              subscription.paused(),
-                              reported.map(Progress::state).orElse(null),
-                              reported.map(Progress::at).orElse(null),
-                              reported.filter(InstanceReports::isIdle).isPresent(),
-                              offset.toString(),
-                              counted.following(),
-                              parked.isPresent() ? (Long) parked.getAsLong() : null,
-                              reported.map(Progress::error).orElse(counted.error())));
-            });
+        .thenCompose(reported -> withCounts(name, subscription, instance, slices, reported));
+  }
+
+  /** Adds to an instance's last report the numbers of its following and its parked events. */
+  private CompletionStage<InstanceReport> withCounts(
+      String name,
+      Subscription subscription,
+      int instance,
+      SliceRange slices,
+      Optional<Progress> reported) {
+    FeedOffset offset = subscription.offsetOf(instance, reported);
+    return countEventsAfter(slices, offset)
+        .thenCombine(
+            new ParkedRows(store, name, subscription).count(instance),
+            (counted, parked) ->
+                new InstanceReport(
+                    name,
+                    instance,
+                    subscription.paused(),
+                    reported.map(Progress::state).orElse(null),
+                    /* reportedAt= */ reported.map(Progress::at).orElse(null),
+                    /* idle= */ reported.filter(InstanceReports::isIdle).isPresent(),
+                    offset.toString(),
+                    /* after= */ counted.following(),
+                    /* parkedEvents= */ parked.isPresent() ? (Long) parked.getAsLong() : null,
+                    reported.map(Progress::error).orElse(counted.error())));
   }
 
   private static boolean isIdle(Progress reported) {
@@ -86,7 +94,11 @@ final class InstanceReports {
         && reported.at().plus(RECENT).isAfter(Instant.now());
   }
 
-  private CompletionStage<Counted> count(SliceRange slices, FeedOffset offset) {
+  /**
+   * Counts up to {@link #MAX_EVENTS}. Of an offset that was merged from several instances, only the
+   * part within these slices is used.
+   */
+  private CompletionStage<Counted> countEventsAfter(SliceRange slices, FeedOffset offset) {
     return feed.readAll(
             FeedFilter.all().slices(slices.min(), slices.max()),
             InstanceSlices.within(offset, slices))
@@ -104,11 +116,9 @@ final class InstanceReports {
   }
 
   private static Following following(List<Long> timestamps) {
-    return new Following(
-        timestamps.size(),
-        timestamps.size() == MAX_EVENTS,
-        timestamps.isEmpty()
-            ? 0
-            : Math.max(0, System.currentTimeMillis() - timestamps.get(0)) / 1_000);
+    boolean orMore = timestamps.size() == MAX_EVENTS;
+    long ageOfFirstMillis =
+        timestamps.isEmpty() ? 0 : Math.max(0, System.currentTimeMillis() - timestamps.get(0));
+    return new Following(timestamps.size(), orMore, /* seconds= */ ageOfFirstMillis / 1_000);
   }
 }

@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
  */
 final class TagIndex {
   private static final int BLOCK_ROWS = 1024;
-  private static final long HASH_BITS = -BLOCK_ROWS;
+  private static final long HASH_MASK = -BLOCK_ROWS; // all but the low ten bits
   private static final long TAG_SEED = 1;
   private static final long TYPE_SEED = 2;
   private static final int BLOCK_OVERHEAD_BYTES = 512;
@@ -76,7 +76,7 @@ final class TagIndex {
         long hash = hash(seed, name);
         int found = Arrays.binarySearch(names, hash);
         int first = found < 0 ? -found - 1 : found;
-        for (int at = first; at < names.length && (names[at] & HASH_BITS) == hash; at++) {
+        for (int at = first; at < names.length && (names[at] & HASH_MASK) == hash; at++) {
           rows.set((int) (names[at] - hash));
         }
       }
@@ -108,7 +108,7 @@ final class TagIndex {
     for (int i = 0; i < name.length(); i++) {
       hash = (Long.rotateLeft(hash, 29) ^ name.charAt(i)) * 0x9E3779B97F4A7C15L;
     }
-    return hash & HASH_BITS;
+    return hash & HASH_MASK;
   }
 
   /** Adds at least one row of a stream. */

@@ -32,7 +32,8 @@ import java.util.function.ToLongFunction;
 /**
  * The table {@code event_copies}: copies of small batches, in the order of their writers' logs. The
  * feed gets the events of many streams from here with one request. A copy may be missing: the feed
- * then reads the stream.
+ * then reads the stream. From schema version 9 on ({@code writesLanes}), copies go to the map
+ * {@code lane_copies}, whose keys begin with their lane. Readers also use the former map.
  *
  * <p>A removal replaces a copy by an empty value. Unlike a tombstone, that value hides a late copy
  * for ever, and reads do not count it. Thread-safe.
@@ -77,6 +78,8 @@ public final class EventCopiesTable {
           SELECT_ROWS + " WHERE token(writer_id, bucket) > ? AND token(writer_id, bucket) <= ?");
 
   private static final long BUCKET_SIZE = 100;
+
+  // Write times, so that the order of arrival does not matter. DELETE has 3, and beats both.
   private static final long COPY_TIME = 1;
   private static final long REMOVAL_TIME = 2;
 
@@ -99,7 +102,7 @@ public final class EventCopiesTable {
   private static final class Write {
     final Partition partition;
     final Map<Long, List<BatchCopy>> byPosition = new HashMap<>();
-    int copies;
+    int copyCount;
     int bytes;
 
     Write(Partition partition) {
@@ -107,7 +110,7 @@ public final class EventCopiesTable {
     }
   }
 
-  // Not static: PrintSchema initializes this class.
+  // Not static: PrintSchema initializes this class, and must not start the logging.
   private final TypeCodec<Map<Long, ByteBuffer>> copiesType =
       TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
 
@@ -133,7 +136,7 @@ public final class EventCopiesTable {
   public void insert(List<BatchCopy> copies, IntConsumer lost) {
     for (Write write : writes(copies)) {
       if (bytesInFlight.get() >= MAX_BYTES_IN_FLIGHT) {
-        lost.accept(write.copies);
+        lost.accept(write.copyCount);
         continue;
       }
       bytesInFlight.addAndGet(write.bytes);
@@ -142,7 +145,7 @@ public final class EventCopiesTable {
               (stored, failure) -> {
                 bytesInFlight.addAndGet(-write.bytes);
                 if (failure != null) {
-                  lost.accept(write.copies);
+                  lost.accept(write.copyCount);
                 }
               });
     }
@@ -169,7 +172,7 @@ public final class EventCopiesTable {
         writes.add(write);
       }
       write.byPosition.computeIfAbsent(place.position(), first -> new ArrayList<>()).add(copy);
-      write.copies++;
+      write.copyCount++;
       write.bytes += copy.bytes().remaining();
     }
     return writes;
@@ -179,7 +182,7 @@ public final class EventCopiesTable {
     List<BoundStatement> updates = new ArrayList<>();
     // A removal sets both maps, because other nodes may have written the copy to either.
     boolean isRemoval = writeTime == REMOVAL_TIME;
-    boolean setsCopies = isRemoval || !writesLanes;
+    boolean setsFormer = isRemoval || !writesLanes;
     boolean setsLaneCopies = isRemoval || writesLanes;
     write.byPosition.forEach(
         (position, copies) ->
@@ -188,7 +191,7 @@ public final class EventCopiesTable {
                     .get(UPDATE)
                     .boundStatementBuilder()
                     .setLong(0, writeTime)
-                    .set(1, setsCopies ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
+                    .set(1, setsFormer ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
                     .set(
                         2,
                         setsLaneCopies ? cells(copies, CopyFormat::laneKey) : Map.of(),
@@ -219,12 +222,11 @@ public final class EventCopiesTable {
       wanted.computeIfAbsent(Partition.of(place), first -> new ArrayList<>()).add(place.position());
     }
     List<Map.Entry<Partition, List<Long>>> parts = new ArrayList<>();
-    wanted.forEach(
-        (partition, all) ->
-            requests
-                .inLimits()
-                .splitRows(all)
-                .forEach(some -> parts.add(Map.entry(partition, some))));
+    for (var ofPartition : wanted.entrySet()) {
+      for (List<Long> positions : requests.inLimits().splitRows(ofPartition.getValue())) {
+        parts.add(Map.entry(ofPartition.getKey(), positions));
+      }
+    }
     Map<CopyPlace, StoredCopies> found = new ConcurrentHashMap<>();
     return Stages.atATime(
             PARALLELISM, parts, part -> readInto(found, part.getKey(), part.getValue(), lanes))
@@ -235,25 +237,23 @@ public final class EventCopiesTable {
       Map<CopyPlace, StoredCopies> found, Partition partition, List<Long> positions, Lanes lanes) {
     UUID writer = partition.writer();
     BoundStatement select = SELECT.bind(statements, lanes, writer, partition.bucket(), positions);
+    int onePage = positions.size() + 1; // A full page would cause a request for the next.
     return requests
-        .readAll(select.setPageSize(positions.size() + 1), () -> "read copies of events")
-        .thenAccept(
-            rows ->
-                rows.stream()
-                    .map(row -> copies(writer, row))
-                    .forEach(one -> found.put(one.place(), one)));
+        .readAll(select.setPageSize(onePage), () -> "read copies of events")
+        .thenApply(rows -> rows.stream().map(row -> decode(writer, row)).toList())
+        .thenAccept(all -> all.forEach(atPlace -> found.put(atPlace.place(), atPlace)));
   }
 
   public StoredCopies copies(Row row) {
-    return copies(requireNonNull(row.getUuid("writer_id")), row);
+    return decode(requireNonNull(row.getUuid("writer_id")), row);
   }
 
-  private static StoredCopies copies(UUID writer, Row row) {
-    int former = row.firstIndexOf("copies");
+  private static StoredCopies decode(UUID writer, Row row) {
+    int formerMap = row.firstIndexOf("copies"); // All later columns are ranges of lane_copies.
     return new StoredCopies(
         new CopyPlace(writer, row.getLong("position")),
-        Cells.of(row, former, former + 1),
-        Cells.of(row, former + 1, row.size()));
+        Cells.of(row, formerMap, formerMap + 1),
+        Cells.of(row, formerMap + 1, row.size()));
   }
 
   /** Deletes a writer's copies between two positions, the second one excluded. */

@@ -21,16 +21,16 @@ import java.util.stream.IntStream;
  * cells 3: [a, c] and 7: [b]. A reader of lane 3 gets a, a placeholder, c.
  *
  * @param order a byte for each entry: its lane
- * @param cells the entries of each lane, as {@link LaneCell} encodes them
+ * @param cells one {@link LaneCell} for each lane, under the lane's first key, {@code key(lane, 0)}
  */
 record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
-  /** The placeholder of each lane. Its last sequence number is -1 - lane. */
-  private static final List<LogEntry> UNREAD =
+  /** The placeholder of each lane. No real entry has its last sequence number, -1 - lane. */
+  private static final List<LogEntry> PLACEHOLDERS =
       IntStream.range(0, Lanes.COUNT)
           .mapToObj(lane -> new LogEntry("", 1, -1L - lane, 0, Set.of(), Set.of()))
           .toList();
 
-  /** The lane of an entry that was not read; negative for all others. */
+  /** The lane of a placeholder, so that callers see which lanes a row lacks; -1 for others. */
   static int unreadLane(LogEntry entry) {
     return (int) Math.max(-1, -1 - entry.lastSequenceNr());
   }
@@ -55,17 +55,16 @@ record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
     for (int i = order.position(); i < order.limit(); i++) {
       usedLaneBits |= 1 << order.get(i);
     }
-    for (int left = usedLaneBits & selected.bits(); left != 0; left &= left - 1) { // each set bit
-      if (cells.find(Lanes.key(Integer.numberOfTrailingZeros(left), 0)) == null) {
+    for (int lane = 0; lane < Lanes.COUNT; lane++) {
+      boolean isUsed = (usedLaneBits & (1 << lane)) != 0;
+      if (isUsed && selected.has(lane) && cells.find(Lanes.key(lane, 0)) == null) {
         return false;
       }
     }
     return true;
   }
 
-  /**
-   * @throws BufferUnderflowException if a cell is malformed, or does not match the order
-   */
+  /** Throws {@link BufferUnderflowException} if a cell is malformed, or contradicts the order. */
   static List<LogEntry> decode(ByteBuffer order, Cells cells, UUID writer, long position) {
     List<List<LogEntry>> byLane = new ArrayList<>(Lanes.COUNT);
     for (int lane = 0; lane < Lanes.COUNT; lane++) {
@@ -79,7 +78,7 @@ record LaneEntries(ByteBuffer order, Map<Long, ByteBuffer> cells) {
       require(lane >= 0 && lane < Lanes.COUNT);
       List<LogEntry> read = byLane.get(lane);
       require(read.isEmpty() || taken[lane] < read.size());
-      entries.add(read.isEmpty() ? UNREAD.get(lane) : read.get(taken[lane]++));
+      entries.add(read.isEmpty() ? PLACEHOLDERS.get(lane) : read.get(taken[lane]++));
     }
     for (int lane = 0; lane < Lanes.COUNT; lane++) {
       require(taken[lane] == byLane.get(lane).size());

@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.snapshots;
 
-/**
- * Selects snapshots of a persistent actor. All limits are inclusive.
- *
- * @param minTimestampMillis in milliseconds since 1970
- * @param maxTimestampMillis in milliseconds since 1970
- */
+/** Selects snapshots of a persistent actor. All limits are inclusive; times count from 1970. */
 public record SnapshotCriteria(
     long minSequenceNr, long maxSequenceNr, long minTimestampMillis, long maxTimestampMillis) {
 
-  /** Selects the snapshots at one sequence number. */
   static SnapshotCriteria at(long sequenceNr) {
     return between(sequenceNr, sequenceNr);
   }
 
-  /** Selects the snapshots between two sequence numbers. */
   public static SnapshotCriteria between(long minSequenceNr, long maxSequenceNr) {
     return new SnapshotCriteria(minSequenceNr, maxSequenceNr, Long.MIN_VALUE, Long.MAX_VALUE);
   }

@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
  * never valid again, so the deletion also hides one that arrives later.
  *
  * <p>The checksum of a snapshot with schema version {@code v} is in a row of its own, at {@code -v
- * - 1}. A node that knows no checksums deletes that row when it saves the snapshot, as one of a
- * lower schema version, so it leaves no stale checksum. Negative versions have none.
+ * - 1}: that of 2 is at -3. Saving 2 deletes the rows in between, which are 0, 1 and their
+ * checksums. A node that knows no checksums deletes all rows below 2, so it leaves no stale
+ * checksum. A snapshot with a negative schema version has no checksum.
  */
 public final class StreamSnapshotsTable {
 
@@ -61,10 +62,12 @@ public final class StreamSnapshotsTable {
             PRIMARY KEY (stream_id, first_version, name, schema_version))
           WITH read_repair = 'BLOCKING'""");
 
+  /** Follows another statement of a batch, whose keyspace {@code %<s} repeats. */
   private static final String INSERT =
       " INSERT INTO %<s.stream_snapshots (stream_id, first_version, name, schema_version, version,"
           + " state_type, content_type, state) VALUES (:stream, :first, :name,";
 
+  /** The checksum's row, if any, is {@code :lowest}, and the snapshot's row is {@code :own}. */
   private static final String BEGIN_SAVE =
       "BEGIN UNLOGGED BATCH USING TIMESTAMP :time"
           + " DELETE FROM %s.stream_snapshots WHERE stream_id = :stream AND first_version = :first"
@@ -75,7 +78,7 @@ public final class StreamSnapshotsTable {
   private static final TableStatement SAVE =
       DEFINITION.statement(
           BEGIN_SAVE + INSERT + " :lowest, null, null, null, :checksum); APPLY BATCH");
-  private static final TableStatement SAVE_UNCHECKED =
+  private static final TableStatement SAVE_WITHOUT_CHECKSUM =
       DEFINITION.statement(BEGIN_SAVE + " APPLY BATCH");
 
   private static final String SELECT_ROWS =
@@ -94,19 +97,16 @@ public final class StreamSnapshotsTable {
               + " WHERE stream_id = ? AND first_version <= ?");
 
   /** Above the write times of earlier builds, which are the versions themselves. */
-  private static final long SNAPSHOT_TIMES = 1_000_000_000_000L;
+  private static final long SNAPSHOT_TIME_BASE = 1_000_000_000_000L;
 
   /** The number of write times that each version has. */
-  private static final long TIMES_OF_A_VERSION = 1_000;
+  private static final long TIMES_PER_VERSION = 1_000;
 
   /** Above all snapshots. Each deletion has a later write time than those that it covers. */
-  private static final long DELETION_TIMES = 1_000_000_000_000_000L;
+  private static final long DELETION_TIME_BASE = 1_000_000_000_000_000L;
 
-  /**
-   * The assumed size of a snapshot in flight, unless larger ones were read lately: half of the
-   * largest size, like an event.
-   */
-  private static final int COUNTED_BYTES = 512 << 10;
+  /** The least memory that a read reserves: half of the largest size, as for an event. */
+  private static final int MIN_RESERVED_BYTES = 512 << 10;
 
   private final Requests requests;
   private final Statements statements;
@@ -140,36 +140,35 @@ public final class StreamSnapshotsTable {
     return StorageException.withoutEffect(find(snapshot.key()))
         .thenCompose(
             found ->
-                found.isPresent()
-                        && !found.get().isChanged()
-                        && isCovered(snapshot, found.get().snapshot())
+                found.isPresent() && isRedundant(snapshot, found.get())
                     ? completedFuture(null)
                     : insert(snapshot, writeTime(snapshot.version(), found)));
   }
 
-  private static boolean isCovered(SerializedSnapshot snapshot, SerializedSnapshot stored) {
-    return stored.version() > snapshot.version() || stored.equals(snapshot);
+  private static boolean isRedundant(SerializedSnapshot snapshot, Found found) {
+    SerializedSnapshot stored = found.snapshot();
+    return !found.isChanged() && (stored.version() > snapshot.version() || stored.equals(snapshot));
   }
 
   /** The first write time of a version, or the one after that of the stored snapshot. */
   private static long writeTime(long version, Optional<Found> found) {
-    long first = SNAPSHOT_TIMES + version * TIMES_OF_A_VERSION;
+    long first = SNAPSHOT_TIME_BASE + version * TIMES_PER_VERSION;
     long next = found.map(stored -> stored.writeTime() + 1).orElse(first);
-    return Math.max(first, Math.min(next, first + TIMES_OF_A_VERSION - 1));
+    return Math.max(first, Math.min(next, first + TIMES_PER_VERSION - 1));
   }
 
   private CompletionStage<Void> insert(SerializedSnapshot snapshot, long writeTime) {
     SerializedSnapshot.Key key = snapshot.key();
-    boolean isChecked = key.schemaVersion() >= 0;
+    boolean hasChecksum = key.schemaVersion() >= 0;
     BoundStatement save =
         statements
-            .get(isChecked ? SAVE : SAVE_UNCHECKED)
+            .get(hasChecksum ? SAVE : SAVE_WITHOUT_CHECKSUM)
             .bind()
             .setLong("time", writeTime)
             .setString("stream", key.streamId())
             .setLong("first", key.firstVersion())
             .setString("name", key.name())
-            .setInt("lowest", isChecked ? checksumRow(key) : Integer.MIN_VALUE)
+            .setInt("lowest", hasChecksum ? checksumRow(key) : Integer.MIN_VALUE)
             .setInt("own", key.schemaVersion())
             .setLong("version", snapshot.version())
             .setString("type", snapshot.type())
@@ -177,7 +176,7 @@ public final class StreamSnapshotsTable {
             .setBytesUnsafe("state", snapshot.state().bytes().asByteBuffer());
     return requests
         .send(
-            isChecked ? save.setBytesUnsafe("checksum", checksum(snapshot)) : save,
+            hasChecksum ? save.setBytesUnsafe("checksum", checksum(snapshot)) : save,
             "save a snapshot of stream '%s'",
             key.streamId())
         .thenApply(saved -> null);
@@ -234,22 +233,20 @@ public final class StreamSnapshotsTable {
   }
 
   private CompletionStage<Optional<Found>> find(SerializedSnapshot.Key key) {
+    String id = key.streamId();
+    int ownRow = key.schemaVersion();
+    int checksumOrOwnRow = ownRow >= 0 ? checksumRow(key) : ownRow;
     return budget.with(
         Use.byNode(),
-        "read a snapshot of '%s'".formatted(key.streamId()),
-        Need.of(Math.max(COUNTED_BYTES, largest.bytes())),
+        "read a snapshot of '%s'".formatted(id),
+        Need.of(Math.max(MIN_RESERVED_BYTES, largest.bytes())),
         room ->
             requests
                 .readAll(
                     statements
                         .get(SELECT)
-                        .bind(
-                            key.streamId(),
-                            key.firstVersion(),
-                            key.name(),
-                            key.schemaVersion(),
-                            Math.min(key.schemaVersion(), checksumRow(key))),
-                    () -> "read a snapshot of stream '%s'".formatted(key.streamId()))
+                        .bind(id, key.firstVersion(), key.name(), ownRow, checksumOrOwnRow),
+                    () -> "read a snapshot of stream '%s'".formatted(id))
                 .thenApply(rows -> snapshot(key, rows)));
   }
 
@@ -288,12 +285,12 @@ public final class StreamSnapshotsTable {
 
   /** Deletes the snapshots of all states that include an event up to a version. */
   public CompletionStage<Void> deleteTo(String streamId, long version) {
-    return delete(streamId, version, DELETION_TIMES + version);
+    return delete(streamId, version, DELETION_TIME_BASE + version);
   }
 
   /** Deletes the snapshots that end at a version or before it. Later ones can still be saved. */
   public CompletionStage<Void> deleteEndingBy(String streamId, long version) {
-    return delete(streamId, version, SNAPSHOT_TIMES + TIMES_OF_A_VERSION * (version + 1) - 1);
+    return delete(streamId, version, SNAPSHOT_TIME_BASE + TIMES_PER_VERSION * (version + 1) - 1);
   }
 
   private CompletionStage<Void> delete(String streamId, long version, long writeTime) {

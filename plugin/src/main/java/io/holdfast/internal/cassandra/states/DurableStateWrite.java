@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>5 with this write's id: success.
  *   <li>5 with another id: a conflict. The first attempt cannot take effect any more.
- *   <li>4, and the retry is not applied: a reader has refused the write, so it is never stored.
+ *   <li>4, and the retry is not applied: never stored. A reader of changes has found the write in
+ *       the log, and has refused it to make its outcome certain.
  *   <li>6: unknown, because nothing shows who stored 5.
  * </ul>
  */
@@ -52,33 +53,32 @@ public final class DurableStateWrite {
 
   private final UUID id;
   private final DurableStateRow row;
-  private final Function<UUID, CompletionStage<Stored>> attempt;
+  private final Function<UUID, CompletionStage<Stored>> storeOnce;
   private final BooleanSupplier ended;
   private final Clocks clocks;
   private final Duration timeout;
   private final Moment began;
 
   /**
-   * @param attempt tries to store the row once, with the given id
+   * @param storeOnce tries to store the row once, with the given id
    * @param ended whether no attempt can succeed any more
    * @param timeout after which the write is not retried
    */
   public DurableStateWrite(
       DurableStateRow row,
-      Function<UUID, CompletionStage<Stored>> attempt,
+      Function<UUID, CompletionStage<Stored>> storeOnce,
       BooleanSupplier ended,
       Clocks clocks,
       Duration timeout) {
     this.id = ChecksumIds.writeId(row.checksum());
     this.row = row;
-    this.attempt = attempt;
+    this.storeOnce = storeOnce;
     this.ended = ended;
     this.clocks = clocks;
     this.timeout = timeout;
     this.began = clocks.now();
   }
 
-  /** The entry that the log must have before the write is made. */
   private LogEntry logEntry() {
     return LogEntry.ofState(
         row.persistenceId(),
@@ -87,7 +87,7 @@ public final class DurableStateWrite {
         row.state() == null ? Set.of() : Set.of(row.tag()));
   }
 
-  /** See {@code DurableStateStorage.write}. To be called once. */
+  /** Empty if stored; otherwise the latest revision, with which it conflicts. Call it once. */
   public CompletionStage<OptionalLong> run(WriteLog log) {
     return logAndStore(log, /* attempts= */ 1);
   }
@@ -112,29 +112,27 @@ public final class DurableStateWrite {
   /** Nothing is stored yet. If Cassandra gave no answer to the log, it is asked again. */
   private CompletionStage<OptionalLong> logAgain(WriteLog log, Throwable failure, int attempts) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempts);
-    return isPointlessToRetry(failure) || isOver(backoff)
+    return isPointlessToRetry(failure) || mustGiveUpBefore(backoff)
         ? failedFuture(StorageException.withoutEffect(failure))
         : clocks.pause(backoff).thenCompose(passed -> logAndStore(log, attempts + 1));
   }
 
-  /** Only a first cause with an unknown effect, such as a timeout, is worth a retry. */
+  /** The log reports each failure as without effect. Only the root cause shows a lost answer. */
   private static boolean isPointlessToRetry(Throwable failure) {
-    Throwable first = failure;
-    while (first.getCause() instanceof StorageException earlier) {
-      first = earlier;
+    Throwable root = failure;
+    while (root.getCause() instanceof StorageException cause) {
+      root = cause;
     }
-    return !(first instanceof StorageException known) || known.effect() == Effect.NONE;
+    return !(root instanceof StorageException known) || known.effect() == Effect.NONE;
   }
 
-  private boolean isOver(Duration pause) {
-    return ended.getAsBoolean() || clocks.remaining(timeout, began).compareTo(pause) <= 0;
+  private boolean mustGiveUpBefore(Duration backoff) {
+    return ended.getAsBoolean() || clocks.remaining(timeout, began).compareTo(backoff) <= 0;
   }
 
-  /**
-   * @param inDoubt whether an earlier attempt may have been stored, or may still be stored
-   */
+  /** The write is {@code inDoubt} if an earlier attempt may be stored, now or later. */
   private CompletionStage<OptionalLong> store(boolean inDoubt, int attempts) {
-    return attempt
+    return storeOnce
         .apply(id)
         .handle(
             (stored, failure) ->
@@ -170,7 +168,7 @@ public final class DurableStateWrite {
       return failedFuture(failure);
     }
     Duration backoff = Backoff.OF_WRITES.jittered(attempts);
-    return isOver(backoff)
+    return mustGiveUpBefore(backoff)
         ? failedFuture(unknown(String.valueOf(known.getMessage()), known))
         : clocks.pause(backoff).thenCompose(passed -> store(/* inDoubt= */ true, attempts + 1));
   }

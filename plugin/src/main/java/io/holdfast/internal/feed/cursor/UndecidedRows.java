@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +38,12 @@ import org.jspecify.annotations.Nullable;
  *       from its stream. It leaves out unwanted entries, so their streams cannot hold the reader
  *       up.
  *   <li>{@link #passDecided} delivers the valid entries, and moves on behind row 7.
- *   <li>An entry whose event is missing and cannot be ruled out joins the {@link AwaitedEntries}.
- *       {@link #askForAwaited} keeps looking for that event.
+ *   <li>If an early entry's event is missing, and its epoch cannot be revoked ({@code UNREVOKED}),
+ *       it joins the {@link AwaitedEntries}. {@link #askForAwaited} keeps looking for that event.
  * </ol>
  */
 final class UndecidedRows {
-  /** Uses an answer in a later step of the reader. */
+  /** Runs {@code next} in turn with the cursor's other work. A failed answer fails the cursor. */
   interface Steps {
     <T> void then(CompletionStage<T> answer, Consumer<T> next);
   }
@@ -76,8 +77,8 @@ final class UndecidedRows {
   private final Map<UUID, Wait> waits = new HashMap<>();
   private boolean isAskingForAwaited;
 
-  /** The last row that was asked for although its writer might have decided it. */
-  private @Nullable Wait lastSilent;
+  /** The latest request about a log that may still grow. Only one of these is in flight. */
+  private @Nullable Wait lastAsked;
 
   UndecidedRows(LogCursor.Node node, RowSelection selection, Stalls stalls, Steps steps) {
     this.node = node;
@@ -99,12 +100,12 @@ final class UndecidedRows {
     Duration delay = node.settings().settleDelay();
     Duration soonest = delay;
     Wait longestSilent = null;
-    for (UUID id : merge.ids()) {
-      Optional<LogRow> row = merge.undecided(id);
+    for (UUID writer : merge.ids()) {
+      Optional<LogRow> row = merge.undecided(writer);
       if (row.isPresent()) {
-        Wait wait = waitAt(merge, id, row.get());
+        Wait wait = waitAt(merge, writer, row.get());
         Duration left = node.clocks().remaining(delay, wait.since);
-        if (merge.isReadWhole(id)) {
+        if (merge.isReadWhole(writer)) { // The log has ended, so no later row will decide this one.
           ask(merge, wait);
         } else if (!left.isZero()) {
           soonest = Collections.min(List.of(soonest, left));
@@ -113,56 +114,56 @@ final class UndecidedRows {
         }
       }
     }
-    if (longestSilent != null && (lastSilent == null || !lastSilent.isInFlight)) {
-      lastSilent = longestSilent;
+    if (longestSilent != null && (lastAsked == null || !lastAsked.isInFlight)) {
+      lastAsked = longestSilent;
       ask(merge, longestSilent);
     }
     return waits.isEmpty() ? Optional.empty() : Optional.of(soonest);
   }
 
-  private Wait waitAt(LogMerge merge, UUID id, LogRow row) {
-    Wait wait = waits.computeIfAbsent(id, first -> new Wait(id, row, node.clocks().now()));
-    if (wait.logEnd != merge.nextToRead(id)) {
-      wait.logEnd = merge.nextToRead(id);
+  private Wait waitAt(LogMerge merge, UUID writer, LogRow row) {
+    Wait wait = waits.computeIfAbsent(writer, first -> new Wait(writer, row, node.clocks().now()));
+    if (wait.logEnd != merge.nextToRead(writer)) {
+      wait.logEnd = merge.nextToRead(writer);
       wait.since = node.clocks().now();
     }
     return wait;
   }
 
   private void forgetDecided(LogMerge merge) {
-    waits.entrySet().removeIf(one -> !isNext(merge, one.getKey(), one.getValue()));
+    waits.values().removeIf(wait -> !isStillUndecided(merge, wait));
   }
 
-  private static boolean isNext(LogMerge merge, UUID id, Wait wait) {
-    return merge.undecided(id).filter(row -> row.position() == wait.row.position()).isPresent();
+  private static boolean isStillUndecided(LogMerge merge, Wait wait) {
+    Optional<LogRow> undecided = merge.undecided(wait.writer);
+    return undecided.isPresent() && undecided.get().position() == wait.row.position();
   }
 
   private void ask(LogMerge merge, Wait wait) {
     if (wait.isInFlight) {
       return;
     }
-    UUID id = wait.writer;
     wait.isInFlight = true;
     wait.since = node.clocks().now();
+    IntPredicate isWanted = index -> selection.needs(merge.numberOf(wait.writer), wait.row, index);
     steps.then(
-        node.verdicts()
-            .decideRow(id, wait.row, index -> selection.needs(merge.numberOf(id), wait.row, index)),
+        node.verdicts().decideRow(wait.writer, wait.row, isWanted),
         verdicts -> {
           wait.isInFlight = false;
-          if (isNext(merge, id, wait)) {
-            verdicts.ifPresentOrElse(
-                found -> answered(id, wait, found), () -> stalls.notFound(id, wait.row.position()));
+          if (isStillUndecided(merge, wait)) {
+            Runnable rowLacksQuorum = () -> stalls.notFound(wait.writer, wait.row.position());
+            verdicts.ifPresentOrElse(found -> acceptOrStall(wait, found), rowLacksQuorum);
           }
         });
   }
 
-  private void answered(UUID id, Wait wait, List<Verdict> verdicts) {
+  private void acceptOrStall(Wait wait, List<Verdict> verdicts) {
     for (int index = 0; index < verdicts.size(); index++) {
       Verdict verdict = verdicts.get(index);
       boolean canBeAwaited =
           verdict == Verdict.UNREVOKED && wait.row.entries().get(index).mayBeEarly();
       if (!verdict.isFinal() && !canBeAwaited) {
-        reportStall(id, wait.row, index, verdict);
+        reportStall(wait.writer, wait.row, index, verdict);
         return;
       }
     }
@@ -170,11 +171,11 @@ final class UndecidedRows {
   }
 
   /** A missing batch is no stall: within seconds, the reader tries to revoke it. */
-  private void reportStall(UUID id, LogRow row, int index, Verdict verdict) {
-    if (verdict == Verdict.IN_DOUBT) {
-      stalls.inDoubt(id, row, index);
+  private void reportStall(UUID writer, LogRow row, int index, Verdict verdict) {
+    if (verdict == Verdict.IN_DOUBT) { // Its stream is being claimed.
+      stalls.inDoubt(writer, row, index);
     } else if (verdict == Verdict.UNREVOKED) {
-      stalls.unrevoked(id, row, index);
+      stalls.unrevoked(writer, row, index);
     }
   }
 
@@ -206,7 +207,7 @@ final class UndecidedRows {
         });
   }
 
-  /** A reader with an end owes only events acknowledged before its start; a missing one is not. */
+  /** A reader with an end owes only acknowledged events, so it need not wait for missing ones. */
   private static boolean delaysEnd(Verdict verdict) {
     return verdict == Verdict.VALID || verdict == Verdict.IN_DOUBT;
   }
@@ -229,18 +230,16 @@ final class UndecidedRows {
     }
     forgetDecided(merge);
     boolean hasPassed = false;
-    for (Map.Entry<UUID, Wait> one : waits.entrySet()) {
-      List<Verdict> verdicts = one.getValue().verdicts;
-      if (verdicts != null && isNext(merge, one.getKey(), one.getValue())) {
-        pass(merge, one.getKey(), one.getValue().row, verdicts, wanted);
+    for (Wait wait : waits.values()) {
+      if (wait.verdicts != null && isStillUndecided(merge, wait)) {
+        pass(merge, wait, wait.verdicts, wanted);
         hasPassed = true;
       }
     }
     return hasPassed;
   }
 
-  private void pass(
-      LogMerge merge, UUID id, LogRow row, List<Verdict> verdicts, List<WantedRow> wanted) {
+  private void pass(LogMerge merge, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();
     for (int index = 0; index < verdicts.size(); index++) {
@@ -248,10 +247,10 @@ final class UndecidedRows {
         leftOut.add(index);
       }
       if (verdicts.get(index) == Verdict.UNREVOKED) {
-        missing.add(
-            new Awaited(new EntryPlace(merge.numberOf(id), row.position(), index), id, row));
+        EntryPlace place = new EntryPlace(merge.numberOf(wait.writer), wait.row.position(), index);
+        missing.add(new Awaited(place, wait.writer, wait.row));
       }
     }
-    selection.pass(merge.decide(id, leftOut), missing, merge, wanted);
+    selection.pass(merge.decide(wait.writer, leftOut), missing, merge, wanted);
   }
 }

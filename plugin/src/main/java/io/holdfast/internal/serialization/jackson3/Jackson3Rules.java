@@ -34,7 +34,8 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
  * Hooks the shared rules into Jackson 3: which constructor creates an object ({@link
  * Constructors}), under which other names a property may be stored ({@link OtherNames}), and which
  * annotations this version would ignore ({@link ForeignAnnotations}). Jackson calls the hooks when
- * it first meets a class; a hook that returns null leaves the decision to Jackson.
+ * it first meets a class; a hook that returns null leaves the decision to Jackson. The hooks also
+ * refuse to write a Kotlin or Scala class without its module.
  */
 final class Jackson3Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
@@ -68,6 +69,7 @@ final class Jackson3Rules extends SimpleModule {
   }
 
   private final class Names extends NopAnnotationIntrospector {
+    /** The compiled name of a parameter, unless a mix-in configures the class. */
     @Override
     public @Nullable String findImplicitPropertyName(
         MapperConfig<?> config, AnnotatedMember member) {
@@ -77,6 +79,7 @@ final class Jackson3Rules extends SimpleModule {
           : null;
     }
 
+    /** Disables a Kotlin constructor that must yield to the one without parameters. */
     @Override
     public JsonCreator.@Nullable Mode findCreatorAnnotation(
         MapperConfig<?> config, Annotated creator) {
@@ -119,12 +122,12 @@ final class Jackson3Rules extends SimpleModule {
       Class<?> type = bean.getBeanClass();
       checkAnnotations(config, type);
       List<BeanPropertyDefinition> properties = bean.get().findProperties();
-      Map<String, String> formerNames = OtherNames.withoutModules(type);
+      Map<String, String> namesInJackson2 = OtherNames.withoutModules(type);
       List<String> ownNames = properties.stream().map(BeanPropertyDefinition::getName).toList();
       for (BeanPropertyDefinition property : properties) {
         String accessor =
             property.hasGetter() ? property.getGetter().getName() : property.getInternalName();
-        otherNames.add(property.getMutator(), formerNames.get(accessor), ownNames);
+        otherNames.add(property.getMutator(), namesInJackson2.get(accessor), ownNames);
       }
       skipComputed(type, properties, builder);
       if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
@@ -153,9 +156,7 @@ final class Jackson3Rules extends SimpleModule {
       }
     }
 
-    /**
-     * Ignores the JSON of computed getters. Jackson would add it to the collections they return.
-     */
+    /** Skips the JSON of computed getters. Jackson would add it to the collections they return. */
     private void skipComputed(
         Class<?> type, List<BeanPropertyDefinition> properties, BeanDeserializerBuilder builder) {
       List<String> stored =
@@ -163,6 +164,7 @@ final class Jackson3Rules extends SimpleModule {
               .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
+      // If these properties cover all fields, any other getter computes its value.
       if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
           && Constructors.areAllData(type, stored)) {
         for (BeanPropertyDefinition property : properties) {

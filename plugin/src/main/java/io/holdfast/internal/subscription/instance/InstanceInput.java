@@ -47,6 +47,7 @@ sealed interface InstanceInput {
 
   record Opened(FeedOffset offset) implements InstanceInput {}
 
+  /** These items of the feed join the backlog, where they wait for the handler. */
   record Delivered(List<Delivery> deliveries) implements InstanceInput {}
 
   /**
@@ -62,7 +63,7 @@ sealed interface InstanceInput {
   /** The first events of the backlog were handled, or the first one was parked. */
   record Passed(List<Delivery> events, boolean isParked) implements InstanceInput {}
 
-  /** The first event of the backlog is to be parked. The row is empty if it has one already. */
+  /** The backlog's first event is to be parked. {@code row} is empty if one is stored already. */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
 
   /** The backlog's first events are not passed. The attempt counts only if it is their fault. */

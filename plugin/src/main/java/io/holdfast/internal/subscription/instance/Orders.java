@@ -7,9 +7,10 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.UUID;
 
 /**
- * The stored definition, and what it means on this node.
+ * Tells an instance what to do: the subscription's row, and its meaning for this node's build.
  *
- * @param isOurs whether this node's build may pass events
+ * @param isOurs whether this build may run the subscription: the row names it, or names none
+ * @param selection which events this build handles, skips, or leaves to a newer build
  */
 record Orders(Subscription definition, boolean isOurs, Selection selection) {
   static Orders of(LocalSubscription local) {
@@ -21,7 +22,7 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
     return definition.generation();
   }
 
-  /** Whether an instance does the same under both. */
+  /** Whether an instance does the same under both. Each pause or resume changes the stamp. */
   boolean areLike(Orders other) {
     return generation().equals(other.generation())
         && definition.paused() == other.definition.paused()

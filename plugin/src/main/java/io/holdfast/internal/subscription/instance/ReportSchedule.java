@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * it reports that it is idle. From then on it only beats ({@code PULSE}), and writes once an hour.
  *
  * @param stored the last report that is known to be stored
- * @param count the failed writes in a row, or the beats since the last write
+ * @param pulse the pulse that this report names, while it may beat for the instance
+ * @param count since that report: the failed writes (BACKOFF, WRITING), or else the beats
  */
 record ReportSchedule(
     Mode mode, @Nullable InstanceProgress stored, Optional<UUID> pulse, int count) {
@@ -45,52 +46,50 @@ record ReportSchedule(
   }
 
   /** Whether no event may be handled before a write succeeds. */
-  boolean isFull(InstanceProgress now, SubscriptionSettings settings) {
-    return stored == null || now.events() - stored.events() >= settings.checkpointEvents();
+  boolean isFull(InstanceProgress current, SubscriptionSettings settings) {
+    return stored == null || current.events() - stored.events() >= settings.checkpointEvents();
   }
 
   /**
    * Writes, beats, or sets the timer, as far as that is due.
    *
+   * @param isWaiting whether the instance knows its offset, and has no event to handle
    * @param isTimerDue whether the timer has just ended
    */
   ReportSchedule next(
-      InstanceProgress now,
+      InstanceProgress current,
       boolean isWaiting,
       boolean isTimerDue,
       SubscriptionSettings settings,
       Consumer<Effect> effects) {
     if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !isTimerDue)) {
       return this;
-    } else if (stored == null || isFull(now, settings) || !now.hasSameStatus(stored)) {
-      return write(now, /* isIdle= */ false, effects);
+    } else if (stored == null || isFull(current, settings) || !current.hasSameStatus(stored)) {
+      return write(current, /* isIdle= */ false, effects);
     }
-    boolean isIdle = isWaiting && now.error() == null && now.equals(stored);
+    boolean isIdle = isWaiting && current.error() == null && current.equals(stored);
     boolean mayBeat = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
-    boolean isBeatEnough = mayBeat && mode == Mode.PULSE;
-    if (isTimerDue && !isBeatEnough) {
-      return write(now, isIdle, effects);
+    if (isTimerDue && mayBeat && mode == Mode.PULSE) {
+      boolean checksOwner = (count + 1) % BEATS_PER_OWNER_CHECK == 0;
+      effects.accept(new Effect.Beat(pulse.orElseThrow(), checksOwner));
     } else if (isTimerDue) {
-      effects.accept(
-          new Effect.Beat(pulse.orElseThrow(), (count + 1) % BEATS_PER_OWNER_CHECK == 0));
+      return write(current, isIdle, effects);
     }
-    Mode next =
-        now.events() > stored.events() ? Mode.EVENTS : mayBeat ? Mode.PULSE : Mode.HEARTBEAT;
+    Mode withoutEvents = mayBeat ? Mode.PULSE : Mode.HEARTBEAT;
+    Mode next = current.events() > stored.events() ? Mode.EVENTS : withoutEvents;
     if (next == mode && !isTimerDue) {
       return this;
     }
-    effects.accept(
-        new Effect.Wake(
-            InstanceInput.Signal.REPORT_DUE,
-            next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval()));
-    return new ReportSchedule(
-        next, stored, mayBeat ? pulse : Optional.empty(), isTimerDue ? count + 1 : count);
+    var delay = next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval();
+    effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, delay));
+    int beats = isTimerDue ? count + 1 : count;
+    return new ReportSchedule(next, stored, mayBeat ? pulse : Optional.empty(), beats);
   }
 
-  ReportSchedule write(InstanceProgress now, boolean isIdle, Consumer<Effect> effects) {
-    effects.accept(new Effect.Report(now, isIdle));
-    return new ReportSchedule(
-        Mode.WRITING, stored, Optional.empty(), mode == Mode.BACKOFF ? count : 0);
+  ReportSchedule write(InstanceProgress current, boolean isIdle, Consumer<Effect> effects) {
+    effects.accept(new Effect.Report(current, isIdle));
+    int failedWrites = mode == Mode.BACKOFF ? count : 0;
+    return new ReportSchedule(Mode.WRITING, stored, Optional.empty(), failedWrites);
   }
 
   static ReportSchedule written(InstanceInput.Reported done) {

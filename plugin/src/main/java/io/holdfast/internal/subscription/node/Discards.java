@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A read model in SQL also lists its parked events in its own database, the <em>ledger</em>. If
  * that lists event 7 and there is no row, either a restore has undone the replay of 7, or 7 was
- * discarded. So a discard first stores a <em>mark</em>. {@code ParkedCopies} drops a marked event
- * from the ledger, and has any other one replayed.
+ * discarded. So a discard first stores a <em>mark</em> for 7 (not the mark of erasures). {@code
+ * ParkedCopies} drops a marked event from the ledger, and has any other one replayed.
  */
 public record Discards(ParkedRows rows) {
   /** Marks are rows of parked events, in a partition that no instance has. */
@@ -43,10 +43,10 @@ public record Discards(ParkedRows rows) {
                 event.streamId(),
                 event.version(),
                 FeedOffset.beginning(),
-                0,
-                "discarded",
+                /* attempts= */ 0,
+                /* error= */ "discarded",
                 Instant.now(),
-                SubscriptionStore.newOwner()));
+                /* generation= */ SubscriptionStore.newOwner()));
   }
 
   public CompletionStage<Boolean> isMarked(String stream, long version) {
@@ -54,8 +54,8 @@ public record Discards(ParkedRows rows) {
   }
 
   /**
-   * Must precede the removal of a row by a replay or a rebuild. A mark may be left from before an
-   * earlier rebuild. If a restore then lists the event again, it would be dropped, not replayed.
+   * Must be called before a replay or a rebuild removes the event's row. Otherwise a mark from
+   * before an earlier rebuild could remain, and after a restore the event would count as discarded.
    */
   public CompletionStage<Void> unmark(String stream, long version) {
     return marks(stream, version).thenCompose(rows::removeRows);

@@ -34,8 +34,9 @@ import java.util.function.UnaryOperator;
  * The progress of an application's own {@link TransactionalFeedHandler}. The handler stores one
  * string for each instance, an {@link OffsetText}, in the same transaction as its effects.
  *
- * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings, so that a
- * late transaction fails its comparison. Then {@link #assign} writes the 4 new ones.
+ * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings as meant
+ * for {@code NONE} instances, so that a late transaction fails its comparison. Then {@link #assign}
+ * writes the 4 new ones.
  *
  * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
  *     reads would delay the next transaction
@@ -82,7 +83,7 @@ record TransactionalProgress(
             .get();
   }
 
-  /** The last handled erasure. It is void for other slices, and on a node without a callback. */
+  /** The last handled erasure; none if the string is for other slices, or without a callback. */
   Mark markIn(Optional<String> text, Subscription definition) {
     OffsetText found = OffsetText.parse(text);
     return local.handling().erasures().isPresent() && found.instances() == definition.instances()
@@ -102,6 +103,10 @@ record TransactionalProgress(
     return sharedText(instance).thenApply(text -> markIn(text, definition));
   }
 
+  /**
+   * The session's chain remembers each string that it reads or tries to store, and so tells its own
+   * commits from all others. {@code discreet} hides error texts that may quote personal data.
+   */
   @Override
   public Session session(Subscription definition, int instance) {
     OffsetChain chain = new OffsetChain(instance, () -> transactions.offset(instance));
@@ -116,7 +121,7 @@ record TransactionalProgress(
                 text -> {
                   OffsetText found = OffsetText.parse(text);
                   chain.beginAt(text, found.instances(), markIn(text, definition));
-                  Optional<FeedOffset> offset = found.of(definition, instance);
+                  Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
                   return offset.isPresent() ? completedFuture(offset) : requireRescaled(definition);
                 });
       }
@@ -126,9 +131,8 @@ record TransactionalProgress(
         OffsetChain.Link before = chain.last();
         return reads
             .get()
-            .thenApply(
-                text ->
-                    before.leadsTo(text) ? Optional.of(new Position(reported)) : Optional.empty());
+            .thenApply(before::leadsTo)
+            .thenApply(isOwn -> isOwn ? Optional.of(new Position(reported)) : Optional.empty());
       }
 
       @Override
@@ -163,7 +167,7 @@ record TransactionalProgress(
     };
   }
 
-  /** An offset of another number of instances is in order only if that number is changing. */
+  /** A foreign offset is for another number of instances. Only a rescaling may cause one. */
   private CompletionStage<Optional<FeedOffset>> requireRescaled(Subscription known) {
     return local
         .read()
@@ -191,6 +195,7 @@ record TransactionalProgress(
     return replay(event, parts, /* withOffset= */ true);
   }
 
+  /** With an offset, the handler stores a receipt. A timeout does not count against the event. */
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
     return parts.isEmpty()
@@ -247,18 +252,15 @@ record TransactionalProgress(
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
     List<OffsetText> firsts =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
-    CompletionStage<Boolean> isStillDue = completedFuture(true);
+    CompletionStage<Boolean> isHandoverOn = completedFuture(true);
     for (int i = 0; i < firsts.size(); i++) {
       int instance = i;
-      isStillDue =
-          isStillDue.thenCompose(
-              soFar ->
-                  soFar
-                      ? replaceInHandover(old, instance, any -> firsts.get(instance))
-                          .thenApply(Optional::isPresent)
-                      : completedFuture(false));
+      UnaryOperator<OffsetText> toFirst = any -> firsts.get(instance);
+      Supplier<CompletionStage<Boolean>> replace =
+          () -> replaceInHandover(old, instance, toFirst).thenApply(Optional::isPresent);
+      isHandoverOn = isHandoverOn.thenCompose(on -> on ? replace.get() : completedFuture(false));
     }
-    return isStillDue.thenApply(all -> all ? Optional.of(old.beginning()) : Optional.empty());
+    return isHandoverOn.thenApply(on -> on ? Optional.of(old.beginning()) : Optional.empty());
   }
 
   /**

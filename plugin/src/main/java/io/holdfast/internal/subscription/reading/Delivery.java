@@ -33,19 +33,19 @@ public sealed interface Delivery {
     return this instanceof Given given ? given.event().event().part() : 0;
   }
 
-  /** Whether a reader that begins at the offset gets all that follows, also further parts. */
+  /** Whether resuming at the offset misses nothing: no part follows, or it names this part. */
   default boolean isResumable() {
     return last() || FeedPosition.of(offset()).usedParts(streamId()) > 0;
   }
 
-  /** The same place as the offset. It names the part also if that is the last of several. */
+  /** The offset for parking this part alone. A last part's own offset means the whole event. */
   default FeedOffset offsetOfPart() {
     return last() && part() > 0
         ? FeedPosition.of(offset()).afterPart(streamId(), part())
         : offset();
   }
 
-  /** Whether this is the parked event, a part of it, or the whole of it. */
+  /** Whether both are the same stored event and, if both name a part, the same part. */
   default boolean isParkedAs(ParkedEvent parked) {
     return version() == parked.version()
         && streamId().equals(parked.streamId())
