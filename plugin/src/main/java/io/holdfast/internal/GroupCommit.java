@@ -30,7 +30,7 @@ public final class GroupCommit<E> {
   private final int maxRoundsInFlight;
   private final int maxEntriesPerRound;
   private final Function<List<E>, CompletionStage<Void>> request;
-  private final Runnable begin = this::begin;
+  private final Runnable begin = this::begin; // One object, so that equal deferrals run once.
 
   @GuardedBy("this")
   private final Deque<Round<E>> waiting = new ArrayDeque<>();

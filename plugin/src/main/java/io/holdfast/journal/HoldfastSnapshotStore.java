@@ -110,39 +110,35 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    return ScalaFutures.of(save(metadata, snapshot));
+    return ScalaFutures.of(
+        Stopwatch.start(measurements, TimedOperation.SNAPSHOT_SAVE)
+            .stopAfter(row(metadata, snapshot), this::save));
   }
 
-  private CompletionStage<Void> save(SnapshotMetadata metadata, Object snapshot) {
-    return Stopwatch.start(measurements, TimedOperation.SNAPSHOT_SAVE)
-        .stopAfter(
-            row(metadata, snapshot),
-            row ->
-                storage
-                    .save(row, settings.chunkSize())
-                    .thenAccept(
-                        saved ->
-                            measurements.add(
-                                Quantity.SNAPSHOT_BYTES, row.snapshot().bytes().size())));
+  private CompletionStage<Void> save(SnapshotRow row) {
+    int bytes = row.snapshot().bytes().size();
+    return storage
+        .save(row, settings.chunkSize())
+        .thenAccept(saved -> measurements.add(Quantity.SNAPSHOT_BYTES, bytes));
   }
 
   private CompletionStage<SnapshotRow> row(SnapshotMetadata metadata, Object snapshot) {
-    CompletableFuture<Optional<SerializedObject>> extra =
+    CompletableFuture<Optional<SerializedObject>> serializedMetadata =
         metadata.metadata().isEmpty()
             ? completedFuture(Optional.empty())
             : objects.serialize(metadata.metadata().get()).thenApply(Optional::of);
     return objects
         .serialize(snapshot)
         .thenCombine(
-            extra,
-            (state, beside) ->
+            serializedMetadata,
+            (state, stateMetadata) ->
                 checked(
                     new SnapshotRow(
                         PersistenceIds.checked(metadata.persistenceId()),
                         metadata.sequenceNr(),
                         metadata.timestamp(),
                         state,
-                        beside.orElse(null))));
+                        stateMetadata.orElse(null))));
   }
 
   private SnapshotRow checked(SnapshotRow row) {

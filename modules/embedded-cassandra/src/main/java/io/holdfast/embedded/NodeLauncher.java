@@ -96,7 +96,7 @@ final class NodeLauncher implements AutoCloseable {
   }
 
   /**
-   * @param start the number of this attempt, from 1
+   * @param start the number of this attempt, from 1; see {@link #hasMissedOthers}
    */
   NodeProcess launch(int start) {
     ports.requireFree(settings.address());
@@ -114,7 +114,10 @@ final class NodeLauncher implements AutoCloseable {
     }
   }
 
-  /** How long the node waits for news from the others, if there are others. */
+  /**
+   * How long the node waits for news from the others, if there are others. A start is retried only
+   * if that time was too short, so each retry triples it.
+   */
   private Duration ringDelay(int start) {
     return settings.ring().nodes() == 1
         ? Duration.ZERO

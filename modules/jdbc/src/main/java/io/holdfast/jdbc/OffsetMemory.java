@@ -39,7 +39,7 @@ final class OffsetMemory {
 
   private final CompletableFuture<Boolean> seen = new CompletableFuture<>();
   private volatile @Nullable OffsetWitnesses witnesses;
-  private volatile boolean hasAsked;
+  private volatile boolean haveOthersAnswered;
 
   /**
    * Connects to the other nodes at the start. This node becomes a witness once it sees an offset.
@@ -53,9 +53,14 @@ final class OffsetMemory {
   boolean mayBegin(Database database) {
     readUnlessSeen(database);
     askOtherNodes();
-    return !hasHadOffset() && !database.isInDoubt();
+    if (hasHadOffset()) {
+      return false;
+    }
+    boolean restoreMayBeRunning = database.isInDoubt();
+    return !restoreMayBeRunning;
   }
 
+  /** Looks for an offset. The database reads through {@link #check}, which remembers one. */
   private void readUnlessSeen(Database database) {
     try {
       if (!hasHadOffset()) {
@@ -66,6 +71,7 @@ final class OffsetMemory {
     }
   }
 
+  /** Takes the word of any witness. Throws if it stays open whether there is one. */
   private void askOtherNodes() {
     OffsetWitnesses others = witnesses;
     if (others == null || hasHadOffset()) {
@@ -75,7 +81,7 @@ final class OffsetMemory {
       if (Blocking.await(others.exist())) {
         remember();
       }
-      hasAsked = true;
+      haveOthersAnswered = true;
     } catch (RuntimeException e) {
       throw new OutageException(
           "no offset could be read, and not all members of the cluster have said whether there was one: "
@@ -106,9 +112,10 @@ final class OffsetMemory {
             return;
           }
           readUnlessSeen(database);
+          // While a restore is suspected, checks whether the tables can be trusted again.
           database.followRestore();
           try {
-            if (!hasAsked) {
+            if (!haveOthersAnswered) {
               askOtherNodes();
             }
           } catch (OutageException ignored) {

@@ -75,23 +75,30 @@ final class Records {
         record.withContextAttribute(member.getKey(), member.getValue().asText());
       }
     }
-    JsonNode binary = json.get(CloudEventWriter.DATA_BASE64);
-    JsonNode data = json.get(DATA);
-    if (payload == null || (binary == null && data == null)) {
+    boolean isBinary = json.has(CloudEventWriter.DATA_BASE64);
+    if (payload == null || (!isBinary && !json.has(DATA))) {
       // Null would be a tombstone, for which consumers do not call their deserializer.
       return record.end(BytesCloudEventData.wrap(new byte[0]));
     }
-    byte[] bytes = payload.bytes().toArrayUnsafe();
-    if (binary != null) { // A string is a payload in base64; anything else is the placeholder.
-      bytes = binary.isTextual() ? Base64.getDecoder().decode(binary.asText()) : bytes;
-    } else if (!json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
+    if (!isBinary && !json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
       record.withContextAttribute(CONTENT_TYPE, SerializedPayload.JSON);
-    } else if (data != null
-        && data.isTextual()
-        && !JSON_TYPE.matcher(json.path(CONTENT_TYPE).asText()).matches()) {
-      bytes = data.asText().getBytes(UTF_8); // Such as text/plain: without the quotes of JSON.
     }
-    return record.end(BytesCloudEventData.wrap(bytes));
+    return record.end(BytesCloudEventData.wrap(value(json, payload)));
+  }
+
+  /** The value for a CloudEvent with data. A string in it is the payload, not a placeholder. */
+  private static byte[] value(ObjectNode json, SerializedPayload payload) {
+    byte[] serialized = payload.bytes().toArrayUnsafe();
+    JsonNode binary = json.get(CloudEventWriter.DATA_BASE64);
+    if (binary != null) {
+      return binary.isTextual() ? Base64.getDecoder().decode(binary.asText()) : serialized;
+    }
+    JsonNode data = json.path(DATA);
+    boolean isPlainText =
+        data.isTextual()
+            && json.has(CONTENT_TYPE)
+            && !JSON_TYPE.matcher(json.path(CONTENT_TYPE).asText()).matches();
+    return isPlainText ? data.asText().getBytes(UTF_8) : serialized;
   }
 
   /** The payload without compression and encryption; {@code null} if none is published. */
@@ -99,6 +106,7 @@ final class Records {
     if (event.payload() instanceof ErasedPayload) {
       return null;
     }
+    // The event is decoded already. Serializing it again shows which layers the store adds.
     SerializedPayload stored = serializer.serialize(event.type(), event.payload());
     SerializedPayload plain = serializer.unwrap(event.type(), stored);
     // Any layer but compression counts as encryption, also that of the user's own serializer.
@@ -169,7 +177,8 @@ final class Records {
   }
 
   /**
-   * Holdfast withholds the messages of failures at a subject's payload, except for summaries.
+   * The failure that parks an event. If the payload has a subject, Holdfast withholds all of a
+   * failure's message but its <em>summary</em>, so the reason is passed as one.
    *
    * @param reason must not quote the payload
    */

@@ -85,7 +85,8 @@ final class DeadlineThread {
     this.wheel = new TimingWheel(name, store, clock, this::grown);
     // Stores in memory have no path, and share no streams.
     String storeId = store.config().isEmpty() ? UUID.randomUUID().toString() : store.config();
-    this.election = new Election(system, ProcessDecider.idOf(storeId, name), signals::release);
+    String electionId = ProcessDecider.idOf(storeId, name); // A hash, the same on all nodes.
+    this.election = new Election(system, electionId, signals::release);
     this.thread = new Thread(this::run, "holdfast-deadlines-" + name);
     thread.setDaemon(true);
   }
@@ -115,6 +116,7 @@ final class DeadlineThread {
     return idle;
   }
 
+  /** Tells the runner of a slot to which this node has added, without waiting for the feed. */
   private void grown(String slot) {
     DeadlineRunner present = runner;
     if (present != null) {
@@ -146,7 +148,7 @@ final class DeadlineThread {
     SharedKillSwitch feedEnd = KillSwitches.shared(name);
     try {
       runWhileElected(feedEnd);
-      return;
+      return; // Stopped, or no longer elected.
     } catch (RuntimeException | Error failure) {
       if (isStopped) {
         return;
@@ -158,6 +160,7 @@ final class DeadlineThread {
       runner = null;
       feedEnd.shutdown();
     }
+    // Only a failure leads here. The runner is dropped by now, so another node can take over.
     election.withdraw();
     TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
     election.stand();
@@ -168,14 +171,8 @@ final class DeadlineThread {
     DeadlineRunner own = new DeadlineRunner(wheel, fire, signals::release);
     runner = own;
     FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
-    CompletableFuture<Done> feed =
-        wheel
-            .store()
-            .subscribeAll(wheel.filter(), now)
-            .via(feedEnd.flow())
-            .runForeach(item -> own.grown(item.event().streamId()), system)
-            .toCompletableFuture();
-    CompletableFuture<?> readyCheck = completedFuture(now);
+    CompletableFuture<Done> feed = followSlots(own, now, feedEnd);
+    CompletableFuture<?> readyCheck = completedFuture(now); // That answer was the first check.
     long checkedAtMillis = wheel.nowMillis();
     while (!isStopped && election.isWon()) {
       if (readyCheck.isDone()) {
@@ -189,16 +186,34 @@ final class DeadlineThread {
         await(feed);
         throw new IllegalStateException("the feed has ended");
       }
-      signals.drainPermits();
-      // Copied before the turn: a later caller of idle() may have added work that this turn misses.
-      List<CompletableFuture<Void>> waiters = List.copyOf(idleWaiters);
-      if (!own.turn()) {
-        if (!own.isFiring()) {
-          waiters.forEach(waiter -> waiter.complete(null));
-          idleWaiters.removeIf(CompletableFuture::isDone);
-        }
-        var unused = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
-      }
+      workOrSleep(own);
     }
+  }
+
+  /** Tells the runner of each slot to which any node adds. Completes when the feed ends. */
+  private CompletableFuture<Done> followSlots(
+      DeadlineRunner own, FeedOffset from, SharedKillSwitch feedEnd) {
+    return wheel
+        .store()
+        .subscribeAll(wheel.filter(), from)
+        .via(feedEnd.flow())
+        .runForeach(item -> own.grown(item.event().streamId()), system)
+        .toCompletableFuture();
+  }
+
+  /** Gives the runner one turn, a bounded part of its work. Sleeps briefly if it has found none. */
+  private void workOrSleep(DeadlineRunner own) throws InterruptedException {
+    signals.drainPermits();
+    // Copied before the turn: a later caller of idle() may have added work that this turn misses.
+    List<CompletableFuture<Void>> waiters = List.copyOf(idleWaiters);
+    boolean hasWorked = own.turn();
+    if (hasWorked) {
+      return;
+    }
+    if (!own.isFiring()) {
+      waiters.forEach(waiter -> waiter.complete(null));
+      idleWaiters.removeIf(CompletableFuture::isDone);
+    }
+    var unused = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

@@ -40,7 +40,7 @@ final class CommandQueue<S> {
   /** Lets a rival in before it gives up: it has ten attempts, each as long as two appends. */
   private static final int EVENTS_WITHOUT_LOCK = 8;
 
-  /** A command. If it is the first of a group, {@code begin} makes that group's scope. */
+  /** A command. If it is a group's first, {@code begin} supplies the state that all decide on. */
   private final class Entry {
     final Command<S> command;
     final Supplier<Scope<S>> begin;
@@ -90,7 +90,7 @@ final class CommandQueue<S> {
     Runnable offer(Entry entry) {
       Group<S> group = running;
       if (group != null && group.isCalling()) {
-        // A decider that waits for this command would otherwise wait for itself.
+        // The group's own decider sends this command. If it were queued, both might wait for ever.
         return () -> Handling.alone(entry.command, entry.begin);
       } else if (waiting.size() >= MAX_WAITING) {
         String message =
@@ -148,6 +148,7 @@ final class CommandQueue<S> {
         return;
       }
       running = group;
+      // A single caller's line closes after each command, so versions serve as its event count.
       Folding<?, ?> stream = group.scope.streams().values().iterator().next();
       new Handling<>(
               group,
@@ -159,7 +160,7 @@ final class CommandQueue<S> {
     /** Queues a group's undecided commands again, answers the others, and starts the next group. */
     private void ended(List<Entry> entries, Group.End<S> end, boolean hasManyEvents) {
       running = null;
-      List<Entry> returned = undecided(entries, end.undecided());
+      List<Entry> returned = entriesOf(entries, end.undecided());
       List<Entry> late;
       boolean isBusy;
       synchronized (lines) {
@@ -171,15 +172,7 @@ final class CommandQueue<S> {
       }
       late.forEach(this::expire);
       returned.forEach(this::limitWait);
-      CompletableFuture<Void> turn = CompletableFuture.completedFuture(null);
-      // A holder that asks again gives the lock up, and waits behind the other nodes.
-      boolean hasHadItsTurn =
-          lock.isHeld() && (++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
-      boolean mayStarveOthers = !lock.isHeld() && (isBusy || hasManyEvents);
-      if (hasHadItsTurn || mayStarveOthers) {
-        groupsWithLock = 0;
-        turn = lock.acquire().toCompletableFuture();
-      }
+      CompletableFuture<Void> turn = nextTurn(isBusy || hasManyEvents);
       boolean isClosed = !isBusy && turn.isDone() && close();
       // The replies come first, so that their callers' next commands are in the next group.
       end.replies().forEach(Runnable::run);
@@ -188,9 +181,20 @@ final class CommandQueue<S> {
       }
     }
 
+    private CompletableFuture<Void> nextTurn(boolean mayStarveOthers) {
+      // A holder that asks again gives the lock up, and waits behind the other nodes.
+      boolean hasHadItsTurn =
+          lock.isHeld() && (++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
+      if (hasHadItsTurn || (!lock.isHeld() && mayStarveOthers)) {
+        groupsWithLock = 0;
+        return lock.acquire().toCompletableFuture();
+      }
+      return CompletableFuture.completedFuture(null);
+    }
+
     /** The entries of these commands. Both lists have the same order. */
     @SuppressWarnings("ReferenceEquality")
-    private List<Entry> undecided(List<Entry> entries, List<Command<S>> commands) {
+    private List<Entry> entriesOf(List<Entry> entries, List<Command<S>> commands) {
       List<Entry> found = new ArrayList<>();
       for (Entry entry : entries) {
         if (found.size() < commands.size() && entry.command == commands.get(found.size())) {
@@ -212,9 +216,10 @@ final class CommandQueue<S> {
       return true;
     }
 
+    /** Runs the first waiting command, with all others that may share its append. */
     private void next() {
       List<Entry> entries = new ArrayList<>();
-      while (entries.isEmpty()) {
+      while (entries.isEmpty()) { // The waiting commands may expire right after close() saw them.
         if (close()) {
           return;
         }

@@ -66,7 +66,7 @@ final class StreamLock {
   }
 
   private CompletionStage<Long> send(boolean wanted) {
-    Streams streams = view.streams();
+    Streams streams = view.streams(); // Null if the application has wrapped the store.
     isHeld = wanted;
     Duration timeout = view.timeout().compareTo(MAX_WAIT) < 0 ? view.timeout() : MAX_WAIT;
     return streams == null

@@ -30,18 +30,15 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
     this.executor = system.classicSystem().dispatcher();
   }
 
-  private <T> CompletionStage<T> keys(Function<SubjectKeysTable, CompletionStage<T>> operation) {
-    return Stages.on(
-        executor, connection.tables().thenCompose(tables -> operation.apply(tables.subjectKeys())));
-  }
-
+  /** A conditional write. It succeeds only if no command has locked the store before it. */
   private <T> CompletionStage<T> write(Function<SubjectKeysTable, CompletionStage<T>> write) {
     return Stages.on(executor, connection.guarded(tables -> write.apply(tables.subjectKeys())));
   }
 
   @Override
   public CompletionStage<Optional<StoredKey>> read(String subject) {
-    return keys(table -> table.read(subject));
+    return Stages.on(
+        executor, connection.tables().thenCompose(tables -> tables.subjectKeys().read(subject)));
   }
 
   @Override
@@ -51,6 +48,7 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
 
   @Override
   public CompletionStage<Boolean> erase(String subject) {
+    // An erasure takes several requests. As a "change", it makes a shutdown wait for them.
     return connection.change(() -> write(table -> table.erase(subject)));
   }
 

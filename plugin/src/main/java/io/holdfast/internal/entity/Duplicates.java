@@ -28,7 +28,6 @@ import java.util.List;
  * </pre>
  */
 public final class Duplicates {
-
   /**
    * A stored event that has the id of a sent one.
    *
@@ -62,7 +61,7 @@ public final class Duplicates {
     for (Match match : matches) {
       if (!match.hasSameContent()) {
         Reason differs = new Reason.Differs(match.sent().id(), match.stored().version());
-        return conflict(expected, version, differs.encode());
+        return new StreamReply.Conflict(expected, version, differs.encode());
       }
     }
     int inPlace = (int) matches.stream().filter(Match::isInPlace).count();
@@ -78,7 +77,7 @@ public final class Duplicates {
       return new StreamReply.AlreadyAppended(
           withDeleted(events.subList(0, deleted), stored, inPlace));
     }
-    return conflict(
+    return new StreamReply.Conflict(
         expected,
         version,
         "%s of the %s events stand in the stream already, from version %s on"
@@ -141,15 +140,10 @@ public final class Duplicates {
 
   /** Refuses an append with the id of an event that has another version. */
   static StreamReply.ToAppend standsAt(String id, long at, ExpectedVersion expected, long version) {
-    return conflict(
+    return new StreamReply.Conflict(
         expected,
         version,
         "event id '%s' stands at version %s already, which is not where this append would put it"
             .formatted(id, at));
-  }
-
-  private static StreamReply.Conflict conflict(
-      ExpectedVersion expected, long version, String reason) {
-    return new StreamReply.Conflict(expected, version, reason);
   }
 }

@@ -43,7 +43,7 @@ final class PendingCommands {
   /** Appends that wait for an {@link EventSearch} while others pass. They count for the limits. */
   private final ArrayDeque<Pending> deferred = new ArrayDeque<>(0);
 
-  private final int maxAppends;
+  private final int maxAppends; // Changes count, too.
   private final int maxBytes;
   private final String configSection;
   private long bytes;
@@ -98,7 +98,7 @@ final class PendingCommands {
     return next;
   }
 
-  /** Whether no command waits for its turn. Deferred commands do not. */
+  /** Whether no command waits, apart from deferred ones. */
   boolean isEmpty() {
     return queue.isEmpty();
   }
@@ -130,19 +130,19 @@ final class PendingCommands {
    * attempt needs no such limit: it ends when its sender stops waiting.
    */
   void decideAnew(List<Pending> withdrawn, StreamReply.ToWrite refusal) {
-    Deque<Pending> kept = new ArrayDeque<>();
+    Deque<Pending> lastFirst = new ArrayDeque<>();
     for (Pending command : withdrawn) {
       if (isSecondChance && command.stamp() == null) {
         command.refuse(refusal);
       } else {
-        kept.push(command);
+        lastFirst.push(command);
       }
     }
-    kept.forEach(this::addFirst);
-    isSecondChance = !isSecondChance;
+    lastFirst.forEach(this::addFirst);
+    isSecondChance = !isSecondChance; // After the refusals, new commands get two chances again.
   }
 
-  /** Notes that a request has ended, and has not found the stream taken. */
+  /** Restarts the count of {@link #decideAnew}: a request has not found the stream taken. */
   void endContest() {
     isSecondChance = false;
   }

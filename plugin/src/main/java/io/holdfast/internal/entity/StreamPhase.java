@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionStage;
  * Unloaded}.
  *
  * <p>A <em>look</em> reads the stream's version, and leaves the stream with its owner if it can. A
- * <em>claim</em> makes this node the owner, which a write needs.
+ * <em>claim</em> makes this node the owner, which a write needs. A <em>look ahead</em> is no look:
+ * it is an empty write, with which an owner confirms its ownership before it decides a command.
  */
 sealed interface StreamPhase {
   /** Whether the actor has a state with which it answers queries of the consistency OWNER. */
@@ -57,11 +58,7 @@ sealed interface StreamPhase {
   /** The journal takes the stream over. */
   record Claiming(boolean knowsStream, boolean isTaken) implements Busy {}
 
-  /**
-   * Idle as the owner.
-   *
-   * @param hasLookedAhead whether the last request has checked the ownership for the next one
-   */
+  /** Idle as the owner. It {@code hasLookedAhead} if its last request was a look ahead. */
   record Owning(boolean hasLookedAhead) implements Loaded {}
 
   /** A write or change is in flight, or a check that this node still owns the stream. */
@@ -70,7 +67,7 @@ sealed interface StreamPhase {
   /**
    * The actor reads the ids of recent events, or looks for expired events.
    *
-   * @param events distinguishes this read from those that the actor has given up
+   * @param events the read's result; tells this read from those that the actor has given up
    */
   record Reading(CompletionStage<?> events, StreamPhase before) implements Busy, Loaded {}
 }

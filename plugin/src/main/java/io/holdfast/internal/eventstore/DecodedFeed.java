@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Implements the reads and searches of the feed for {@link EventStore}, and decodes its events. */
+/**
+ * Implements the reads and searches of the feed for {@link EventStore}, and decodes its events.
+ * Storage has the types before upcasting, so a {@link TypeSelection} widens each filter for it.
+ */
 record DecodedFeed(
     Streams streams,
     DecodedSources sources,
@@ -41,10 +44,8 @@ record DecodedFeed(
     requireNonNull(filter, "filter");
     requireNonNull(from, "from");
     TypeSelection types = TypeSelection.of(typeChanges, filter);
-    return decoded(
-        types,
-        from,
-        sources.withKeys(streams.stored().readAll(types.stored(filter), from), FeedItem::event));
+    Source<FeedItem, NotUsed> items = streams.stored().readAll(types.stored(filter), from);
+    return decoded(types, from, sources.withKeys(items, FeedItem::event));
   }
 
   CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events) {
@@ -59,11 +60,8 @@ record DecodedFeed(
         ALL_STREAMS,
         () ->
             CompletableFuture.completedFuture(TypeSelection.of(typeChanges, filter).stored(filter))
-                .thenCompose(stored -> streams.stored().findLatest(stored, before, events))
-                .exceptionally(
-                    failure -> {
-                      throw readFailure(ALL_STREAMS, failure);
-                    }));
+                .thenCompose(wider -> streams.stored().findLatest(wider, before, events))
+                .exceptionally(DecodedFeed::throwReadFailure));
   }
 
   CompletionStage<FeedOffset> findOffset(FeedOffset from) {
@@ -73,12 +71,16 @@ record DecodedFeed(
         () ->
             CompletableFuture.completedFuture(from)
                 .thenCompose(streams.stored()::find)
-                .exceptionally(
-                    failure -> {
-                      throw readFailure(ALL_STREAMS, failure);
-                    }));
+                .exceptionally(DecodedFeed::throwReadFailure));
   }
 
+  /** The searches begin inside a stage, so that this also gets the exceptions that they throw. */
+  @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
+  private static <T> T throwReadFailure(Throwable failure) {
+    throw readFailure(ALL_STREAMS, failure);
+  }
+
+  /** Decodes items whose encryption keys are loaded. Leaves out the parts before {@code from}. */
   private static Source<FeedEvent, NotUsed> decoded(
       TypeSelection types, FeedOffset from, Source<Ready<FeedItem>, NotUsed> items) {
     return DecodedSources.decode(items, new FeedEvents(types, FeedPosition.of(from))::of)

@@ -32,7 +32,7 @@ final class SelectedPage {
 
   private final List<VersionedEvent> events = new ArrayList<>();
   private long bytes;
-  private long deletedTo;
+  private long deletedTo; // A deletion during a later read also removes events of earlier ones.
 
   /**
    * @param maxBytes no further read begins when the events have this size
@@ -62,26 +62,27 @@ final class SelectedPage {
         .apply(range, count)
         .thenCompose(
             page ->
-                codec.toDecode(page.events()).thenCompose(ready -> add(ready, page, range, count)));
+                codec
+                    .toDecode(page.events())
+                    .thenCompose(withKeys -> addAndGoOn(withKeys, page, range, count)));
   }
 
-  private CompletionStage<Page> add(EventCodec ready, Page page, Range range, int count) {
+  private CompletionStage<Page> addAndGoOn(EventCodec withKeys, Page page, Range range, int count) {
     deletedTo = Math.max(deletedTo, page.goneTo());
     boolean hasUnwanted = false;
     for (VersionedEvent event : page.events()) {
       if (events.size() == limit) {
         return result(OptionalLong.of(event.version()));
-      } else if (types.includes(ready, streamId, event)) {
+      } else if (types.includes(withKeys, streamId, event)) {
         events.add(event);
         bytes += event.event().data().sizeInBytes();
       } else {
         hasUnwanted = true;
       }
     }
-    if (!hasUnwanted
-        || page.continueFrom().isEmpty()
-        || events.size() == limit
-        || bytes >= maxBytes) {
+    // Without unwanted events, the read has ended at a limit that holds for the result, too.
+    boolean isFull = !hasUnwanted || events.size() == limit || bytes >= maxBytes;
+    if (isFull || page.continueFrom().isEmpty()) {
       return result(page.continueFrom());
     }
     long next = page.continueFrom().getAsLong();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * before it reads the bids, so either it finds a bid, or the bidder finds the mark. A writer that
  * loses must claim the stream in full. Thread-safe.
  *
- * <p>The bid for a new stream is a <em>birth</em>. It is never removed. Otherwise one replica could
- * answer a read before a claim, and another after the removal, and the read would find neither an
- * owner nor a birth. So a writer adds one only after it has found that the stream has no row.
+ * <p>The bid for a new stream is a <em>birth</em>. It stays for ever, so a writer adds one only
+ * after it has found that the stream has no row. If births were removed after a claim, a read could
+ * find the row empty: one replica answers it before the claim, and another after the removal.
  */
 final class Bidding {
   /** The stream's row after a bid, and the writer's new ownership if the bid has won. */
@@ -47,10 +47,10 @@ final class Bidding {
    * another writer creates it too.
    */
   CompletionStage<Tenure> createIfNew(CachedStream stream) {
-    if (stream.epoch() > 0) {
+    if (stream.epoch() > 0) { // A new stream has no epoch yet.
       return completedFuture(stream.tenure());
     }
-    return bid(stream, Bid.birth(new Owner(writer, epochs.next(0))), null)
+    return bid(stream, Bid.birth(new Owner(writer, epochs.next(0))), /* before= */ null)
         .thenApply(outcome -> outcome.won().orElseThrow(() -> lostBirth(stream)));
   }
 
@@ -72,26 +72,26 @@ final class Bidding {
     String id = stream.persistenceId;
     StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
-        .announce(id, bid)
-        .thenCompose(mustBeClaimed -> readOutcome(id, expected, mustBeClaimed));
+        .announce(id, bid) // Stores the bid.
+        .thenCompose(olderBuildsMayRun -> readOutcome(id, expected, olderBuildsMayRun));
   }
 
   /** The bid has won if the row is as expected, which means that nothing else has changed it. */
   private CompletionStage<Outcome> readOutcome(
-      String id, StreamOwnership expected, boolean mustBeClaimed) {
+      String id, StreamOwnership expected, boolean olderBuildsMayRun) {
     return storage
         .readOwnership(id)
         .thenCompose(
             row ->
                 row.equals(Optional.of(expected))
-                    ? win(id, expected, mustBeClaimed).thenApply(won -> new Outcome(won, row))
+                    ? win(id, expected, olderBuildsMayRun).thenApply(won -> new Outcome(won, row))
                     : completedFuture(new Outcome(Optional.empty(), row)));
   }
 
   /** If older builds may run, which know no births, a conditional write must store the winner. */
   private CompletionStage<Optional<Tenure>> win(
-      String id, StreamOwnership row, boolean mustBeClaimed) {
-    return mustBeClaimed
+      String id, StreamOwnership row, boolean olderBuildsMayRun) {
+    return olderBuildsMayRun
         ? storage
             .takeOwnership(id, row.takenBy(writer, row.epoch(), row.head()), row)
             .thenApply(taken -> taken ? Optional.of(Tenure.byClaim(row.epoch())) : Optional.empty())

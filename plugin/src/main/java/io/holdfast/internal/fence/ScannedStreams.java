@@ -50,7 +50,7 @@ public final class ScannedStreams {
   public interface Checks {
     CompletionStage<Optional<Decision>> readDecision(UUID transaction);
 
-    /** The revocations of at least one stream. */
+    /** The revocations of these streams in their writers' inboxes. The map is never empty. */
     CompletionStage<List<Revocation>> readRevocations(Map<String, UUID> writersByStream);
 
     /** The rows of the scanned streams, by their ids. */
@@ -66,34 +66,33 @@ public final class ScannedStreams {
    */
   private record ScanFacts(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
     static ScanFacts by(Scan scan) {
-      StreamOwnership owner = scan.before();
-      long end = owner.deletedTo();
+      StreamOwnership before = scan.before();
+      long end = before.deletedTo();
       long settledTo = end;
-      Row tail = null;
+      Row last = null; // The last row so far, if it is after the head.
       for (Row row : scan.rows()) {
-        boolean isAfterHead = row.sequenceNr() > owner.head();
+        boolean isAfterHead = row.sequenceNr() > before.head();
+        // Any of several bids may have won. The first row after the head shows which one has.
         boolean hasOwnersEpoch =
-            tail == null ? owner.hasEpoch(row.epoch()) : tail.epoch() == row.epoch();
+            last == null ? before.hasEpoch(row.epoch()) : last.epoch() == row.epoch();
         // A gap, or a row of another epoch after the head, is not the plain case.
         if (row.sequenceNr() != end + 1 || (isAfterHead && !hasOwnersEpoch)) {
-          return new ScanFacts(scan, settledTo, UNKNOWN_END, null);
+          return new ScanFacts(scan, settledTo, UNKNOWN_END, /* tail= */ null);
         }
         end++;
         settledTo = Math.max(settledTo, row.batchFirstSequenceNr() - 1);
-        tail = isAfterHead ? row : null;
+        last = isAfterHead ? row : null;
       }
-      boolean isWhole = tail == null ? end >= owner.head() : end >= tail.batchLastSequenceNr();
+      boolean isWhole = last == null ? end >= before.head() : end >= last.batchLastSequenceNr();
       if (!scan.isAll() || !isWhole) {
-        return new ScanFacts(scan, settledTo, UNKNOWN_END, null);
+        return new ScanFacts(scan, settledTo, UNKNOWN_END, /* tail= */ null);
       }
-      return new ScanFacts(
-          scan,
-          settledTo,
-          end,
-          tail == null
+      LastBatch tail =
+          last == null
               ? null
               : new LastBatch(
-                  scan.persistenceId(), tail.writer(), tail.epoch(), tail.transaction()));
+                  scan.persistenceId(), last.writer(), last.epoch(), last.transaction());
+      return new ScanFacts(scan, settledTo, end, tail);
     }
 
     SettledStream judge(Evidence evidence, Map<String, StreamOwnership> rowsAfter) {
@@ -103,8 +102,9 @@ public final class ScannedStreams {
           end != UNKNOWN_END
               && after.filter(before::isUnchangedIn).isPresent()
               && (tail == null || tail.verdict(before, evidence, after) == Verdict.SETTLED);
+      long sequenceNr = complete ? end : settledTo;
       return new SettledStream(
-          before.deletedTo(), complete ? end : settledTo, complete, before.properties(), null);
+          before.deletedTo(), sequenceNr, complete, before.properties(), /* inDoubt= */ null);
     }
   }
 
@@ -135,12 +135,12 @@ public final class ScannedStreams {
     CompletionStage<List<Revocation>> revocations =
         writers.isEmpty() ? completedFuture(List.of()) : checks.readRevocations(writers);
     return Stages.resultsByItem(transactions, checks::readDecision)
-        .thenCombine(
-            revocations,
-            (decisions, found) -> {
-              decisions.values().retainAll(Set.of(Optional.of(Decision.COMMIT)));
-              return new Evidence(decisions.keySet(), found);
-            });
+        .thenCombine(revocations, (decisions, found) -> new Evidence(committed(decisions), found));
+  }
+
+  private static Set<UUID> committed(Map<UUID, Optional<Decision>> decisions) {
+    decisions.values().removeIf(decision -> !decision.equals(Optional.of(Decision.COMMIT)));
+    return decisions.keySet();
   }
 
   private static CompletionStage<List<SettledStream>> judge(

@@ -30,6 +30,7 @@ record Tenure(long epoch, @Nullable StreamOwnership wonRow) {
     return new Tenure(row.epoch(), row.isClaimed() ? null : row);
   }
 
+  /** Whether a conditional write has stored this writer as the owner. */
   boolean isClaimed() {
     return epoch > 0 && wonRow == null;
   }

@@ -27,13 +27,14 @@ import org.slf4j.LoggerFactory;
  *       {@link #former}, completes its operations in flight, ends its log, and is forgotten.
  * </ul>
  *
- * <p>The last writer ends with the journal's actor ({@link #stop}) or, before that, in the {@link
- * StoreShutdown}. Thread-safe.
+ * <p>To <em>end</em> a writer, {@link FailedWriteAdoption} completes its log, seals it, and adopts
+ * its streams in doubt. To <em>close</em> a writer only stops its retries. The last writer ends
+ * with the journal's actor ({@link #stop}) or, earlier, in the {@link StoreShutdown}. Thread-safe.
  */
 public final class CurrentWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CurrentWriter.class);
 
-  private static final class ActiveWriter {
+  private static final class TrackedWriter {
     final Writer<EventRow> writer;
     int inFlight;
     boolean replaced;
@@ -41,7 +42,7 @@ public final class CurrentWriter {
     /** Whether ending the writer has failed, and no other node will sweep for it. */
     boolean mustEndAgain;
 
-    ActiveWriter(Writer<EventRow> writer) {
+    TrackedWriter(Writer<EventRow> writer) {
       this.writer = writer;
     }
   }
@@ -55,11 +56,11 @@ public final class CurrentWriter {
   private final Runnable unregisterFromShutdown;
 
   @GuardedBy("this")
-  private ActiveWriter current;
+  private TrackedWriter current;
 
   /** Replaced writers that have not ended yet. */
   @GuardedBy("this")
-  private final List<ActiveWriter> former = new ArrayList<>();
+  private final List<TrackedWriter> former = new ArrayList<>();
 
   public CurrentWriter(
       Function<@Nullable Writer<EventRow>, Writer<EventRow>> factory,
@@ -69,7 +70,7 @@ public final class CurrentWriter {
     this.factory = factory;
     this.failedWrites = failedWrites;
     this.measurements = measurements;
-    this.current = new ActiveWriter(factory.apply(null));
+    this.current = new TrackedWriter(factory.apply(null));
     this.shutdown = shutdown;
     this.unregisterFromShutdown = shutdown.addLogEnd(this::end);
   }
@@ -81,7 +82,7 @@ public final class CurrentWriter {
 
   /** Starts an operation of the current writer. Operations start in the order of the calls. */
   public <T> CompletionStage<T> use(Function<Writer<EventRow>, CompletionStage<T>> operation) {
-    ActiveWriter used = enter();
+    TrackedWriter used = enter();
     CompletionStage<T> result;
     try {
       result = operation.apply(used.writer);
@@ -92,7 +93,7 @@ public final class CurrentWriter {
     return result.whenComplete((done, failure) -> leave(used));
   }
 
-  private synchronized ActiveWriter enter() {
+  private synchronized TrackedWriter enter() {
     if (current.writer.isExpired()) {
       Writer<EventRow> next = factory.apply(null);
       String problem =
@@ -101,10 +102,10 @@ public final class CurrentWriter {
       LOG.warn(problem);
       measurements.report(Problem.WRITER_EXPIRED, problem);
       current.writer.close();
-      current = new ActiveWriter(next);
+      current = new TrackedWriter(next);
     } else if (current.writer.isInboxFull() || current.writer.isLogClosed()) {
-      ActiveWriter outgoing = current;
-      current = new ActiveWriter(factory.apply(outgoing.writer));
+      TrackedWriter outgoing = current;
+      current = new TrackedWriter(factory.apply(outgoing.writer));
       LOG.info(
           "Writer {} {}; writer {} takes its place and takes its streams over as they are used",
           outgoing.writer.id(),
@@ -120,35 +121,29 @@ public final class CurrentWriter {
     return current;
   }
 
-  private synchronized void leave(ActiveWriter used) {
+  private synchronized void leave(TrackedWriter used) {
     used.inFlight--;
     endIfIdle(used);
   }
 
-  private void endIfIdle(ActiveWriter used) {
+  private void endIfIdle(TrackedWriter used) {
     if (used.replaced && used.inFlight == 0) {
-      failedWrites
-          .end(used.writer)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-
-                  LOG.info(
-                      "Could not end the log of writer {}: {}",
-                      used.writer.id(),
-                      failure.toString());
-                }
-                ended(used, failure);
-              });
+      failedWrites.end(used.writer).whenComplete((done, failure) -> ended(used, failure));
     }
+  }
+
+  private void ended(TrackedWriter used, @Nullable Throwable failure) {
+    if (failure != null) {
+      LOG.info("Could not end the log of writer {}: {}", used.writer.id(), failure.toString());
+    }
+    forget(used, failure);
   }
 
   /**
    * Forgets a writer, even if its end has failed: it falls silent, and other nodes then sweep its
-   * streams. But that sweep is over if they have closed its log already, so then the end is
-   * retried.
+   * streams. But if they have closed its log already, that sweep is over, so the end is retried.
    */
-  private synchronized void ended(ActiveWriter used, @Nullable Throwable failure) {
+  private synchronized void forget(TrackedWriter used, @Nullable Throwable failure) {
     used.mustEndAgain = failure != null && used.writer.isLogClosed();
     if (!used.mustEndAgain) {
       used.writer.close();
@@ -157,7 +152,7 @@ public final class CurrentWriter {
   }
 
   private synchronized void retryFailedEnds() {
-    for (ActiveWriter used : List.copyOf(former)) {
+    for (TrackedWriter used : List.copyOf(former)) {
       if (used.mustEndAgain) {
         used.mustEndAgain = false;
         endIfIdle(used);
@@ -165,12 +160,13 @@ public final class CurrentWriter {
     }
   }
 
-  private synchronized List<ActiveWriter> all() {
-    List<ActiveWriter> all = new ArrayList<>(former);
+  private synchronized List<TrackedWriter> all() {
+    List<TrackedWriter> all = new ArrayList<>(former);
     all.add(current);
     return all;
   }
 
+  /** Call it every few seconds, for the writers' heartbeats and the adoption of failed writes. */
   public CompletionStage<Void> maintain() {
     retryFailedEnds();
     return use(

@@ -65,7 +65,7 @@ public final class DeletionExpiry {
             new Task(SCAN_POLL_INTERVAL, Pass::scanIfChosen));
   }
 
-  /** Must be called every few seconds. */
+  /** Must be called every few seconds. Does nothing unless deleted events are kept for a time. */
   void maintain() {
     deletions.settings().time().ifPresent(time -> tasks.forEach(task -> task.runIfDue(time)));
   }
@@ -87,9 +87,7 @@ public final class DeletionExpiry {
       this.work = work;
     }
 
-    /**
-     * Uses the earlier of this node's and Cassandra's time, so a fast clock erases nothing early.
-     */
+    /** Goes by the earlier of this node's and Cassandra's time, so no fast clock erases early. */
     synchronized void runIfDue(Duration retention) {
       if (running || (lastRun != null && !clocks.remaining(pause, lastRun).isZero())) {
         return;
@@ -119,7 +117,7 @@ public final class DeletionExpiry {
   /** One pass over streams. A failure at one stream does not stop the others. */
   private final class Pass {
     private final long nowMillis;
-    private final long cutoffMillis;
+    private final long cutoffMillis; // Deletions up to this time are due.
     private volatile @Nullable Throwable failure;
 
     Pass(long nowMillis, Duration retention) {
@@ -127,6 +125,7 @@ public final class DeletionExpiry {
       this.cutoffMillis = nowMillis - retention.toMillis();
     }
 
+    /** Takes the due streams out of this node's memory. Those that fail are put back. */
     CompletionStage<Void> eraseInOwnStreams() {
       return Stages.tryEach(deletions.own().take(cutoffMillis), this::eraseOrRemember);
     }
@@ -157,30 +156,27 @@ public final class DeletionExpiry {
     }
 
     private CompletionStage<Void> scan(TableScan<StoredStream> streams) {
-      return streams
-          .next()
-          .thenCompose(
-              page -> {
-                if (page.isEmpty() || closed) {
-                  Throwable known = failure;
-                  return known == null
-                      ? completedFuture(null)
-                      : CompletableFuture.failedFuture(known);
-                }
-                List<StoredStream> overdue =
-                    page.stream()
-                        .filter(one -> one.owner().filter(this::isOverdue).isPresent())
-                        .toList();
-                return Stages.tryEach(overdue, this::eraseOrTakeOver)
-                    .exceptionally(
-                        failed -> {
-                          failure = failed;
-                          return null;
-                        })
-                    .thenCompose(done -> scan(streams));
-              });
+      return streams.next().thenCompose(page -> eraseAndScanOn(page, streams));
     }
 
+    private CompletionStage<Void> eraseAndScanOn(
+        List<StoredStream> page, TableScan<StoredStream> rest) {
+      if (page.isEmpty() || closed) {
+        Throwable known = failure;
+        return known == null ? completedFuture(null) : CompletableFuture.failedFuture(known);
+      }
+      List<StoredStream> overdue =
+          page.stream().filter(one -> one.owner().filter(this::isOverdue).isPresent()).toList();
+      return Stages.tryEach(overdue, this::eraseOrTakeOver)
+          .exceptionally(
+              failed -> {
+                failure = failed;
+                return null;
+              })
+          .thenCompose(done -> scan(rest));
+    }
+
+    /** Whether a kept deletion has been due, under this owner, for longer than the allowance. */
     private boolean isOverdue(StreamOwnership row) {
       long allowanceMillis = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
       long ownedSinceMillis = TimeUnit.MICROSECONDS.toMillis(row.epoch());
@@ -203,10 +199,10 @@ public final class DeletionExpiry {
 
     private CompletionStage<Boolean> eraseIfOwn(StoredStream stream) {
       return writer.change(
-          own ->
-              !closed && stream.owner().filter(own::isNamedIn).isPresent()
+          current ->
+              !closed && stream.owner().filter(current::isNamedIn).isPresent()
                   ? deletions
-                      .eraseDeleted(own, stream.persistenceId(), cutoffMillis)
+                      .eraseDeleted(current, stream.persistenceId(), cutoffMillis)
                       .thenApply(done -> true)
                   : completedFuture(false));
     }

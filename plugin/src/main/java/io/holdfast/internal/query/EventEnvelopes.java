@@ -32,10 +32,7 @@ public final class EventEnvelopes {
     this.adapters = persistence.adaptersFor(journal);
   }
 
-  /**
-   * Fails with the exception of the event's serializer or adapter, as {@link EventRow#named}
-   * describes it.
-   */
+  /** All events of a row. If its serializer or adapter fails, the exception names the row. */
   public CompletableFuture<List<EventEnvelope>> of(EventRow row) {
     return of(row, Offset.sequence(row.sequenceNr()), FeedPosition.BEGINNING);
   }
@@ -96,8 +93,8 @@ public final class EventEnvelopes {
   private <T> CompletableFuture<List<T>> envelopes(
       EventRow row, Offset after, FeedPosition begin, Wrapper<T> envelope) {
     int used =
-        after instanceof FeedPosition event ? begin.usedParts(row.persistenceId(), event) : 0;
-    return row.named(
+        after instanceof FeedPosition inFeed ? begin.usedParts(row.persistenceId(), inFeed) : 0;
+    CompletableFuture<List<T>> read =
         row.payload(objects)
             .thenCombine(
                 metadata(row),
@@ -105,13 +102,12 @@ public final class EventEnvelopes {
                   List<Object> parts = adapted(payload, row.manifest());
                   List<T> envelopes = new ArrayList<>(1);
                   for (int part = used; part < parts.size(); part++) {
-                    envelopes.add(
-                        envelope.wrap(
-                            parts.get(part), metadata, afterPart(row, after, part, parts.size())));
+                    Offset offset = afterPart(row, after, part, parts.size());
+                    envelopes.add(envelope.wrap(parts.get(part), metadata, offset));
                   }
                   return envelopes;
-                }),
-        after);
+                });
+    return row.named(read, after); // A failure names the event, and the offset that skips it.
   }
 
   /**
@@ -121,8 +117,8 @@ public final class EventEnvelopes {
   private static Offset afterPart(EventRow row, Offset after, int part, int parts) {
     if (parts == 1) {
       return after;
-    } else if (after instanceof FeedPosition event) {
-      return event.afterPart(row.persistenceId(), part);
+    } else if (after instanceof FeedPosition inFeed) {
+      return inFeed.afterPart(row.persistenceId(), part);
     }
     return part == parts - 1 ? after : Offset.sequence(row.sequenceNr() - 1);
   }

@@ -29,7 +29,7 @@ public final class Section {
 
   private final String path;
 
-  /** The paths of former settings, by the paths of the successors that they replace. */
+  /** Maps a setting's path to its deprecated path, if the user has set only that one. */
   private final Map<String, String> redirects;
 
   private Section(Config root, String path, Map<String, String> redirects) {
@@ -45,7 +45,7 @@ public final class Section {
    */
   public static Section ofStore(Config root, String store) {
     if (!root.hasPath(DEFAULT_STORE + ".journal.class")) {
-      ReferenceFiles.check(Section.class.getClassLoader());
+      ReferenceFiles.check(Section.class.getClassLoader()); // A shaded jar may lack the defaults.
     }
     if (!hasPath(root, store + ".cassandra")) {
       throw new IllegalArgumentException(
@@ -54,7 +54,7 @@ public final class Section {
     }
     UnknownSettings.refuse(root, store);
     Section section = of(root, store);
-    FormerSettings.check(section);
+    FormerSettings.check(section); // Warns of deprecated names.
     return section;
   }
 
@@ -90,7 +90,7 @@ public final class Section {
               .formatted(path, path));
     }
     for (String key : List.of(path + ".keyspace", path + ".cassandra", store + ".keyspace")) {
-      if (!key.startsWith(".") && root.hasPath(key)) {
+      if (!key.startsWith(".") && root.hasPath(key)) { // An empty store leaves a leading dot.
         throw new IllegalArgumentException(
             "%s: nothing reads it, and %s would use the keyspace of the store 'holdfast'. A keyspace of its own takes a copy of all sections, as in tenant2 = ${holdfast} { cassandra.keyspace = another }, and its plugins, as tenant2.journal"
                 .formatted(key, path));
@@ -104,7 +104,8 @@ public final class Section {
    * time. A section at the top level is accepted then, because no store can be around it.
    */
   public static String storeAround(Config root, String path, Config section) {
-    return storeAround(path.contains(".") ? root : root.withFallback(section.atPath(path)), path);
+    boolean isTopLevel = !path.contains(".");
+    return storeAround(isTopLevel ? root.withFallback(section.atPath(path)) : root, path);
   }
 
   /** The section at a path of the whole configuration. */
@@ -199,7 +200,7 @@ public final class Section {
     return Optional.of(value);
   }
 
-  /** A duration of zero or more, short enough for a timer. */
+  /** A duration of zero or more. One that is too long for a timer is cut, with a warning. */
   public Duration time(String key) {
     Duration value = value(Config::getDuration, key);
     if (value.isNegative()) {

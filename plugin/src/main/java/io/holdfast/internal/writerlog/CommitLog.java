@@ -119,13 +119,13 @@ public final class CommitLog {
   private @Nullable CompletableFuture<Void> ending;
 
   @GuardedBy("this")
-  private boolean closed;
+  private boolean retriesStopped;
 
   /** Whether an unanswered row is retried no more, so that no later row can be decided. */
   @GuardedBy("this")
   private boolean abandoned;
 
-  private final Runnable send = this::send;
+  private final Runnable send = this::send; // One object, so that equal deferrals run once.
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
@@ -157,7 +157,7 @@ public final class CommitLog {
   }
 
   /**
-   * Issues a batch. Its rows and an early entry leave together.
+   * Issues a batch. Sending is deferred, so that its rows and an early entry leave together.
    *
    * @param write stores the rows of the batch, which need this log position, and {@linkplain
    *     #append logs} it
@@ -186,7 +186,7 @@ public final class CommitLog {
   public CompletionStage<?> register() {
     synchronized (this) {
       if (ending != null || abandoned) {
-        return failedFuture(StorageException.withoutEffect(ended()));
+        return failedFuture(StorageException.withoutEffect(endedFailure()));
       }
     }
     return StorageException.withoutEffect(registration.number());
@@ -244,13 +244,14 @@ public final class CommitLog {
   }
 
   private Pending enter(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
+    // The copy's entry is the same, but also tells readers where the copy is.
     Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
     batch.copy = copy;
     batch.awaitsRows = isEarly;
     synchronized (this) {
       if (ending != null || abandoned) {
         batch.fail();
-        batch.answer.completeExceptionally(ended());
+        batch.answer.completeExceptionally(endedFailure());
         return batch;
       }
       backlog.add(batch);
@@ -279,7 +280,7 @@ public final class CommitLog {
       }
       overdue.forEach(Pending::fail);
     }
-    closeDecidedRows();
+    passDecidedRows();
   }
 
   /**
@@ -298,8 +299,8 @@ public final class CommitLog {
   }
 
   /**
-   * Completes if readers will take all rows that are stored by now. A batch needs no such check:
-   * whoever closes the log finds the batch in its stream.
+   * Completes if no other node closes this log, so that readers will take all rows stored by now.
+   * An appended batch needs no such check: the closing node's sweep finds it in its stream.
    */
   public CompletionStage<Void> confirm() {
     return enabled ? confirmation.get() : completedFuture(null);
@@ -307,10 +308,10 @@ public final class CommitLog {
 
   private CompletionStage<Void> adoptTogether(List<LogEntry> batches) {
     Pending adoption = new Pending(batches);
-    adoption.fencePassed = true;
+    adoption.fencePassed = true; // Its check comes after its rows; see adopt.
     synchronized (this) {
       if (ending != null || abandoned) {
-        return failedFuture(ended());
+        return failedFuture(endedFailure());
       }
       backlog.addAdoption(adoption);
     }
@@ -318,7 +319,7 @@ public final class CommitLog {
     return adoption.answer;
   }
 
-  private StorageException ended() {
+  private StorageException endedFailure() {
     return new StorageException(
         "writer %s has ended its log and writes no more".formatted(writer), Effect.UNKNOWN);
   }
@@ -328,12 +329,11 @@ public final class CommitLog {
    * positions in other logs.
    */
   public synchronized void addDependencies(Map<UUID, Long> rows) {
-    rows.forEach(
-        (other, position) -> {
-          if (!other.equals(writer)) {
-            next.dependOn(other, position);
-          }
-        });
+    for (Map.Entry<UUID, Long> row : rows.entrySet()) {
+      if (!row.getKey().equals(writer)) {
+        next.dependOn(row.getKey(), row.getValue());
+      }
+    }
   }
 
   private void onFenceRead(Pending batch, @Nullable Throwable failure) {
@@ -349,7 +349,7 @@ public final class CommitLog {
       lastOfRow = acknowledged && batch.isRowDecided();
     }
     if (lastOfRow) {
-      closeDecidedRows();
+      passDecidedRows();
     }
     if (acknowledged) {
       batch.answer.complete(null);
@@ -364,6 +364,7 @@ public final class CommitLog {
         return;
       }
       boolean adopts = backlog.hasAdoptions();
+      // Dependencies that do not fit into one row go ahead, in rows without batches.
       row = makeRow(next.namesAllDependencies() ? backlog.take() : List.of(), adopts);
     }
     insert(row);
@@ -401,22 +402,14 @@ public final class CommitLog {
     sendCopies();
     registration
         .number()
-        .thenCompose(
-            registered ->
-                registration.isExpired()
-                    ? failedFuture(
-                        new StorageException(
-                            "writer %s was cut off for so long that its log has been ended"
-                                .formatted(writer),
-                            Effect.UNKNOWN))
-                    : storage.insertLogRow(writer, row.row))
+        .thenCompose(registered -> insertUnlessExpired(row))
         .whenComplete(
             (stored, failure) -> {
               if (failure == null) {
                 onRowStored.accept(row.row);
                 registration.stored(row.row.position());
                 onStored(row);
-              } else if (isReplaced(row, failure)) {
+              } else if (emptyIfRefused(row, failure)) {
                 fail(row.waiting, StorageException.ofUnknownEffect(failure));
                 insert(row);
               } else {
@@ -425,24 +418,32 @@ public final class CommitLog {
             });
   }
 
-  private synchronized boolean isReplaced(OpenRow row, Throwable failure) {
+  private CompletionStage<Void> insertUnlessExpired(OpenRow row) {
+    if (registration.isExpired()) {
+      String message =
+          "writer %s was cut off for so long that its log has been ended".formatted(writer);
+      return failedFuture(new StorageException(message, Effect.UNKNOWN));
+    }
+    return storage.insertLogRow(writer, row.row);
+  }
+
+  private synchronized boolean emptyIfRefused(OpenRow row, Throwable failure) {
     return row.replaceIfRefused(failure);
   }
 
   private void retry(OpenRow row, StorageException failure) {
     row.failure = failure;
     fail(waitingFor(row), failure);
-    clocks
-        .pause(RETRY_DELAY)
-        .thenAccept(
-            paused -> {
-              if (isAbandoned()) {
-                fail(waitingFor(row), ended());
-                endIfQuiet();
-              } else {
-                insert(row);
-              }
-            });
+    clocks.pause(RETRY_DELAY).thenAccept(paused -> insertAgain(row));
+  }
+
+  private void insertAgain(OpenRow row) {
+    if (abandonIfRetriesStopped()) {
+      fail(waitingFor(row), endedFailure());
+      endIfQuiet();
+    } else {
+      insert(row);
+    }
   }
 
   /** All batches that are not acknowledged before this row is stored. */
@@ -455,8 +456,8 @@ public final class CommitLog {
     return waiting;
   }
 
-  private synchronized boolean isAbandoned() {
-    abandoned |= closed;
+  private synchronized boolean abandonIfRetriesStopped() {
+    abandoned |= retriesStopped;
     return abandoned;
   }
 
@@ -499,15 +500,16 @@ public final class CommitLog {
    * @param beforeRetirement runs when the log is complete. The writer is not retired if it fails
    */
   public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement) {
-    CompletableFuture<Void> over;
+    CompletableFuture<Void> logEnd;
     synchronized (this) {
       if (ending == null) {
         ending = new CompletableFuture<>();
       }
-      over = ending;
+      logEnd = ending;
     }
     endIfQuiet();
-    return over.thenCompose(quiet -> beforeRetirement.get())
+    return logEnd
+        .thenCompose(quiet -> beforeRetirement.get())
         .thenCompose(done -> registration.retire(nextPosition()));
   }
 
@@ -526,17 +528,17 @@ public final class CommitLog {
   }
 
   private void endIfQuiet() {
-    CompletableFuture<Void> over;
-    boolean lost;
+    CompletableFuture<Void> logEnd;
+    boolean isAbandoned;
     synchronized (this) {
       boolean quiet = backlog.isEmpty() && open.isEmpty() && !next.hasOutcomes();
-      lost = abandoned;
-      over = quiet || lost ? ending : null;
+      isAbandoned = abandoned;
+      logEnd = quiet || isAbandoned ? ending : null;
     }
-    if (over != null && lost) {
-      over.completeExceptionally(ended());
-    } else if (over != null) {
-      over.complete(null);
+    if (logEnd != null && isAbandoned) {
+      logEnd.completeExceptionally(endedFailure());
+    } else if (logEnd != null) {
+      logEnd.complete(null);
     }
   }
 
@@ -546,7 +548,7 @@ public final class CommitLog {
    * is in flight continues.
    */
   public synchronized void close() {
-    closed = true;
+    retriesStopped = true;
   }
 
   private void fail(List<Pending> batches, Throwable failure) {
@@ -559,14 +561,14 @@ public final class CommitLog {
         }
       }
     }
-    closeDecidedRows();
+    passDecidedRows();
     failed.forEach(batch -> batch.answer.completeExceptionally(Stages.unwrap(failure)));
   }
 
   private void onStored(OpenRow stored) {
     List<Pending> acknowledged = new ArrayList<>();
-    long nanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
-    writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), nanos));
+    long twiceNanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
+    writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), twiceNanos));
     boolean awaitsRows;
     synchronized (this) {
       stored.stored = true;
@@ -576,7 +578,7 @@ public final class CommitLog {
           break;
         }
         if (!row.stands) {
-          row.stands = true;
+          row.stands = true; // It and all earlier rows are stored, so readers can reach it.
           for (Pending batch : row.waiting) {
             if (batch.acknowledge()) {
               acknowledged.add(batch);
@@ -586,20 +588,20 @@ public final class CommitLog {
       }
     }
     if (awaitsRows) {
-      Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), nanos));
+      Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), twiceNanos));
       clocks.pause(delay).thenAccept(paused -> voidOverdueEntries(stored));
     }
-    closeDecidedRows();
+    passDecidedRows();
     acknowledged.forEach(batch -> batch.answer.complete(null));
   }
 
-  /** Closes the rows in which every batch is decided, and continues with the next ones. */
-  private void closeDecidedRows() {
+  /** Passes the outcomes of the decided rows to the next row, and sends that if it is due. */
+  private void passDecidedRows() {
     synchronized (this) {
       while (!open.isEmpty() && open.element().isDecided()) {
         OpenRow row = open.remove();
         for (Pending batch : row.waiting) {
-          if (batch.copy != null) {
+          if (batch.copy != null) { // A failed batch has dropped its copy.
             copies.add(batch.copy);
           }
         }
@@ -635,10 +637,9 @@ public final class CommitLog {
     Duration more = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
     boolean yields;
     synchronized (this) {
-      yields =
-          !writeTime.equals(MARKER_DELAY)
-              && next.position() == markerPosition
-              && (issued.isAnyInFlight() || expectsBatch);
+      boolean writesOutlastDelay = !writeTime.equals(MARKER_DELAY);
+      boolean hasNoNewRow = next.position() == markerPosition;
+      yields = writesOutlastDelay && hasNoNewRow && (issued.isAnyInFlight() || expectsBatch);
     }
     return yields ? clocks.pause(more) : completedFuture(null);
   }
@@ -647,7 +648,7 @@ public final class CommitLog {
     OpenRow marker = null;
     synchronized (this) {
       if (next.position() == markerPosition && next.hasOutcomes()) {
-        marker = makeRow(List.of(), /* adopts= */ true);
+        marker = makeRow(List.of(), /* adopts= */ true); // Without batches, the flag is ignored.
       }
       markerPosition = 0;
     }
@@ -659,8 +660,8 @@ public final class CommitLog {
   }
 
   /**
-   * All state that can make a difference later. After {@code #} follows what only matters if rows
-   * are deleted.
+   * The search in the tests compares states by this string, so it has all that can make a
+   * difference later. The part after {@code #} matters only if rows are deleted.
    */
   @Override
   public synchronized String toString() {

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
  * batches that are logged again, have rows of their own and go first. Not thread-safe.
  */
 final class WaitingEntries {
-
   private static final int MAX_ENTRIES = 1_000;
 
   private final List<Pending> entries = new ArrayList<>();

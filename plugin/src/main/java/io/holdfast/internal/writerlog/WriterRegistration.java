@@ -10,6 +10,7 @@ import io.holdfast.internal.OneByOne;
 import io.holdfast.internal.Stages;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +39,7 @@ final class WriterRegistration {
   /** A little less than two calls of {@link #maintain}. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(9);
 
-  private static final Duration SEARCH_INTERVAL = Duration.ofHours(1);
+  private static final Duration RETIRE_DEAD_INTERVAL = Duration.ofHours(1);
 
   private final WriterStorage storage;
   private final UUID writer;
@@ -49,23 +50,23 @@ final class WriterRegistration {
 
   /** When the latest successful heartbeat began. Others cannot have seen it earlier. */
   @GuardedBy("this")
-  private Moment lastHeard;
+  private Moment lastSuccess;
 
   @GuardedBy("this")
-  private Moment lastHeartbeat;
+  private Moment lastAttempt; // When maintain last began a heartbeat.
 
   @GuardedBy("this")
-  private Moment lastSearchForDead;
+  private Moment lastRetireDead;
 
   /** The latest time that this writer has put into its entry. */
   @GuardedBy("this")
-  private Instant reported = Instant.MIN;
+  private Instant timeInEntry = Instant.MIN;
 
   /** An earlier report must not overtake a later one. */
   private final OneByOne heartbeats = new OneByOne();
 
   /** This writer has no entry below this number; 0 before its first attempt to register. */
-  private volatile long searchFrom;
+  private volatile long lowestNumber;
 
   /** The position after the last stored row, now and at the last call of {@link #maintain}. */
   @GuardedBy("this")
@@ -74,16 +75,16 @@ final class WriterRegistration {
   @GuardedBy("this")
   private long storedToBefore;
 
-  /** See {@link RegisteredWriter#idleAt}. */
+  /** The log's end while heartbeats report it as idle; otherwise 0. */
   private volatile long idleAt;
 
   WriterRegistration(WriterStorage storage, UUID writer, Clocks clocks) {
     this.storage = storage;
     this.writer = writer;
     this.clocks = clocks;
-    this.lastHeard = clocks.now();
-    this.lastHeartbeat = lastHeard;
-    this.lastSearchForDead = lastHeard;
+    this.lastSuccess = clocks.now();
+    this.lastAttempt = lastSuccess;
+    this.lastRetireDead = lastSuccess;
   }
 
   /**
@@ -93,49 +94,43 @@ final class WriterRegistration {
   CompletionStage<Long> number() {
     CompletableFuture<Long> registered;
     synchronized (this) {
-      registered = number;
-      if (registered != null && !registered.isCompletedExceptionally()) {
-        return registered;
-      }
-      if (registered == null) {
-        lastHeard = clocks.now();
+      if (number == null) {
+        lastSuccess = clocks.now(); // The silence counts from the first attempt to register.
+      } else if (!number.isCompletedExceptionally()) {
+        return number;
       }
       registered = new CompletableFuture<>();
       number = registered;
     }
-    CompletableFuture<Long> result = registered;
-    searchFrom()
+    // The candidacy finds the entry of an earlier attempt, or adds one at the end of the list.
+    lowestNumber()
         .thenCompose(new Candidacy(storage, clocks, writer, nextHeartbeatTime())::run)
-        .whenComplete((known, failure) -> Stages.complete(result, known, failure));
-    return result;
+        .whenComplete((known, failure) -> Stages.complete(registered, known, failure));
+    return registered;
   }
 
-  private CompletionStage<Long> searchFrom() {
-    return searchFrom > 0
-        ? completedFuture(searchFrom)
-        : storage
-            .readSummary()
-            .thenApply(
-                entries -> {
-                  searchFrom =
-                      entries.isEmpty()
-                          ? RegisteredWriter.FIRST_NUMBER
-                          : entries.get(entries.size() - 1).number();
-                  return searchFrom;
-                });
+  private CompletionStage<Long> lowestNumber() {
+    return lowestNumber > 0
+        ? completedFuture(lowestNumber)
+        : storage.readSummary().thenApply(this::noteLowestNumber);
+  }
+
+  private long noteLowestNumber(List<RegisteredWriter> summary) {
+    int last = summary.size() - 1;
+    lowestNumber = summary.isEmpty() ? RegisteredWriter.FIRST_NUMBER : summary.get(last).number();
+    return lowestNumber;
   }
 
   /** Notes a stored row. If readers take the log for idle, they are told at once. */
   void stored(long position) {
-    CompletableFuture<Long> registered;
+    CompletableFuture<Long> numberIfIdle;
     synchronized (this) {
       storedTo = Math.max(storedTo, position + 1);
-      registered = idleAt > 0 ? number : null;
+      numberIfIdle = idleAt > 0 ? number : null;
       idleAt = 0;
     }
-    if (registered != null) {
-      // After a failure, the next heartbeat tells them.
-      heartbeat(registered);
+    if (numberIfIdle != null) {
+      heartbeat(numberIfIdle); // After a failure, the next heartbeat tells them.
     }
   }
 
@@ -144,27 +139,27 @@ final class WriterRegistration {
    * not log anything any more.
    */
   synchronized boolean isExpired() {
-    return number != null && clocks.hasPassed(MAX_OWN_SILENCE, lastHeard);
+    return number != null && clocks.hasPassed(MAX_OWN_SILENCE, lastSuccess);
   }
 
   /** Grows even if the clock stands still, because {@link SilentWriters} looks for a change. */
   private synchronized Instant nextHeartbeatTime() {
     Instant now = clocks.wall().instant();
-    Instant least = reported.plusMillis(1);
-    reported = now.isAfter(least) ? now : least;
-    return reported;
+    Instant least = timeInEntry.plusMillis(1);
+    timeInEntry = now.isAfter(least) ? now : least;
+    return timeInEntry;
   }
 
-  private synchronized void heard(Moment began) {
-    if (began.nanoTime() - lastHeard.nanoTime() > 0 && !isExpired()) {
-      lastHeard = began;
+  private synchronized void noteSuccess(Moment began) {
+    if (began.nanoTime() - lastSuccess.nanoTime() > 0 && !isExpired()) { // Expiry is final.
+      lastSuccess = began;
     }
   }
 
   /** Must be called every few seconds. Sends heartbeats, and retires dead writers. */
   CompletionStage<Void> maintain() {
     CompletableFuture<Long> registered;
-    boolean isDue;
+    boolean beats;
     boolean retiresDead;
     synchronized (this) {
       registered = number;
@@ -176,15 +171,15 @@ final class WriterRegistration {
       if (becomesIdle) {
         idleAt = storedTo;
       }
-      isDue = (becomesIdle || clocks.hasPassed(HEARTBEAT_INTERVAL, lastHeartbeat)) && !isExpired();
-      retiresDead = clocks.hasPassed(SEARCH_INTERVAL, lastSearchForDead);
-      lastHeartbeat = isDue ? clocks.now() : lastHeartbeat;
-      lastSearchForDead = retiresDead ? clocks.now() : lastSearchForDead;
+      beats = (becomesIdle || clocks.hasPassed(HEARTBEAT_INTERVAL, lastAttempt)) && !isExpired();
+      retiresDead = clocks.hasPassed(RETIRE_DEAD_INTERVAL, lastRetireDead);
+      lastAttempt = beats ? clocks.now() : lastAttempt;
+      lastRetireDead = retiresDead ? clocks.now() : lastRetireDead;
     }
     if (registered.isCompletedExceptionally()) {
-      return number().thenAccept(known -> {});
+      return number().thenAccept(known -> {}); // Retries the registration.
     }
-    CompletionStage<Void> recorded = isDue ? heartbeat(registered) : completedFuture(null);
+    CompletionStage<Void> recorded = beats ? heartbeat(registered) : completedFuture(null);
     return retiresDead ? recorded.thenCompose(done -> retireDead()) : recorded;
   }
 
@@ -197,7 +192,7 @@ final class WriterRegistration {
         .thenCompose(
             isThere -> {
               if (isThere) {
-                heard(began);
+                noteSuccess(began);
                 return completedFuture(null);
               }
               return registerAgain(registered).thenApply(number -> null);
@@ -209,7 +204,7 @@ final class WriterRegistration {
     synchronized (this) {
       if (number == former) {
         number = null;
-        searchFrom = RegisteredWriter.FIRST_NUMBER;
+        lowestNumber = RegisteredWriter.FIRST_NUMBER;
       }
     }
     return number();
@@ -226,9 +221,8 @@ final class WriterRegistration {
   }
 
   private boolean isDead(RegisteredWriter other) {
-    return !other.id().equals(writer)
-        && Duration.between(other.lastHeartbeat(), clocks.wall().instant()).compareTo(MAX_SILENCE)
-            > 0;
+    Duration silence = Duration.between(other.lastHeartbeat(), clocks.wall().instant());
+    return !other.id().equals(writer) && silence.compareTo(MAX_SILENCE) > 0;
   }
 
   /** Ends the entry. Does nothing if there is none. */

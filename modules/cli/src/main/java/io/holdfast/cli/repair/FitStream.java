@@ -13,6 +13,7 @@ import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * number when its owner took over. {@link Planner} chooses this change for {@code repair
  * --restored}.
  *
- * @param findings all of the stream that say so, by kind and number
+ * @param findings the stream's findings that this change mends, ordered by kind and number
  * @param found the stream's row when the change was planned; empty if there is none, but events
  */
 record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implements Mend {
@@ -39,6 +40,10 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     return "make the stream's row fit its events, and take the stream over";
   }
 
+  /**
+   * Returns why nothing was changed; empty after the change. {@link WritingNode#change} sends reads
+   * as well as writes, at a limited rate, and waits for the answer.
+   */
   @Override
   public Optional<String> apply(WritingNode node) {
     String persistenceId = subject();
@@ -46,6 +51,31 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     if (!node.reads().owner(persistenceId).equals(found)) {
       return Optional.of("the stream was used meanwhile");
     }
+    OptionalLong fittingDeletedTo = findDeletedTo(node);
+    if (fittingDeletedTo.isEmpty()) {
+      return Optional.of("the missing events are neither the first nor the last ones");
+    }
+    long deletedTo = fittingDeletedTo.getAsLong();
+    // Find the real end without the row's head, which may be wrong. The last batch stays only if it
+    // is found, and is not a part of an uncommitted transaction.
+    Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, deletedTo));
+    Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
+    boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());
+    long lastKept = keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1;
+    long head = Math.max(deletedTo, lastKept);
+    Owner owner = latestOwner(last);
+    StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
+    StreamOwnership fitting =
+        new StreamOwnership(owner.writer(), owner.epoch(), head, deletedTo, before.properties());
+    if (!node.change(() -> storage.takeOwnership(persistenceId, fitting, before))) {
+      return Optional.of("the stream was used meanwhile");
+    }
+    takeOver(node, fitting);
+    return Optional.empty();
+  }
+
+  /** Up to where events count as deleted; empty if some are missing in the stream's middle. */
+  private OptionalLong findDeletedTo(WritingNode node) {
     long deletedTo = found.map(StreamOwnership::deletedTo).orElseGet(this::beforeFirstEvent);
     for (Finding finding : findings) {
       if (finding.kind() == FindingKind.MISSING_EVENTS
@@ -55,42 +85,33 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
           deletedTo = Math.max(deletedTo, finding.last());
         } else if (finding.kind() == FindingKind.PARTIAL_BATCH
             || readBatch(node, finding.last() + 1).isPresent()) {
-          return Optional.of("the missing events are neither the first nor the last ones");
+          return OptionalLong.empty();
         }
       }
     }
-    long newDeletedTo = deletedTo;
-    // Find the real end without the row's head, which may be wrong. The last batch stays only if it
-    // is found, and is not a part of an uncommitted transaction.
-    Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, newDeletedTo));
-    Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
-    boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());
-    long head =
-        Math.max(
-            newDeletedTo, keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1);
-    Owner owner =
-        Stream.concat(
-                found.map(row -> new Owner(row.owner(), row.epoch())).stream(),
-                last.map(batch -> new Owner(batch.writer(), batch.entry().epoch())).stream())
-            .max(Comparator.naturalOrder())
-            .orElseThrow();
-    StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
-    StreamOwnership fitting =
-        new StreamOwnership(owner.writer(), owner.epoch(), head, newDeletedTo, before.properties());
-    if (!node.change(() -> storage.takeOwnership(persistenceId, fitting, before))) {
-      return Optional.of("the stream was used meanwhile");
-    }
+    return OptionalLong.of(deletedTo);
+  }
+
+  private Owner latestOwner(Optional<StoredBatch> lastBatch) {
+    return Stream.concat(
+            found.map(row -> new Owner(row.owner(), row.epoch())).stream(),
+            lastBatch.map(batch -> new Owner(batch.writer(), batch.entry().epoch())).stream())
+        .max(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /** Claims the stream, and checks that it then has a later owner, and no leftover rows. */
+  private void takeOver(WritingNode node, StreamOwnership fitting) {
     // Read the row back first. If the write had no effect, the takeover would use the old row.
     if (node.reads()
-        .owner(persistenceId)
+        .owner(subject())
         .filter(row -> row.owner().equals(fitting.owner()) && row.epoch() == fitting.epoch())
-        .filter(row -> row.head() == head && row.deletedTo() == newDeletedTo)
+        .filter(row -> row.head() == fitting.head() && row.deletedTo() == fitting.deletedTo())
         .isEmpty()) {
       throw new HiddenChangeException("the stream's row still does not fit");
     }
-    node.change(() -> node.writer().recover(persistenceId));
+    node.change(() -> node.writer().recover(subject()));
     ReadBack.takenOver(node.reads(), findings, fitting);
-    return Optional.empty();
   }
 
   /** If there is no row, the events before the first one were deleted. */

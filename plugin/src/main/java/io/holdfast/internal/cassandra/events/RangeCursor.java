@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks which row {@link EventPages} expects next, to find missing and duplicate rows. After row
  * 4, it expects 5. If 7 arrives, 5–6 is a {@link Gap}; if 4 arrives again, it is stored twice. The
- * cursor runs in either direction, and begins before its first partition. Not thread-safe.
+ * cursor runs in either direction, and begins before its first partition. A row lies in the
+ * partition of its batch's first row, so each number has two possible partitions. Not thread-safe.
  */
 final class RangeCursor {
   /** Sequence numbers that have no row, both inclusive. */
@@ -20,7 +21,7 @@ final class RangeCursor {
   private final Partitions partitions;
 
   /** The only sequence numbers to read, in the order of reading; {@code null} for all. */
-  private final @Nullable NavigableSet<Long> only;
+  private final @Nullable NavigableSet<Long> listed;
 
   /** 1 forwards, -1 backwards. So {@code (a - b) * step < 0} says that a is read before b. */
   private final int step;
@@ -30,7 +31,6 @@ final class RangeCursor {
 
   private final long lastPartition;
   private long partitionNr;
-
   private long expected;
 
   RangeCursor(EventPages.Range range, Partitions partitions, @Nullable NavigableSet<Long> only) {
@@ -38,7 +38,7 @@ final class RangeCursor {
     long highest = partitions.highestOf(range.to());
     this.range = range;
     this.partitions = partitions;
-    this.only = only != null && range.reverse() ? only.descendingSet() : only;
+    this.listed = only != null && range.reverse() ? only.descendingSet() : only;
     this.step = range.reverse() ? -1 : 1;
     this.end = range.reverse() ? range.from() : range.to();
     this.expected = range.reverse() ? range.to() : range.from();
@@ -52,9 +52,9 @@ final class RangeCursor {
 
   /** The sequence numbers to request from the partition; {@code null} for the whole range. */
   @Nullable List<Long> listed() {
-    return only == null
+    return listed == null
         ? null
-        : only.tailSet(expected).stream()
+        : listed.tailSet(expected).stream()
             .filter(n -> partitions.lowestOf(n) <= partitionNr)
             .filter(n -> partitionNr <= partitions.highestOf(n))
             .toList();
@@ -68,8 +68,8 @@ final class RangeCursor {
   boolean nextPartition() {
     while ((lastPartition - partitionNr) * step > 0) {
       partitionNr += step;
-      List<Long> wanted = listed();
-      if (wanted == null || !wanted.isEmpty()) {
+      List<Long> inPartition = listed();
+      if (inPartition == null || !inPartition.isEmpty()) {
         return true;
       }
     }
@@ -89,7 +89,8 @@ final class RangeCursor {
   /** Moves on behind a row. Returns the gap before it. */
   Optional<Gap> pass(long sequenceNr) {
     Optional<Gap> gap = gapBefore(sequenceNr);
-    Long next = only == null ? Long.valueOf(sequenceNr + step) : only.higher(sequenceNr);
+    // The set has the order of reading, so "higher" means later, and "lower" earlier.
+    Long next = listed == null ? Long.valueOf(sequenceNr + step) : listed.higher(sequenceNr);
     expected = Objects.requireNonNullElse(next, end + step);
     return gap;
   }
@@ -100,18 +101,19 @@ final class RangeCursor {
   }
 
   private Optional<Gap> gapBefore(long sequenceNr) {
-    Long lastMissing = only == null ? Long.valueOf(sequenceNr - step) : only.lower(sequenceNr);
+    Long lastMissing = listed == null ? Long.valueOf(sequenceNr - step) : listed.lower(sequenceNr);
     if (lastMissing == null || hasPassed(lastMissing)) {
       return Optional.empty();
     }
     // The rows between listed ones may be there, so only the highest is named.
     long highest = Math.max(expected, lastMissing);
-    return Optional.of(new Gap(only == null ? Math.min(expected, lastMissing) : highest, highest));
+    long first = listed == null ? Math.min(expected, lastMissing) : highest;
+    return Optional.of(new Gap(first, highest));
   }
 
   /** How many sequence numbers are left to read. */
   long left() {
-    return only == null ? (end - expected) * step + 1 : only.tailSet(expected).size();
+    return listed == null ? (end - expected) * step + 1 : listed.tailSet(expected).size();
   }
 
   boolean isAtEnd() {

@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  *   SEAL              an orderly end; the streams in doubt     settled_to; voided
  *   sweptPosition()   a part of a sweep is done                none
  * </pre>
+ *
+ * <p>A row that is stored <em>by lane</em> has only {@code lane_header} and {@code lane_entries},
+ * with a cell for each lane. A row is <em>complete</em> if it lacks nothing of the selected lanes,
+ * and <em>whole</em> if that holds for all lanes.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
@@ -93,32 +97,24 @@ public final class CommitLogTable {
           "DELETE FROM %s.commit_log USING TIMESTAMP 2"
               + " WHERE writer_id = ? AND bucket = ? AND position > 0 AND position < ?");
 
-  private static final String SELECT_FROM =
-      "SELECT "
-          + COLUMNS
-          + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ?";
+  private static final String SELECT_IN_BUCKET =
+      "SELECT " + COLUMNS + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ?";
 
   private static final String FROM_RANGE =
       " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?";
   private static final LaneQuery SELECT =
       LaneQuery.of(DEFINITION, "SELECT " + HEAD_COLUMNS, "lane_entries", FROM_RANGE);
 
-  /** Even an empty column costs each node four bytes in each row. */
+  /** Leaves the other columns out: even an empty one costs each node four bytes in each row. */
   private static final LaneQuery SELECT_BY_LANE =
       SELECT.withColumns(DEFINITION, "SELECT lane_header, ", "lane_entries", FROM_RANGE);
 
-  private static final TableStatement SCAN = DEFINITION.scan(SELECT_FROM);
+  private static final TableStatement SCAN =
+      DEFINITION.scan(SELECT_IN_BUCKET + " AND position >= ?");
   private static final TableStatement SELECT_ONE =
-      DEFINITION.statement(
-          "SELECT "
-              + COLUMNS
-              + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position = ?");
+      DEFINITION.statement(SELECT_IN_BUCKET + " AND position = ?");
   private static final TableStatement SELECT_LAST =
-      DEFINITION.statement(
-          "SELECT "
-              + COLUMNS
-              + " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position < ?"
-              + " ORDER BY position DESC LIMIT 1");
+      DEFINITION.statement(SELECT_IN_BUCKET + " AND position < ? ORDER BY position DESC LIMIT 1");
 
   public static final long BUCKET_SIZE = 10_000;
 
@@ -143,7 +139,6 @@ public final class CommitLogTable {
 
   private final LogColumns columns = new LogColumns();
   private final Requests requests;
-
   private final Statements statements;
   private final LargestLately largestRow = new LargestLately();
 
@@ -232,18 +227,18 @@ public final class CommitLogTable {
    * row only when it is final.
    */
   public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
-    int rows = pageRows();
+    int maxRows = pageRows();
     if (lanes.equals(Lanes.ALL) || !logsByLane.contains(writer)) {
-      return readAllColumns(writer, from, rows, lanes);
+      return readAllColumns(writer, from, maxRows, lanes);
     }
-    return select(SELECT_BY_LANE, writer, from, rows, lanes)
+    return select(SELECT_BY_LANE, writer, from, maxRows, lanes)
         .thenCompose(
             page -> {
               List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
               return found == null || (found.isEmpty() && page.hasMorePages())
-                  ? readAllColumns(writer, from, rows, lanes)
+                  ? readAllColumns(writer, from, maxRows, lanes)
                   : completedFuture(
-                      pageOf(found, page.hasMorePages(), from, rows, /* storedTo= */ 0));
+                      pageOf(found, page.hasMorePages(), from, maxRows, /* storedTo= */ 0));
             });
   }
 
@@ -259,11 +254,11 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<AsyncResultSet> select(
-      LaneQuery query, UUID writer, long from, int rows, Lanes lanes) {
+      LaneQuery query, UUID writer, long from, int maxRows, Lanes lanes) {
     return requests.readPage(
         query
-            .bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + rows)
-            .setPageSize(rows),
+            .bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + maxRows)
+            .setPageSize(maxRows),
         "read the log of writer %s",
         writer);
   }
@@ -294,19 +289,23 @@ public final class CommitLogTable {
     return rows;
   }
 
-  private CompletionStage<LogPage> readAllColumns(UUID writer, long from, int rows, Lanes lanes) {
-    return select(SELECT, writer, from, rows, lanes)
+  private CompletionStage<LogPage> readAllColumns(
+      UUID writer, long from, int maxRows, Lanes lanes) {
+    return select(SELECT, writer, from, maxRows, lanes)
         .thenCompose(
             page -> {
               LogPage first =
-                  page(writer, page.currentPage(), page.hasMorePages(), from, rows, lanes);
+                  decode(writer, page.currentPage(), page.hasMorePages(), from, maxRows, lanes);
+              if (!first.rows().isEmpty() || !page.hasMorePages()) {
+                return completedFuture(first);
+              }
               // The first row is missing. Later pages may show up to where rows must be stored.
-              return first.rows().isEmpty() && page.hasMorePages()
-                  ? requests
-                      .readRest(page, () -> "read the log of writer " + writer)
-                      .thenApply(rest -> page(writer, rest, false, from, rows, lanes).storedTo())
-                      .thenApply(to -> new LogPage(List.of(), true, Math.max(to, first.storedTo())))
-                  : completedFuture(first);
+              return requests
+                  .readRest(page, () -> "read the log of writer " + writer)
+                  .thenApply(
+                      rest -> decode(writer, rest, /* hasMore= */ false, from, maxRows, lanes))
+                  .thenApply(rest -> Math.max(rest.storedTo(), first.storedTo()))
+                  .thenApply(storedTo -> new LogPage(List.of(), /* isLast= */ true, storedTo));
             });
   }
 
@@ -317,10 +316,12 @@ public final class CommitLogTable {
    * @param part 0–99
    */
   public CompletionStage<Void> recordSwept(Silence silence, int part) {
-    long position = sweptPosition(silence, part);
-    return insert(
-        silence.writer(),
-        new LogRow(position, List.of(), 0, Map.of(), Map.of(), List.of(), 0, silence.heartbeat()));
+    LogRow swept = fact(sweptPosition(silence, part), /* value= */ 0, silence.heartbeat());
+    return insert(silence.writer(), swept);
+  }
+
+  private static LogRow fact(long position, long value, Instant loggedAt) {
+    return new LogRow(position, List.of(), value, Map.of(), Map.of(), List.of(), 0, loggedAt);
   }
 
   /** Whether any node has called {@link #recordSwept}. */
@@ -330,10 +331,7 @@ public final class CommitLogTable {
 
   /** The write time falls as the limit rises, so that the lowest one remains. */
   public CompletionStage<Void> limit(UUID writer, long position) {
-    return insert(
-        writer,
-        new LogRow(LIMIT, List.of(), position, Map.of(), Map.of(), List.of(), 0, Instant.EPOCH),
-        1_000_000_000_000_000L - position);
+    return insert(writer, fact(LIMIT, position, Instant.EPOCH), 1_000_000_000_000_000L - position);
   }
 
   public CompletionStage<Long> readLimit(UUID writer) {
@@ -342,17 +340,11 @@ public final class CommitLogTable {
   }
 
   public CompletionStage<Void> insertSeal(UUID writer, Seal seal) {
+    long settledTo = seal.logEnd();
+    var voided = Map.of(SEAL, seal.doubts());
     return insert(
         writer,
-        new LogRow(
-            SEAL,
-            List.of(),
-            seal.logEnd(),
-            Map.of(SEAL, seal.doubts()),
-            seal.after(),
-            List.of(),
-            0,
-            Instant.EPOCH));
+        new LogRow(SEAL, List.of(), settledTo, voided, seal.after(), List.of(), 0, Instant.EPOCH));
   }
 
   /** A row that lacks its set of doubts is no seal. */
@@ -365,7 +357,7 @@ public final class CommitLogTable {
         .map(doubts -> new Seal(row.settledTo(), row.after(), doubts));
   }
 
-  /** Each silence has a negative bucket of its own. */
+  /** Each silence has a negative bucket of its own, with 100 positions for each of its stages. */
   private static long sweptPosition(Silence silence, int part) {
     long bucket = Math.abs(silence.heartbeat().toEpochMilli()) + 1;
     return -(bucket * BUCKET_SIZE + silence.stage() * 100L + part);
@@ -400,11 +392,11 @@ public final class CommitLogTable {
   }
 
   /** The rows of the first page, up to the first gap or the first incomplete row. */
-  private LogPage page(
+  private LogPage decode(
       UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows, Lanes lanes) {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
-    long storedTo = 0;
+    long storedTo = 0; // The rows after a gap prove that all below this position were stored.
     Row last = null;
     for (Row row : page) {
       last = row;
@@ -428,7 +420,8 @@ public final class CommitLogTable {
       List<LogRow> rows, boolean hasMore, long from, int maxRows, long storedTo) {
     boolean isFull = rows.size() == maxRows || hasMore;
     boolean endsBucket = (from + rows.size()) % BUCKET_SIZE == 0;
-    return new LogPage(rows, rows.isEmpty() || !(isFull || endsBucket), storedTo);
+    boolean isLast = rows.isEmpty() || !(isFull || endsBucket);
+    return new LogPage(rows, isLast, storedTo);
   }
 
   public CompletionStage<LogBegin> readBegin(UUID writer) {
@@ -527,12 +520,13 @@ public final class CommitLogTable {
    * so that later readers find them, too.
    */
   public CompletionStage<Long> readEnd(UUID writer) {
-    return readBegin(writer)
-        .thenCompose(
-            begin ->
-                findLastSettledTo(writer, 0, begin.position() / BUCKET_SIZE - 1, 1)
-                    .thenCompose(
-                        settledTo -> readToEnd(writer, Math.max(begin.position(), settledTo))));
+    return readBegin(writer).thenCompose(begin -> searchEnd(writer, begin.position()));
+  }
+
+  private CompletionStage<Long> searchEnd(UUID writer, long begin) {
+    long bucketBefore = begin / BUCKET_SIZE - 1;
+    return findLastSettledTo(writer, /* settledTo= */ 0, bucketBefore, /* step= */ 1)
+        .thenCompose(settledTo -> readToEnd(writer, Math.max(begin, settledTo)));
   }
 
   /**
@@ -550,10 +544,10 @@ public final class CommitLogTable {
                   || position <= BEGIN
                   || position % BUCKET_SIZE >= ALMOST_FULL
                   || !isWhole(writer, last)) {
-                return readEnd(writer);
+                return readEnd(writer); // This row does not show where the log ends.
               }
               long settledTo = settledTo(writer, last);
-              return settledTo == position
+              return settledTo == position // Then no gap is before it.
                   ? completedFuture(position + 1)
                   : readBegin(writer)
                       .thenCompose(

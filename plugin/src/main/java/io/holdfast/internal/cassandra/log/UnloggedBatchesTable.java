@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
  * The claim must log the batch for the feed (<em>adopt</em> it), unless its writer has. But that
  * part of the log may be deleted by then. The batch then counts as logged unless it is listed here.
  * A failed batch is the last one of its epoch, so the epoch is its key.
+ *
+ * <p>An import also records here where it has adopted a batch, so that no claim adopts it again.
  */
 public final class UnloggedBatchesTable {
   public static final TableDefinition DEFINITION =
@@ -52,6 +54,7 @@ public final class UnloggedBatchesTable {
       DEFINITION.statement(
           "SELECT first_seq_nr, adopted_by, adopted_at FROM %s.unlogged_batches WHERE persistence_id = ? AND epoch = ?");
 
+  /** Only the ids are used, but a read repairs only the columns that it selects. */
   private static final TableStatement SELECT_SEVERAL =
       DEFINITION.statement(
           "SELECT persistence_id, epoch, first_seq_nr, adopted_by, adopted_at FROM %s.unlogged_batches WHERE persistence_id IN ? PER PARTITION LIMIT 1 LIMIT ?");
@@ -118,17 +121,17 @@ public final class UnloggedBatchesTable {
   public CompletionStage<Set<String>> among(Set<String> persistenceIds) {
     return requests
         .inLimits()
-        .readPartitions(
-            List.copyOf(persistenceIds),
-            ids ->
-                requests.readAll(
-                    statements.get(SELECT_SEVERAL).bind(ids, ids.size()).setPageSize(ids.size()),
-                    () ->
-                        "read whether the batches of %s streams are logged".formatted(ids.size())))
+        .readPartitions(List.copyOf(persistenceIds), this::readFirstRows)
         .thenApply(
             rows ->
                 rows.stream()
                     .map(row -> requireNonNull(row.getString(0), "persistence_id"))
                     .collect(Collectors.toSet()));
+  }
+
+  private CompletionStage<List<Row>> readFirstRows(List<String> ids) {
+    return requests.readAll(
+        statements.get(SELECT_SEVERAL).bind(ids, ids.size()).setPageSize(ids.size()),
+        () -> "read whether the batches of %s streams are logged".formatted(ids.size()));
   }
 }

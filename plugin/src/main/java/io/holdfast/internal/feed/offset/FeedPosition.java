@@ -43,7 +43,7 @@ public final class FeedPosition extends FeedOffset {
   public static final FeedPosition NOW = unresolved(null, /* isStreamsFirst= */ false);
   public static final FeedPosition STREAMS_FIRST = unresolved(null, /* isStreamsFirst= */ true);
 
-  private static final Pattern STORE = Pattern.compile("([0-9a-f]{16}):(.*)");
+  private static final Pattern STORE_AND_REST = Pattern.compile("([0-9a-f]{16}):(.*)");
   private static final String PARTS_TEXT = "@p";
   private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
 
@@ -84,7 +84,7 @@ public final class FeedPosition extends FeedOffset {
   }
 
   private static FeedPosition unresolved(@Nullable Instant since, boolean isStreamsFirst) {
-    return new FeedPosition(null, null, since, isStreamsFirst, 0, null, null);
+    return new FeedPosition(null, null, since, isStreamsFirst, BETWEEN_EVENTS, null, null);
   }
 
   private static FeedPosition known(
@@ -118,17 +118,17 @@ public final class FeedPosition extends FeedOffset {
   }
 
   static FeedPosition of(SliceOffsets merged) {
-    return new FeedPosition(null, null, null, false, 0, null, merged);
+    return new FeedPosition(null, null, null, false, BETWEEN_EVENTS, null, merged);
   }
 
   /**
    * The position after a row.
    *
-   * @param lastEvent names the last event of the row that the reader gets. No positions can name
-   *     the event of an awaited entry, so these are the positions before it
+   * @param lastEvent names the last event of the row that the reader gets. For an awaited entry,
+   *     which arrives after its row was passed, it is the positions before that arrival instead
    */
   public static FeedPosition afterRow(String storeId, LogPositions after, LogPositions lastEvent) {
-    return new FeedPosition(storeId, after, null, false, 0, lastEvent, null);
+    return new FeedPosition(storeId, after, null, false, BETWEEN_EVENTS, lastEvent, null);
   }
 
   /** The offsets of the ranges, if this one was {@linkplain FeedOffset#merge merged} from them. */
@@ -140,7 +140,7 @@ public final class FeedPosition extends FeedOffset {
     return merged == null ? this : merged.ofStream(streamId);
   }
 
-  private @Nullable LogPositions positionsNamingEvent() {
+  private @Nullable LogPositions positionsAtEvent() {
     return logPositions != null && logPositions.namesEvent() ? logPositions : lastEvent;
   }
 
@@ -154,10 +154,10 @@ public final class FeedPosition extends FeedOffset {
     if (merged != null) {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
     }
-    LogPositions event = positionsNamingEvent();
-    return event == null
-        ? this
-        : known(store, event, event.namesEvent() ? part + 1 : BETWEEN_EVENTS);
+    LogPositions event = positionsAtEvent();
+    // Positions cannot name an awaited entry's event. A reader from here gets all its parts again.
+    int used = event != null && event.namesEvent() ? part + 1 : BETWEEN_EVENTS;
+    return event == null ? this : known(store, event, used);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -207,7 +207,7 @@ public final class FeedPosition extends FeedOffset {
     if (begin.usedEventParts == 0) {
       return 0;
     }
-    LogPositions event = of(after).ofStream(streamId).positionsNamingEvent();
+    LogPositions event = of(after).ofStream(streamId).positionsAtEvent();
     return event != null && requireNonNull(begin.logPositions).namesSameEvent(event)
         ? begin.usedEventParts
         : 0;
@@ -252,7 +252,7 @@ public final class FeedPosition extends FeedOffset {
       if (SliceOffsets.isText(text)) {
         return SliceOffsets.parse(text);
       }
-      Matcher inStore = STORE.matcher(text);
+      Matcher inStore = STORE_AND_REST.matcher(text);
       return inStore.matches()
           ? parseKnown(inStore.group(2)).in(inStore.group(1))
           : parseKnown(text);
@@ -313,13 +313,11 @@ public final class FeedPosition extends FeedOffset {
     }
     if (isStreamsFirst) {
       return OptionalLong.of(LogRow.FIRST_POSITION);
+    } else if (logPositions == null) {
+      return OptionalLong.empty();
     }
-    return logPositions == null
-        ? OptionalLong.empty()
-        : OptionalLong.of(
-            logPositions
-                .positions()
-                .getOrDefault(LogPositions.FIRST_WRITER, LogRow.FIRST_POSITION));
+    return OptionalLong.of(
+        logPositions.positions().getOrDefault(LogPositions.FIRST_WRITER, LogRow.FIRST_POSITION));
   }
 
   public Optional<Instant> time() {
@@ -359,6 +357,7 @@ public final class FeedPosition extends FeedOffset {
   /** Where a reader begins. Empty if the offset has not been resolved, or is a merged one. */
   public Optional<LogPositions> logPositions() {
     return Optional.ofNullable(logPositions)
+        // A partly used event is read again; usedParts says which parts the reader leaves out.
         .map(positions -> usedEventParts == 0 ? positions : positions.beforeEvent());
   }
 

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Tells both versions of Jackson how to create objects of classes without annotations. For example,
  * a class whose only constructor is {@code Money(long cents, String currency)} can be read only
  * with the names of these parameters. Jackson's own module for such names is not used: it would
- * also change how classes are read that work without it, and may have stored events.
+ * also change how classes are read that work without it, and may have stored events. This class
+ * also tells which fields hold an object's data, and so must survive being stored and read.
  */
 public final class Constructors {
   private Constructors() {}
@@ -45,7 +46,7 @@ public final class Constructors {
         || type.isAnonymousClass()
         || Throwable.class.isAssignableFrom(type)
         || Language.of(type).isPresent()
-        || hasNames(creator)) {
+        || hasAnnotatedNames(creator)) {
       return false;
     }
     JsonCreator declared = creator.getAnnotation(JsonCreator.class);
@@ -54,8 +55,7 @@ public final class Constructors {
           && type.getDeclaredConstructors().length == 1
           && !hasScalarFactory(creator);
     }
-    // With a single parameter, Jackson may pass the whole JSON value to it. A name could change
-    // that.
+    // Jackson may pass the whole JSON value to a single parameter. A name could change that.
     return declared.mode() == JsonCreator.Mode.PROPERTIES
         || (declared.mode() == JsonCreator.Mode.DEFAULT && jsonParameters(creator).count() > 1);
   }
@@ -68,10 +68,10 @@ public final class Constructors {
             .anyMatch(method -> Set.of("valueOf", "fromString").contains(method.getName()));
   }
 
-  private static boolean hasNames(Executable creator) {
+  private static boolean hasAnnotatedNames(Executable creator) {
     return Stream.of(creator.getAnnotations())
-            .anyMatch(
-                one -> one.annotationType().getName().equals("java.beans.ConstructorProperties"))
+            .map(annotation -> annotation.annotationType().getName())
+            .anyMatch("java.beans.ConstructorProperties"::equals)
         || jsonParameters(creator).allMatch(one -> one.isAnnotationPresent(JsonProperty.class));
   }
 
@@ -81,7 +81,7 @@ public final class Constructors {
   }
 
   /**
-   * Whether Jackson must ignore this Kotlin constructor in favour of one without parameters.
+   * Whether this Kotlin constructor yields to one without parameters, so that Jackson ignores it.
    * Without Kotlin's module, Jackson uses that one, which supplies the values that the JSON lacks.
    * Stored events must be read in the same way with the module.
    */
@@ -95,7 +95,7 @@ public final class Constructors {
     List<Constructor<?>> all = List.of(constructor.getDeclaringClass().getDeclaredConstructors());
     return constructor.getParameterCount() > 1
         && all.stream().anyMatch(other -> other.getParameterCount() == 0 && !other.isSynthetic())
-        && all.stream().noneMatch(Constructor::isSynthetic) // No parameter has a default value.
+        && all.stream().noneMatch(Constructor::isSynthetic) // Kotlin adds one for default values.
         && !constructor.isAnnotationPresent(JsonCreator.class)
         && jsonParameters(constructor)
             .noneMatch(one -> one.isAnnotationPresent(JsonProperty.class));

@@ -44,7 +44,9 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A decoded event does not show why it was selected, so a doubtful one is read again with each
- * filter. <em>Parts</em> are the events into which an upcaster splits a stored one. Thread-safe.
+ * filter. <em>Parts</em> are the events into which an upcaster splits a stored one. Even without a
+ * rollback, retries and replays read their events here, and {@link #forHandler} drops payloads of
+ * other classes. Thread-safe.
  */
 public final class Selection {
   /** The result of reading one event with one filter. */
@@ -53,6 +55,7 @@ public final class Selection {
       return parts.stream().anyMatch(event -> event.part() == part);
     }
 
+    /** Whether this has all of the other's parts. An unreadable event stands for all its parts. */
     boolean includes(Found other) {
       return unreadableType.isPresent()
           || (other.unreadableType.isEmpty()
@@ -63,7 +66,7 @@ public final class Selection {
   private final EventStore store;
   private final FeedFilter own;
   private final List<Build> awaited;
-  private final Map<String, Integer> knownTypes;
+  private final Map<String, Integer> knownTypes; // With their latest versions.
   private final List<FeedFilter> awaitedFilters;
   private final FeedFilter widest;
   private final String reason;
@@ -74,7 +77,7 @@ public final class Selection {
   private final Class<?> payloadType;
   private final Set<String> abandonedTypeHashes;
 
-  /** The rows whose events are known to be deferred. */
+  /** The parked rows that are known to be deferred, by the unique id of their parking. */
   private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
 
   /** Compares this node's build with the one in the subscription's row, if that names any. */
@@ -115,15 +118,8 @@ public final class Selection {
     String[] entities = union(builds, build -> build.values("entityType"));
     String[] categories = union(builds, build -> build.values("category"));
     String[] tags = union(builds, build -> build.values("tag"));
-    String[] types =
-        union(
-            builds,
-            build -> {
-              Set<String> named = new HashSet<>(build.sources());
-              named.removeAll(reader.sources()); // The reader's upcasters tell what these become.
-              named.addAll(build.values("eventType"));
-              return named;
-            });
+    String[] types = union(builds, build -> typesToRead(build, reader));
+    // A filter can have only one entity type. With several, it must select all.
     filter = entities.length == 1 ? filter.entityType(entities[0]) : filter;
     filter = categories.length > 0 ? filter.category(categories) : filter;
     filter = tags.length > 0 ? filter.tag(tags) : filter;
@@ -132,6 +128,14 @@ public final class Selection {
       filter = filter.exceptStream(stream);
     }
     return filter;
+  }
+
+  /** The types that a build selects, and their sources: the stored types that it upcasts. */
+  private static Set<String> typesToRead(Build build, Build reader) {
+    Set<String> types = new HashSet<>(build.sources());
+    types.removeAll(reader.sources()); // The reader's upcasters tell what these become.
+    types.addAll(build.values("eventType"));
+    return types;
   }
 
   /** The values of a condition in all builds; none if one of them lacks the condition. */
@@ -205,8 +209,8 @@ public final class Selection {
     return payloadType.isInstance(event.payload())
         || payloadType.equals(Object.class)
         || event.payload() instanceof ErasedPayload
-        || !(knownTypes.containsKey(event.type())
-            || abandonedTypeHashes.contains(Build.typeHash(event.type(), 1)));
+        || (!knownTypes.containsKey(event.type())
+            && !abandonedTypeHashes.contains(Build.typeHash(event.type(), /* version= */ 1)));
   }
 
   public CompletionStage<Boolean> defers(String stream, long version) {
@@ -219,20 +223,20 @@ public final class Selection {
   private CompletionStage<Boolean> needsAwaitedBuild(String stream, long version, Found found) {
     CompletionStage<Boolean> isDeferred =
         completedFuture(
-            found.parts().stream().anyMatch(this::isUnknown)
+            found.parts().stream().anyMatch(this::isOnlyKnownToAwaited)
                 || found.unreadableType().filter(this::hasNewerVersion).isPresent());
     for (FeedFilter other : awaitedFilters) {
       isDeferred =
           isDeferred.thenCompose(
-              known ->
-                  known
+              isDeferredAlready ->
+                  isDeferredAlready
                       ? completedFuture(true)
                       : read(other, stream, version).thenApply(wanted -> !found.includes(wanted)));
     }
     return isDeferred;
   }
 
-  private boolean isUnknown(StreamDomainEvent<?> event) {
+  private boolean isOnlyKnownToAwaited(StreamDomainEvent<?> event) {
     return !knownTypes.containsKey(event.type()) && hasNewerVersion(event.type());
   }
 
@@ -247,9 +251,8 @@ public final class Selection {
       return completedFuture(events);
     }
     List<List<Delivery>> sorted = new ArrayList<>();
-    return Stages.oneByOne(
-            events, event -> sort(event).thenApply(parts -> !parts.isEmpty() && sorted.add(parts)))
-        .thenApply(done -> sorted);
+    return Stages.oneByOne(events, event -> sort(event).thenAccept(sorted::add))
+        .thenApply(done -> sorted.stream().filter(parts -> !parts.isEmpty()).toList());
   }
 
   /**
@@ -257,10 +260,7 @@ public final class Selection {
    * filter selects, or replaces it with a {@link Delivery.Deferred}.
    */
   public CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
-    if (!awaitsBuilds()
-        || whole.stream()
-            .allMatch(
-                part -> part instanceof Delivery.Given given && isOwn(given.event().event()))) {
+    if (!awaitsBuilds() || whole.stream().allMatch(this::isOwn)) {
       return completedFuture(whole);
     }
     Delivery last = whole.get(whole.size() - 1);
@@ -273,14 +273,20 @@ public final class Selection {
                     .thenApply(defers -> defers ? deferred : ownParts(whole, found)));
   }
 
-  private boolean isOwn(StreamDomainEvent<?> event) {
-    return own.includes(event.streamId(), event.type(), event.tags()) && !isUnknown(event);
+  private boolean isOwn(Delivery part) {
+    if (!(part instanceof Delivery.Given given)) {
+      return false;
+    }
+    StreamDomainEvent<?> event = given.event().event();
+    return own.includes(event.streamId(), event.type(), event.tags())
+        && !isOnlyKnownToAwaited(event);
   }
 
   /** Drops the parts that only the wider filter has selected. An unreadable event stays whole. */
   private static List<Delivery> ownParts(List<Delivery> whole, Found found) {
     List<Delivery> kept = new ArrayList<>(whole);
     if (found.unreadableType().isEmpty()) {
+      // A delivery that is not Given stands for the whole event, so any selected part keeps it.
       kept.removeIf(
           part ->
               part instanceof Delivery.Given ? !found.has(part.part()) : found.parts().isEmpty());
@@ -299,18 +305,18 @@ public final class Selection {
 
   /** Reads the parts of an event that the own filter selects; none if the event is deleted. */
   public CompletionStage<List<FeedEvent>> selected(String stream, long version, FeedOffset offset) {
-    return parts(own, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
+    return readParts(own, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
   }
 
-  /** Reads an event again that the feed has delivered; no parts if it is deleted. */
+  /** Like {@link #selected}, for an event that the feed has delivered: only types are checked. */
   public CompletionStage<List<FeedEvent>> stored(String stream, long version, FeedOffset offset) {
     // The filter may select only some parts of the event.
     EventQuery types = new EventQuery(List.of(new EventQuery.Item(own.eventTypes(), Set.of())));
-    return matching(types, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
+    return readQuery(types, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
   }
 
   private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {
-    return parts(filter, stream, version)
+    return readParts(filter, stream, version)
         .thenApply(parts -> new Found(parts, Optional.empty()))
         .exceptionallyCompose(
             failure ->
@@ -319,21 +325,20 @@ public final class Selection {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletionStage<List<StreamDomainEvent<?>>> parts(
+  private CompletionStage<List<StreamDomainEvent<?>>> readParts(
       FeedFilter filter, String stream, long version) {
     if (!filter.includesStream(stream)) {
       return completedFuture(List.of());
     }
     Set<String> tags = filter.conditions().getOrDefault("tag", Set.of());
     Stream<Set<String>> alternatives =
-        tags.isEmpty() ? Stream.of(tags) : tags.stream().map(Set::of);
-    EventQuery query =
-        new EventQuery(
-            alternatives.map(tag -> new EventQuery.Item(filter.eventTypes(), tag)).toList());
-    return matching(query, stream, version);
+        tags.isEmpty() ? Stream.of(tags) : tags.stream().map(Set::of); // Any one tag is enough.
+    List<EventQuery.Item> items =
+        alternatives.map(tag -> new EventQuery.Item(filter.eventTypes(), tag)).toList();
+    return readQuery(new EventQuery(items), stream, version);
   }
 
-  private CompletionStage<List<StreamDomainEvent<?>>> matching(
+  private CompletionStage<List<StreamDomainEvent<?>>> readQuery(
       EventQuery query, String stream, long version) {
     ReadStreamOptions oneEvent = ReadStreamOptions.all().fromVersion(version).toVersion(version);
     return store.readStream(stream, oneEvent.matching(query)).thenApply(read -> read.events());

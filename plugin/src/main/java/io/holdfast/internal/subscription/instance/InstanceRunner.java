@@ -35,19 +35,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link InstanceMachine}: carries out its effects, and passes their results back. It
- * decides nothing. Use it on its event loop only.
+ * decides nothing. {@link Orders} are the subscription's definition as {@code local} has last read
+ * it. Use it on its event loop only.
  */
 public final class InstanceRunner {
   private final LocalSubscription local;
   private final EventLoop loop;
   private final int number;
-  private final UUID owner;
+  private final UUID owner; // Names this run in the instance's row.
   private final Consumer<Boolean> onEnd;
   private final InstanceMachine machine;
   private final EventSteps steps;
   private final Handover handover;
-  private final HandledQuestions questions;
-  private final InstanceWatch watch;
+  private final HandledQuestions questions; // The waiting calls of awaitHandled.
+  private final InstanceWatch watch; // Only for meters, health problems and the log.
   private final Map<Signal, EventLoop.Timer> timers = new EnumMap<>(Signal.class);
   private InstanceState state;
   private @Nullable FeedRun feed;
@@ -143,12 +144,13 @@ public final class InstanceRunner {
       isClosed = true;
       unfollow();
       timers.values().forEach(EventLoop.Timer::cancel);
-      questions.doubt();
+      questions.doubt(); // Nobody hears "handled" any more.
       watch.close();
       endPulse();
     }
   }
 
+  /** Makes the node change its pulse's id, so that the row no longer looks alive. */
   private void endPulse() {
     UUID named = pulse;
     if (named != null) {
@@ -209,10 +211,8 @@ public final class InstanceRunner {
                       ? requireNonNull(result)
                       : new InstanceInput.Failed(FailureText.of(failure))));
     } else if (effect instanceof Effect.Announce announce) {
-      announce
-          .passed()
-          .events()
-          .forEach(part -> questions.passed(part, announce.passed().isParked()));
+      InstanceInput.Passed passed = announce.passed();
+      passed.events().forEach(part -> questions.passed(part, passed.isParked()));
     } else if (effect instanceof Effect.Demand) {
       requireNonNull(feed).demand.complete(null);
     } else if (effect instanceof Effect.Follow follow) {
@@ -220,9 +220,8 @@ public final class InstanceRunner {
     } else if (effect instanceof Effect.Unfollow) {
       unfollow();
     } else if (effect instanceof Effect.Wake wake) {
-      Optional.ofNullable(
-              timers.put(wake.signal(), loop.after(wake.delay(), () -> accept(wake.signal()))))
-          .ifPresent(EventLoop.Timer::cancel);
+      EventLoop.Timer timer = loop.after(wake.delay(), () -> accept(wake.signal()));
+      Optional.ofNullable(timers.put(wake.signal(), timer)).ifPresent(EventLoop.Timer::cancel);
     } else if (effect instanceof Effect.Report report) {
       report(report);
     } else if (effect instanceof Effect.Beat beat) {
@@ -230,7 +229,7 @@ public final class InstanceRunner {
     } else if (effect instanceof Effect.Seek seek) {
       seek(seek);
     } else if (effect instanceof Effect.Doubt) {
-      questions.doubt();
+      questions.doubt(); // A reset may have undone events: nobody hears "handled" until Begin.
     } else if (effect instanceof Effect.Begin) {
       questions.begin();
     } else if (effect instanceof Effect.Warn warning) {
@@ -256,6 +255,7 @@ public final class InstanceRunner {
     } else if (step instanceof Effect.HandOver part) {
       return handover.next(part.old(), part.reported());
     }
+    // The only other step is Take.
     return local
         .store()
         .take(local.name(), number, owner)
@@ -286,19 +286,7 @@ public final class InstanceRunner {
     CompletionStage<Optional<UUID>> named =
         report.isIdle() ? local.node().pulse().id() : completedFuture(Optional.empty());
     loop.whenComplete(
-        named.thenCompose(
-            id -> {
-              id.ifPresent(present -> pulse = present);
-              var stored = report.progress().toStored(now, report.isIdle(), id);
-              return local
-                  .store()
-                  .checkpoint(local.name(), number, owner, stored)
-                  .<InstanceInput>thenApply(
-                      isOwner -> {
-                        pulse = id.orElse(null);
-                        return isOwner ? new InstanceInput.Reported(report, id) : Signal.SUPERSEDED;
-                      });
-            }),
+        named.thenCompose(pulseId -> store(report, now, pulseId)),
         (result, failure) -> {
           if (failure != null) {
             endPulse(); // The row may still say that the instance is idle.
@@ -308,6 +296,20 @@ public final class InstanceRunner {
                   ? requireNonNull(result)
                   : new InstanceInput.NotReported(report, FailureText.of(failure)));
         });
+  }
+
+  private CompletionStage<InstanceInput> store(
+      Effect.Report report, Instant now, Optional<UUID> pulseId) {
+    pulseId.ifPresent(id -> pulse = id); // Even a write that fails may store it.
+    var stored = report.progress().toStored(now, report.isIdle(), pulseId);
+    return local
+        .store()
+        .checkpoint(local.name(), number, owner, stored)
+        .<InstanceInput>thenApply(
+            isOwner -> {
+              pulse = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
+              return isOwner ? new InstanceInput.Reported(report, pulseId) : Signal.SUPERSEDED;
+            });
   }
 
   private void beat(Effect.Beat beat) {
@@ -327,20 +329,19 @@ public final class InstanceRunner {
 
   /** Finds the feed's end, and then checks that no event is ahead. The reverse could skip one. */
   private void seek(Effect.Seek seek) {
+    CompletionStage<FeedOffset> feedEnd = local.events().findOffset(FeedOffset.now());
     loop.whenComplete(
-        local
-            .events()
-            .findOffset(FeedOffset.now())
-            .thenCompose(
-                later ->
-                    ahead(seek.from())
-                        .thenApply(found -> found.filter(events -> events.lag().events() == 0))
-                        .thenApply(noEvents -> noEvents.map(none -> later))),
+        feedEnd.thenCompose(end -> endIfNoneAhead(seek.from(), end)),
         (later, failure) -> {
           if (later != null && later.isPresent()) {
             accept(new InstanceInput.NothingBetween(seek.orders(), seek.from(), later.get()));
           }
         });
+  }
+
+  private CompletionStage<Optional<FeedOffset>> endIfNoneAhead(FeedOffset from, FeedOffset end) {
+    return ahead(from)
+        .thenApply(found -> found.filter(events -> events.lag().events() == 0).map(none -> end));
   }
 
   /** The events after an offset that are stored now; empty if another build has to say that. */

@@ -23,7 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The progress of a handler without transactions: the offsets that the instances report. */
+/**
+ * The progress of a handler without transactions: the offsets and marks that the instances report.
+ * Nothing else is stored, so opening, parking and freezing have nothing to do. A call with a {@link
+ * Turn} waits for its instance's earlier calls, except those that were given up.
+ *
+ * @param late present if the handler follows erasures; repeats those that a call may have undone
+ */
 record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     implements ProgressStore {
   ReportedProgress(LocalSubscription local) {
@@ -64,7 +70,7 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
       @Override
       public CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset) {
-        return pass(turn, events);
+        return callHandler(turn, events);
       }
 
       @Override
@@ -87,15 +93,15 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
   /** Takes no turn, so that a call of the handler can wait for a replay without a deadlock. */
   @Override
   public CompletionStage<Commit> replay(ParkedEvent event, List<FeedEvent> parts) {
-    return pass(Turn.NONE, parts);
+    return callHandler(Turn.NONE, parts);
   }
 
   @Override
   public CompletionStage<Commit> retry(ParkedEvent event, List<FeedEvent> parts) {
-    return pass(new Turn(event.instance(), /* awaitsReturn= */ false), parts);
+    return callHandler(new Turn(event.instance(), /* awaitsReturn= */ false), parts);
   }
 
-  private CompletionStage<Commit> pass(Turn turn, List<FeedEvent> events) {
+  private CompletionStage<Commit> callHandler(Turn turn, List<FeedEvent> events) {
     return outcome(
         late.isPresent() ? late.get().handle(turn, events) : local.handling().handle(turn, events));
   }
