@@ -180,7 +180,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
     super.aroundReceive(receive, message);
   }
 
-  /** Pekko calls this while it receives {@link #lastReplayRequest}, and replays afterwards. */
+  /** Pekko calls this while it receives a request to replay, and replays afterwards. */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
     return ScalaFutures.of(
