@@ -36,7 +36,7 @@ public interface Subjects {
    * then call it again. {@link EventStore#withTimeout} does not limit it.
    *
    * <p>Stores with only the former master key make no keys from then on. Takes at least two
-   * seconds, because it waits for the keys that such stores have already sent to Cassandra.
+   * seconds, to leave time for the keys that such stores have already sent to Cassandra.
    *
    * @return the number of keys. Fails with {@link UnknownOutcomeException} if the master key cannot
    *     decrypt some of them; the message names subjects

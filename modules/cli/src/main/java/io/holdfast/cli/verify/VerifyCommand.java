@@ -13,8 +13,8 @@ import picocli.CommandLine.Mixin;
 
 /**
  * Checks a keyspace, and warns if Cassandra's {@code commitlog_sync} lets it acknowledge writes
- * before they are on disk. The exit code is negative after damage, or if nodes would refuse to
- * start with that setting.
+ * before they are on disk. The exit code is {@link ExitCode#NEGATIVE} after damage, or if nodes
+ * would refuse to start with that setting.
  */
 @Command(
     name = "verify",

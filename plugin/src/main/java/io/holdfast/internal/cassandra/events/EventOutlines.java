@@ -29,6 +29,7 @@ public final class EventOutlines {
 
   /** The last column, which marks rows of schema version 1, is only repaired, not decoded. */
   public static final String COLUMNS = "seq_nr, event_id, event_type, header, batch_first_seq_nr";
+
   private static final int SEQUENCE_NR = Columns.indexOf("seq_nr", COLUMNS);
   private static final int EVENT_ID = Columns.indexOf("event_id", COLUMNS);
   private static final int EVENT_TYPE = Columns.indexOf("event_type", COLUMNS);
