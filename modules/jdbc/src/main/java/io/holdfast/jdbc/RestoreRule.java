@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>The restore ends, and the operator calls {@code resume()}. The next call trusts OID 200,
  *       and the node stores that stamp.
  * </ol>
+ *
+ * <p>The rule also remembers that the stamp is still to be stored: from step 3 to the end of step
+ * 4, it {@linkplain #isInDoubt is in doubt}. Meanwhile {@link Database#followRestore} checks the
+ * tables at each poll, and a database without offsets does not count as a new one.
  */
 final class RestoreRule {
   /** The part of a stamp that names the server, if its replicas create their own tables. */
@@ -154,8 +158,9 @@ final class RestoreRule {
     // No restore is suspected if a node has stamped these very tables, or no stamp contradicts.
     boolean isStamped = !stored.isEmpty() && stored.equals(found.stamp);
     boolean isFamiliar = isStamped || fitsEarlierStamps(found, stored, known, evidence);
-    boolean hasChangedSinceLastCheck = known != initial;
-    if (!isFamiliar || hasChangedSinceLastCheck) {
+    // At any check but the first, the tables that this node trusted have changed or vanished.
+    boolean isFirstCheck = known == initial;
+    if (!isFamiliar || !isFirstCheck) {
       doubt();
     }
     requireNoRestore(found, isFamiliar, evidence);
@@ -165,13 +170,14 @@ final class RestoreRule {
   /** Fails unless the tables can work, and either no restore is suspected or it has ended. */
   private void requireNoRestore(Tables found, boolean isFamiliar, Evidence evidence)
       throws SQLException {
-    // pg_restore --jobs disconnects for a moment before it adds the keys. In the other order, a
-    // node could look for the session in that gap, then find the keys, and miss the restore.
+    // Look for faults, such as missing keys, before looking for the session. pg_restore --jobs
+    // disconnects for a moment before it adds the keys. In the other order, a node could look for
+    // the session in that gap, then find the keys, and miss the restore.
     Optional<OutageException> fault = evidence.fault();
     boolean hasPgRestore = evidence.hasRestoreSession();
     boolean hasEnded =
         isFamiliar
-            || hasSeenEnd(found, hasPgRestore, evidence)
+            || watchForEnd(found, hasPgRestore, evidence)
             || evidence.areOlderThanServer(found);
     failOnFaultOrRestore(fault, hasPgRestore);
     if (!hasEnded) {
@@ -179,7 +185,7 @@ final class RestoreRule {
           "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
           null);
     } else if (!evidence.tables().equals(found)) {
-      // The last repair of a table may have ended between the two questions.
+      // The repair of the last faulty table may have ended between tables() and fault().
       throw new OutageException("Holdfast's tables have changed while they were checked", null);
     }
   }
@@ -205,20 +211,28 @@ final class RestoreRule {
     }
   }
 
-  /** Records a sighting. True if an earlier one saw pg_restore, or came before a resume. */
-  private boolean hasSeenEnd(Tables found, boolean hasPgRestore, Evidence evidence) {
-    // Only a sighting from before this read of lastResume counts. Another thread may record one
-    // meanwhile, so the update looks it up again.
+  /**
+   * Records a sighting of the tables, and returns whether an earlier one shows the restore's end:
+   * it came before a resume, or it saw pg_restore. The caller checks that pg_restore has left.
+   */
+  private boolean watchForEnd(Tables found, boolean hasPgRestore, Evidence evidence) {
+    // Only a sighting from before this read of lastResume counts.
     Optional<Sighting> earlier = sightingOf(found);
     OptionalLong lastResume = evidence.lastResume();
-    synchronized (this) {
-      Sighting fresh = new Sighting(found.stamp, lastResume, /* sawPgRestore= */ false);
-      Sighting kept = sightingOf(found).orElse(fresh);
-      sighting = new Sighting(kept.stamp, kept.lastResume, kept.sawPgRestore || hasPgRestore);
+    recordSighting(found, lastResume, hasPgRestore);
+    if (earlier.isEmpty()) {
+      return false;
     }
-    return earlier.isPresent()
-        && (earlier.get().sawPgRestore
-            || (lastResume.isPresent() && !lastResume.equals(earlier.get().lastResume)));
+    boolean isResumedSince = lastResume.isPresent() && !lastResume.equals(earlier.get().lastResume);
+    return earlier.get().sawPgRestore || isResumedSince;
+  }
+
+  /** Keeps the resume of the first sighting, which another thread may have recorded just now. */
+  private synchronized void recordSighting(
+      Tables found, OptionalLong lastResume, boolean hasPgRestore) {
+    Sighting fresh = new Sighting(found.stamp, lastResume, /* sawPgRestore= */ false);
+    Sighting kept = sightingOf(found).orElse(fresh);
+    sighting = new Sighting(kept.stamp, kept.lastResume, kept.sawPgRestore || hasPgRestore);
   }
 
   private synchronized Optional<Sighting> sightingOf(Tables found) {

@@ -41,7 +41,7 @@ final class Handling<S> {
 
   private final Group<S> group;
   private final Collection<Folding<?, ?>> streams;
-  private final List<String> commandIdTags;
+  private final List<String> commandIdTags; // On the events of earlier calls of the same commands.
   private final int maxAttempts;
   private final Map<String, StreamLock> locks;
   private final Consumer<Group.End<S>> ended;
@@ -49,8 +49,8 @@ final class Handling<S> {
   /** How often this group has read the streams to their ends. */
   private int reads;
 
-  /** Whether all states existed together since the last command of the group began. */
-  private boolean isCertain;
+  /** Whether a read has shown that all states existed together, after the last command began. */
+  private boolean isConsistent;
 
   private boolean hasEnded;
 
@@ -85,23 +85,24 @@ final class Handling<S> {
 
   /** Call this once. */
   void start() {
-    run(
-        () -> {
-          boolean canUseCache = true;
-          for (var stream : group.scope.streams().entrySet()) {
-            StreamLock lock = locks.get(stream.getKey());
-            Folding<?, ?> folding = stream.getValue();
-            folding.include(commandIdTags); // Its reads must also find the events of earlier calls.
-            boolean isCached = folding.recall();
-            boolean lockSawNewerVersion = lock != null && lock.version() > folding.version();
-            canUseCache &= isCached && !lockSawNewerVersion;
-          }
-          if (canUseCache) {
-            findEarlierCalls();
-          } else {
-            read();
-          }
-        });
+    run(this::beginWithCache);
+  }
+
+  private void beginWithCache() {
+    boolean canUseCache = true;
+    for (var stream : group.scope.streams().entrySet()) {
+      StreamLock lock = locks.get(stream.getKey());
+      Folding<?, ?> folding = stream.getValue();
+      folding.include(commandIdTags); // Its reads must also find the events of earlier calls.
+      boolean tookCachedState = folding.recall();
+      boolean lockSawNewerVersion = lock != null && lock.version() > folding.version();
+      canUseCache &= tookCachedState && !lockSawNewerVersion;
+    }
+    if (canUseCache) {
+      findEarlierCalls();
+    } else {
+      read();
+    }
   }
 
   private void read() {
@@ -109,7 +110,7 @@ final class Handling<S> {
     ask(
         () -> Stages.all(streams, Folding::read),
         done -> {
-          isCertain = streams.size() == 1 || streams.stream().noneMatch(Folding::hasChanged);
+          isConsistent = streams.size() == 1 || streams.stream().noneMatch(Folding::hasChanged);
           findEarlierCalls();
         },
         this::fail);
@@ -130,15 +131,15 @@ final class Handling<S> {
     boolean hasEvents = group.decide();
     if (hasEvents) {
       ask(group::append, this::appended, this::refused);
-    } else if (isCertain) {
-      end(group.stored(Map.of()));
+    } else if (isConsistent) {
+      end(group.stored(/* appended= */ Map.of())); // The decisions count without an append.
     } else if (reads > maxAttempts) {
       // Each read of the several streams has found one of them changed.
       Folding<?, ?> changed =
           streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
       fail(changed.change().afterAttempts(maxAttempts));
     } else if (reads > 1) {
-      readWithLocks();
+      readWithLocks(); // A stream has changed between two reads, so there is a rival.
     } else {
       read();
     }
@@ -178,7 +179,7 @@ final class Handling<S> {
     return locks.values().stream().allMatch(StreamLock::isLeased);
   }
 
-  /** Keeps locks whose lease lasts, because a rival that is not busy asks only now and then. */
+  /** Keeps unexpired locks: a rival that is not busy asks for its turn only now and then. */
   private void readWithLocks() {
     if (holdsAllLocks()) {
       read();

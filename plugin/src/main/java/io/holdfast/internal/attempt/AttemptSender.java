@@ -82,9 +82,9 @@ public final class AttemptSender {
       StreamQueue queue = queues.computeIfAbsent(streamId, StreamQueue::new);
       synchronized (queue) {
         if (!queue.isRemoved) {
-          if (queue.isUnused(now)) {
+          if (queue.isIdleWithoutTicket(now)) {
             boolean mayUseFirst = wanted == Wanted.ANY_OR_FIRST && earlier.isEmpty();
-            queue.use(mayUseFirst ? Ticket.FIRST : null);
+            queue.setTicket(mayUseFirst ? Ticket.FIRST : null);
           }
           Entry entry = new Entry(queue, earlier, wanted, writes, send);
           queue.waiting.put(entry.number, entry);
@@ -113,9 +113,9 @@ public final class AttemptSender {
   }
 
   /**
-   * A ticket of several open attempts. Its version rises over the events of answered attempts, so
-   * that a retry has fewer events to search. Any other events may be those of an open attempt. So
-   * after these, the open attempts keep their version, and later attempts get a new object.
+   * A ticket of several open attempts. A retry searches the events after its version, so answers
+   * raise it: from 4 to 5 if an attempt has stored event 5. If it has stored event 6, event 5 may
+   * be that of an open attempt. So those keep version 4, and later attempts get a new object.
    */
   private static final class SharedTicket {
     Ticket ticket;
@@ -136,7 +136,7 @@ public final class AttemptSender {
     final TreeMap<Long, Entry> waiting = new TreeMap<>();
 
     @GuardedBy("this")
-    @Nullable SharedTicket nextTicket;
+    @Nullable SharedTicket nextTicket; // If null, the next attempt gets one from the stream.
 
     @GuardedBy("this")
     long renewedNanos;
@@ -154,19 +154,30 @@ public final class AttemptSender {
     }
 
     @GuardedBy("this")
-    void use(@Nullable Ticket ticket) {
+    void setTicket(@Nullable Ticket ticket) {
       nextTicket = ticket == null ? null : new SharedTicket(ticket);
       renewedNanos = nanoTime.getAsLong();
+    }
+
+    @GuardedBy("this")
+    void updateTicket(@Nullable StreamReply reply, int events) {
+      if (reply instanceof StreamReply.Appended appended) {
+        advance(appended.currentVersion() - events, appended.currentVersion());
+      } else if (reply instanceof StreamReply.Conflict conflict) {
+        advance(conflict.actualVersion(), conflict.actualVersion());
+      } else if (reply == null) {
+        nextTicket = null;
+      }
     }
 
     /** Notes that an answered attempt has taken the stream from one version to the other. */
     @GuardedBy("this")
     void advance(long from, long to) {
       if (nextTicket != null && nextTicket.ticket.version() == from) {
-        nextTicket.ticket = nextTicket.ticket.at(to);
+        nextTicket.ticket = nextTicket.ticket.at(to); // also for the open attempts
         renewedNanos = nanoTime.getAsLong();
       } else if (nextTicket != null && nextTicket.ticket.version() < to) {
-        use(nextTicket.ticket.at(to));
+        setTicket(nextTicket.ticket.at(to)); // only for later attempts
       }
     }
 
@@ -189,14 +200,14 @@ public final class AttemptSender {
     }
 
     @GuardedBy("this")
-    boolean isUnused(long now) {
+    boolean isIdleWithoutTicket(long now) {
       long maxAgeNanos =
           nextTicket != null && nextTicket.ticket.isBrief() ? BRIEF_TICKET_NANOS : ticketNanos;
       return sent.isEmpty() && (nextTicket == null || now - renewedNanos > maxAgeNanos);
     }
 
     synchronized void removeIfUnused(long now) {
-      if (isUnused(now) || (sent.isEmpty() && queues.size() > MAX_STREAMS)) {
+      if (isIdleWithoutTicket(now) || (sent.isEmpty() && queues.size() > MAX_STREAMS)) {
         isRemoved = true;
         queues.remove(streamId, this);
       }
@@ -298,7 +309,7 @@ public final class AttemptSender {
         if (queue.sent.remove(number) != null) {
           ownTicket = null;
           queue.waiting.put(number, this);
-          queue.use(ticket);
+          queue.setTicket(ticket);
           queue.sendWaiting();
         }
       }
@@ -326,13 +337,7 @@ public final class AttemptSender {
           isOverdue = false;
           queue.overdue--;
         }
-        if (reply instanceof StreamReply.Appended appended) {
-          queue.advance(appended.currentVersion() - events, appended.currentVersion());
-        } else if (reply instanceof StreamReply.Conflict conflict) {
-          queue.advance(conflict.actualVersion(), conflict.actualVersion());
-        } else if (reply == null) {
-          queue.nextTicket = null;
-        }
+        queue.updateTicket(reply, events);
         queue.sendWaiting();
         queue.removeIfUnused(nanoTime.getAsLong());
         return ticket;

@@ -58,7 +58,7 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   /**
-   * Waits for a turn in the node's queue of calls, and then makes the attempts.
+   * Waits for a turn in the node's queue of calls, and makes the attempts in the remaining time.
    *
    * @param bytes the size of the request's events
    * @param unknown converts an unknown outcome to an answer
@@ -85,10 +85,11 @@ final class RetryUntilCertain<R extends StreamReply> {
   }
 
   private CompletionStage<Answer<R>> begin(Function<StreamReply.ToAny, R> unsent) {
-    if (window.limit() == null) {
+    Duration callersLimit = window.limit(); // The time for the whole call, queue included.
+    if (callersLimit == null) {
       send(1); // The caller waits for the last attempt, even beyond the timeout.
     } else {
-      sendInTime(unsent, window.limit().toMillis());
+      sendInTime(unsent, callersLimit.toMillis());
     }
     return result;
   }
@@ -129,16 +130,15 @@ final class RetryUntilCertain<R extends StreamReply> {
     if (call.hasEnded()) {
       return;
     }
-    // Such a refusal of a retry says nothing about the earlier attempts, so the retries go on.
-    boolean isRefusedRetry =
-        attempt > 1
-            && (reply instanceof StreamReply.Unavailable
-                || reply instanceof StreamReply.Overloaded);
+    boolean isRefusal =
+        reply instanceof StreamReply.Unavailable || reply instanceof StreamReply.Overloaded;
+    // The refusal of a retry says nothing about the earlier attempts.
+    boolean leavesDoubt = reply instanceof StreamReply.Unknown || (attempt > 1 && isRefusal);
     if (reply instanceof StreamReply.Rejected rejected && call.mayHaveActed()) {
       // The node of the earlier attempt may have had other limits.
       String reason = "an answer is missing, and now the request is rejected: " + rejected.reason();
       giveUp(new StreamReply.Unknown(reason));
-    } else if (reply != null && !(reply instanceof StreamReply.Unknown) && !isRefusedRetry) {
+    } else if (reply != null && !leavesDoubt) {
       result.complete(new Answer<>(reply, call));
     } else if (reply instanceof StreamReply.Unavailable refused && refused.isDamage()) {
       // No retry can find out what the earlier attempt did.

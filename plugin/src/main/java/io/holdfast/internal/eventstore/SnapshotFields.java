@@ -39,7 +39,7 @@ final class SnapshotFields {
 
   private SnapshotFields() {}
 
-  /** The state that a serializer has just written, with the mark if it needs one. */
+  /** Reads a state back that was just written, and marks it if its JSON lacks a field. */
   static SerializedPayload marked(
       EventSerializer serializer, String type, SerializedPayload state) {
     try {
@@ -61,8 +61,8 @@ final class SnapshotFields {
   }
 
   /**
-   * @param writer the store's serializer
-   * @param reader the same with the keys of subjects
+   * @param writer the store's serializer; writing the state again shows the present schema version
+   * @param reader the same with the keys of subjects, which has made {@code read} from {@code data}
    * @throws SerializationException if a stored state may have lost a field
    */
   static void requireWhole(
@@ -88,18 +88,14 @@ final class SnapshotFields {
    */
   private static Optional<Field> missing(
       EventSerializer serializer, String type, SerializedPayload stored, TypedPayload read) {
-    Map<Class<?>, List<Field>> byClass = new LinkedHashMap<>();
-    var unused = // Only the classes that this walk meets are needed.
-        ObjectFields.reachable(
-            read.payload(), met -> byClass.computeIfAbsent(met, SnapshotFields::expectedFields));
-    List<List<Field>> classes = byClass.values().stream().filter(all -> !all.isEmpty()).toList();
-    SerializedPayload plain = classes.isEmpty() ? null : serializer.unwrap(type, stored);
+    List<List<Field>> fieldsByClass = fieldsOfClassesIn(read.payload());
+    SerializedPayload plain = fieldsByClass.isEmpty() ? null : serializer.unwrap(type, stored);
     if (plain == null || !plain.isJson()) {
       return Optional.empty();
     }
     Set<Set<String>> namesByObject = new HashSet<>();
     addNames(StoredJson.tree(plain.bytes()), namesByObject);
-    for (List<Field> fields : classes) {
+    for (List<Field> fields : fieldsByClass) {
       List<String> names = fields.stream().map(SnapshotFields::name).toList();
       if (namesByObject.stream().noneMatch(object -> object.containsAll(names))) {
         Predicate<Field> isNowhere =
@@ -108,6 +104,14 @@ final class SnapshotFields {
       }
     }
     return Optional.empty();
+  }
+
+  private static List<List<Field>> fieldsOfClassesIn(Object state) {
+    Map<Class<?>, List<Field>> met = new LinkedHashMap<>();
+    var unused =
+        ObjectFields.reachable(
+            state, type -> met.computeIfAbsent(type, SnapshotFields::expectedFields));
+    return met.values().stream().filter(fields -> !fields.isEmpty()).toList();
   }
 
   private static List<Field> expectedFields(Class<?> type) {

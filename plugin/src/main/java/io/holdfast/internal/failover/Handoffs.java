@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #regionFor} notes in which {@link ShardStay}, one life of the shard's actor, a
- *       request is sent.
- *   <li>While it has no answer, the {@link Watcher} sends <em>probes</em> to the shard. These are
+ *       request is sent. A stay begins with a first <em>probe</em>, which finds that actor.
+ *   <li>While the request has no answer, the {@link Watcher} sends further probes. All probes are
  *       Pekko's own messages, so nodes of any release answer.
  *   <li>If the shard turns up with a new actor, and the request stays unanswered, it is failed.
  * </ol>
@@ -124,9 +124,9 @@ public final class Handoffs {
   }
 
   /**
-   * Has the coordinator {@linkplain ReadyAllocation#nextStep empty} this node's region. Ends early
-   * if a step gets no answer, as from an earlier release. The region then gives up the rest at
-   * once.
+   * Sends this node's region to the coordinator's node, once for each {@linkplain
+   * ReadyAllocation#nextStep step} of emptying it. Ends early if a step gets no answer, as from an
+   * earlier release. The region then gives up the rest at once.
    */
   private CompletionStage<Done> giveShardsAway() {
     List<Member> hosts = hosts();
@@ -186,8 +186,8 @@ public final class Handoffs {
     }
 
     /**
-     * Tells the region early that they are gone. A node that shuts down does not report the end of
-     * its actors, so the region would ask the former coordinator for seconds, until its removal.
+     * Tells the region that exiting members are removed. Such a node does not report the end of its
+     * actors, so the region would ask the former coordinator for seconds, until the real removal.
      */
     private void announceExitingMembers() {
       Cluster cluster = Cluster.get(system);
@@ -228,9 +228,9 @@ public final class Handoffs {
       }
     }
 
-    /** Ends the stay that sent the probe, unless the node of its first answer has answered. */
+    /** Ends the probe's stay unless the same node has already answered its first probe. */
     private void onFurtherAnswer(ActorIdentity answer) {
-      String stayId = (String) answer.correlationId();
+      String stayId = (String) answer.correlationId(); // "shard beganNanos", from probeOrGiveUp
       String shard = stayId.substring(0, stayId.indexOf(' '));
       ShardStay stay = stays.get(shard);
       ActorRef actor = answer.getActorRef().orElse(null); // Absent if it has just stopped.

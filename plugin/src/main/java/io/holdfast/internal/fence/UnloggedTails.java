@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * ones. Changes nothing. Thread-safe.
  *
  * <p>Each batch names the position that its writer's log had when it was sent. If that is below the
- * last row's {@link LogRow#deletableTo}, the writer is done with the batch. Its outcome is then
+ * log's latest {@link LogRow#deletableTo}, the writer is done with the batch. Its outcome is then
  * <em>certain</em>: it is logged unless it is recorded as unlogged, which one small read tells.
  * Only for a later batch must a {@link LogProof} search the log.
  */
@@ -73,10 +73,10 @@ final class UnloggedTails {
     return Stages.tryEach(
             batches,
             batch ->
-                certainTo(batch.writer())
+                hasCertainOutcome(batch)
                     .thenAccept(
-                        position -> {
-                          if (batch.logPosition() < position) {
+                        isCertain -> {
+                          if (isCertain) {
                             certain.add(batch.entry().persistenceId());
                           }
                         }))
@@ -90,22 +90,21 @@ final class UnloggedTails {
   CompletionStage<LogProof.Result> proveHead(
       String persistenceId, StreamOwnership row, UUID writer) {
     return readBatch(persistenceId, row.head(), row)
-        .thenApply(head -> head.filter(batch -> batch.writer().equals(writer)))
+        .thenApply(atHead -> atHead.filter(batch -> batch.writer().equals(writer)))
+        .thenCompose(own -> own.isEmpty() ? completedFuture(own) : unlessOwnerWrote(own.get(), row))
         .thenCompose(
-            head -> head.isEmpty() ? completedFuture(head) : unlessOwnerWrote(head.get(), row))
-        .thenCompose(
-            head ->
-                head.isEmpty()
+            doubtful ->
+                doubtful.isEmpty()
                     ? completedFuture(LogProof.Result.NOTHING)
                     : new LogProof(storage)
-                        .search(new PreviousOwner(writer, row.deletedTo()), head));
+                        .search(new PreviousOwner(writer, row.deletedTo()), doubtful));
   }
 
   private CompletionStage<Optional<StoredBatch>> unlessOwnerWrote(
-      StoredBatch head, StreamOwnership row) {
+      StoredBatch batch, StreamOwnership row) {
     return storage
-        .epochAfter(head.entry().persistenceId(), row.head())
-        .thenApply(epoch -> row.hasEpoch(epoch) ? Optional.empty() : Optional.of(head));
+        .epochAfter(batch.entry().persistenceId(), row.head())
+        .thenApply(epoch -> row.hasEpoch(epoch) ? Optional.empty() : Optional.of(batch));
   }
 
   /**
@@ -120,21 +119,21 @@ final class UnloggedTails {
         .readTail(persistenceId, row.head(), row.deletedTo())
         .thenCompose(tail -> readLastWhole(persistenceId, tail, row))
         .thenCompose(
-            whole -> whole.isEmpty() ? completedFuture(0L) : endIfUnlogged(whole.get(), row));
+            whole -> whole.isEmpty() ? completedFuture(0L) : endIfLacking(whole.get(), row));
   }
 
+  /** The tail's batch, or the one before it if the tail is missing or incomplete. */
   private CompletionStage<Optional<StoredBatch>> readLastWhole(
       String persistenceId, Tail tail, StreamOwnership row) {
-    long before = Math.max(tail.batchFirstSequenceNr() - 1, row.head());
+    long priorEnd = Math.max(tail.batchFirstSequenceNr() - 1, row.head());
     return readBatch(persistenceId, tail.sequenceNr(), row)
         .thenCompose(
             last ->
-                last.isPresent() ? completedFuture(last) : readBatch(persistenceId, before, row));
+                last.isPresent() ? completedFuture(last) : readBatch(persistenceId, priorEnd, row));
   }
 
-  private CompletionStage<Long> endIfUnlogged(StoredBatch batch, StreamOwnership row) {
-    return isUnlogged(batch, row)
-        .thenApply(unlogged -> unlogged ? batch.entry().lastSequenceNr() : 0L);
+  private CompletionStage<Long> endIfLacking(StoredBatch batch, StreamOwnership row) {
+    return mayFeedLack(batch, row).thenApply(lacks -> lacks ? batch.entry().lastSequenceNr() : 0L);
   }
 
   private CompletionStage<Optional<StoredBatch>> readBatch(
@@ -144,14 +143,14 @@ final class UnloggedTails {
         : storage.readBatch(persistenceId, last);
   }
 
-  private CompletionStage<Boolean> isUnlogged(StoredBatch batch, StreamOwnership row) {
+  private CompletionStage<Boolean> mayFeedLack(StoredBatch batch, StreamOwnership row) {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(false); // Written with the feed off, so it belongs in no log.
     }
-    return certainTo(batch.writer())
+    return hasCertainOutcome(batch)
         .thenCompose(
-            position ->
-                batch.logPosition() < position
+            isCertain ->
+                isCertain
                     ? storage.isUnlogged(batch.entry())
                     : new LogProof(storage)
                         .search(
@@ -160,8 +159,9 @@ final class UnloggedTails {
                         .thenApply(proof -> !proof.unproved().isEmpty()));
   }
 
-  private CompletionStage<Long> certainTo(UUID writer) {
-    return certainTo.computeIfAbsent(writer, this::readCertainTo);
+  private CompletionStage<Boolean> hasCertainOutcome(StoredBatch batch) {
+    CompletionStage<Long> limit = certainTo.computeIfAbsent(batch.writer(), this::readCertainTo);
+    return limit.thenApply(position -> batch.logPosition() < position);
   }
 
   private CompletionStage<Long> readCertainTo(UUID writer) {

@@ -18,7 +18,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Converts rows to the envelopes of Pekko Persistence Query. The journal's event adapters may turn
- * a row into no event, one event or several. Each of them has its own offset. Thread-safe.
+ * a row into any number of events, its <em>parts</em>. Each has its own offset. Thread-safe.
  */
 public final class EventEnvelopes {
   private final ObjectSerialization objects;
@@ -38,9 +38,9 @@ public final class EventEnvelopes {
   }
 
   /**
-   * The same as {@link #of(EventRow)}, with an offset of the feed.
+   * The same as {@link #of(EventRow)}, for the feed, whose offset behind the row is {@code after}.
    *
-   * @param begin where the reader has begun; it gets no parts before that
+   * @param begin where the reader has begun; if that is within this row, earlier parts are left out
    */
   public CompletableFuture<List<EventEnvelope>> of(EventRow row, Offset after, FeedPosition begin) {
     return envelopes(
@@ -91,8 +91,8 @@ public final class EventEnvelopes {
   }
 
   private <T> CompletableFuture<List<T>> envelopes(
-      EventRow row, Offset after, FeedPosition begin, Wrapper<T> envelope) {
-    int used =
+      EventRow row, Offset after, FeedPosition begin, Wrapper<T> wrapper) {
+    int firstPart =
         after instanceof FeedPosition inFeed ? begin.usedParts(row.persistenceId(), inFeed) : 0;
     CompletableFuture<List<T>> read =
         row.payload(objects)
@@ -101,9 +101,9 @@ public final class EventEnvelopes {
                 (payload, metadata) -> {
                   List<Object> parts = adapted(payload, row.manifest());
                   List<T> envelopes = new ArrayList<>(1);
-                  for (int part = used; part < parts.size(); part++) {
+                  for (int part = firstPart; part < parts.size(); part++) {
                     Offset offset = afterPart(row, after, part, parts.size());
-                    envelopes.add(envelope.wrap(parts.get(part), metadata, offset));
+                    envelopes.add(wrapper.wrap(parts.get(part), metadata, offset));
                   }
                   return envelopes;
                 });

@@ -11,6 +11,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.events.EventPages;
+import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
@@ -126,13 +127,13 @@ public final class StreamReader implements StoredStreams {
   private final End end;
   private final Feed feed;
   private final SettledEvents settled;
-  private final RowEvents events;
+  private final RowEvents decoder;
   private final BlindSpots blindSpots;
   private final int pageSize;
   private final Executor executor;
 
   public StreamReader(ClassicActorSystemProvider system, String store) {
-    this(system, store, CompletableFuture::toCompletableFuture);
+    this(system, store, /* end= */ CompletableFuture::toCompletableFuture); // guards nothing
   }
 
   /** A reader for applications, whose pages and offsets must always complete. */
@@ -151,7 +152,7 @@ public final class StreamReader implements StoredStreams {
         FormerSettings.advanced(sections, "event-store").integer("page-size", 1, 10_000);
     this.end = end;
     this.executor = system.classicSystem().dispatcher();
-    this.events = events;
+    this.decoder = events;
     this.blindSpots = new BlindSpots(system.classicSystem(), feed, events);
   }
 
@@ -191,7 +192,7 @@ public final class StreamReader implements StoredStreams {
   }
 
   /**
-   * Like {@link #readPage}, but compressed events count as stored, and no {@link End} guards it.
+   * Like {@link #readPage}, but without an {@link End}, and counting compressed sizes.
    *
    * @param maxBytes the maximum size of the events, as {@link EventData#sizeInBytes} counts
    * @return completes on the actor system's dispatcher
@@ -202,12 +203,13 @@ public final class StreamReader implements StoredStreams {
 
   private CompletionStage<Page> collect(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
+    long roomOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
     return new CollectedRead(
             storage.readBudget(),
-            () -> storage.eventPages(streamId, rows(range, limit)),
-            events,
+            () -> storage.eventPages(streamId, rowRange(range, limit)),
+            decoder,
             () -> new PageBuilder(range, limit, maxBytes, sizeOf),
-            /* fullBytes= */ PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE)),
+            roomOfFullPage,
             executor)
         .read();
   }
@@ -248,25 +250,24 @@ public final class StreamReader implements StoredStreams {
   public Source<VersionedEvent, NotUsed> read(
       String streamId, Supplier<CompletionStage<Range>> range) {
     return PageSource.of(
-        () ->
-            range
-                .get()
-                .thenCompose(
-                    known ->
-                        storage.readEvents(
-                            streamId, rows(known, Long.MAX_VALUE), Use.byConsumer())),
-        pages ->
-            pages
-                .next()
-                .thenApply(page -> page.map(rows -> rows.stream().map(events::of).toList())),
+        () -> range.get().thenCompose(known -> openPages(streamId, known)),
+        pages -> pages.next().thenApply(page -> page.map(this::decode)),
         ReadAhead::close);
+  }
+
+  private CompletionStage<ReadAhead<EventRow>> openPages(String streamId, Range range) {
+    return storage.readEvents(streamId, rowRange(range, Long.MAX_VALUE), Use.byConsumer());
+  }
+
+  private List<VersionedEvent> decode(List<EventRow> rows) {
+    return rows.stream().map(decoder::of).toList();
   }
 
   /** Asks no stream owner, so events that are not settled are held back. */
   @Override
   public Source<VersionedEvent, NotUsed> live(
       String streamId, Supplier<CompletionStage<Long>> fromVersion) {
-    return settled.live(streamId, fromVersion, Long.MAX_VALUE).map(events::of);
+    return settled.live(streamId, fromVersion, Long.MAX_VALUE).map(decoder::of);
   }
 
   @Override
@@ -297,18 +298,18 @@ public final class StreamReader implements StoredStreams {
   }
 
   private Source<FeedItem, NotUsed> items(FeedFilter filter, Source<FeedRow, NotUsed> rows) {
-    Predicate<FeedRow> isOfOwnKind = blindSpots.taking(filter); // of actors, or of an event store
+    // The feed has the rows of both actors and event stores. The test also notes which it meets.
+    Predicate<FeedRow> isOfOwnKind = blindSpots.taking(filter);
     return rows.via(
         new MapConcat<FeedRow, FeedItem>(
-            item ->
-                isOfOwnKind.test(item)
-                    ? List.of(
-                        new FeedItem(
-                            item.row().persistenceId(), events.of(item.row()), item.offset()))
-                    : List.of()));
+            row -> isOfOwnKind.test(row) ? List.of(itemOf(row)) : List.of()));
   }
 
-  private EventPages.Range rows(Range range, long limit) {
+  private FeedItem itemOf(FeedRow found) {
+    return new FeedItem(found.row().persistenceId(), decoder.of(found.row()), found.offset());
+  }
+
+  private EventPages.Range rowRange(Range range, long limit) {
     return new EventPages.Range(
         range.fromVersion(),
         range.toVersion(),

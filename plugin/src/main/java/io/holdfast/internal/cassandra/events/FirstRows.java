@@ -122,7 +122,7 @@ public final class FirstRows {
       long budgetBytes = table.budget().maxBytes();
       PageSize size = table.pageSize(/* seen= */ 0, /* maxRows= */ Long.MAX_VALUE);
       long rowBytes = size.rowBytes();
-      // At most a quarter of the budget: only larger reads can make the node exceed it.
+      // At most a quarter of the budget, which may admit a larger read even if it does not fit.
       long maxRequestBytes = Math.min(size.rows() * rowBytes, budgetBytes / 4);
       long minRequestBytes = 2 * rowBytes; // half of the row limit must be at least one row
       if (unread.isEmpty()
@@ -151,26 +151,22 @@ public final class FirstRows {
       return sender
           .readPage(select.bind(ids, perStreamLimit, rowLimit).setPageSize(rowLimit), OPERATION)
           .thenCompose(page -> sender.readRest(page, () -> OPERATION))
-          .thenAccept(rows -> take(ids, rows, rowLimit));
+          .thenAccept(rows -> take(ids, rows, perStreamLimit, rowLimit));
     }
 
     /** Splits an answer by stream. A stream that the row limit may have cut stays unread. */
-    private void take(List<String> ids, List<Row> rows, int rowLimit) {
+    private void take(List<String> ids, List<Row> rows, int perStreamLimit, int rowLimit) {
       boolean isCut = rows.size() >= rowLimit;
-      int largestRowBytes = 0;
-      for (int from = 0, to = 0; from < rows.size(); from = to) {
-        Row first = rows.get(from);
-        while (to < rows.size() && isOfOneStream(first, rows.get(to))) {
-          largestRowBytes = Math.max(largestRowBytes, Columns.sizeOf(rows.get(to)));
-          to++;
-        }
-        boolean isAtStreamLimit = to - from >= rowLimit / 2;
+      for (int from = 0, to; from < rows.size(); from = to) {
+        to = endOfStream(rows, from);
+        boolean isAtStreamLimit = to - from >= perStreamLimit;
         boolean endsAtRowLimit = isCut && to == rows.size();
         if (isAtStreamLimit || !endsAtRowLimit) {
-          String id = requireNonNull(first.getString(PERSISTENCE_ID));
+          String id = requireNonNull(rows.get(from).getString(PERSISTENCE_ID));
           add(id, rows.subList(from, to), /* isWholePartition= */ !isAtStreamLimit);
         }
       }
+      int largestRowBytes = rows.stream().mapToInt(Columns::sizeOf).max().orElse(0);
       if (largestRowBytes > 0) {
         table.lately().saw(largestRowBytes); // Later reads choose their page sizes by it.
       }
@@ -179,9 +175,13 @@ public final class FirstRows {
       }
     }
 
-    private static boolean isOfOneStream(Row one, Row other) {
-      return requireNonNull(one.getBytesUnsafe(PERSISTENCE_ID))
-          .equals(other.getBytesUnsafe(PERSISTENCE_ID));
+    private static int endOfStream(List<Row> rows, int from) {
+      var id = requireNonNull(rows.get(from).getBytesUnsafe(PERSISTENCE_ID));
+      int end = from + 1;
+      while (end < rows.size() && id.equals(rows.get(end).getBytesUnsafe(PERSISTENCE_ID))) {
+        end++;
+      }
+      return end;
     }
 
     /** Moves a stream from the unread ones to the result, unless it is there already. */
@@ -200,10 +200,10 @@ public final class FirstRows {
         isLastPartition = table.partitions().after(sequenceNr) == 0; // A next batch would be in it.
         if (sequenceNr > ownership.deletedTo()) {
           streamBytes += Columns.sizeOf(row);
-          areAllDecoded =
-              areAllDecoded
-                  && resultBytes + streamBytes <= MAX_RESULT_BYTES
-                  && decode(id, row, scanned, events);
+          if (areAllDecoded) { // After the first row that is left out, rows are only measured.
+            boolean fits = resultBytes + streamBytes <= MAX_RESULT_BYTES;
+            areAllDecoded = fits && decode(id, row, scanned, events);
+          }
         }
       }
       resultBytes += streamBytes;

@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code commit_log}: the writer logs, from which the feed is read. This is not
- * Cassandra's own commit log. It has each writer's {@link LogRow}s, in partitions of ten thousand.
- * A log begins at position 1. Lower positions hold facts about it, in the columns of an ordinary
- * row:
+ * Cassandra's own commit log. It has each writer's {@link LogRow}s, in buckets of ten thousand.
+ * Rows may arrive out of order, but all below a row's {@code settled_to} are stored. A log begins
+ * at position 1. Lower positions hold facts about it, in the columns of an ordinary row:
  *
  * <pre>
  *   position          fact                                     column
@@ -123,7 +123,8 @@ public final class CommitLogTable {
   private static final long SEAL = LIMIT - 1;
 
   private static final long ROW_WRITE_TIME = 1;
-  private static final long DELETION_WRITE_TIME = 2;
+  private static final long DELETION_WRITE_TIME = 2; // As in DELETE; it hides late rows, too.
+  private static final long MAX_LIMIT_WRITE_TIME = 1_000_000_000_000_000L;
 
   /** From this row of a bucket on, the next bucket may have rows. */
   private static final long ALMOST_FULL = 9_000;
@@ -176,10 +177,8 @@ public final class CommitLogTable {
   public CompletionStage<Void> replace(UUID writer, LogRow row) {
     // The row may be stored by lane, and some readers then see only its header.
     ByteBuffer header = LaneHeader.encode(row, LaneEntries.encode(row).order());
-    return send(
-        bindColumns(writer, row, DELETION_WRITE_TIME).setByteBuffer("lane_header", header),
-        writer,
-        row);
+    BoundStatementBuilder bound = bindColumns(writer, row, DELETION_WRITE_TIME);
+    return send(bound.setByteBuffer("lane_header", header), writer, row);
   }
 
   private CompletionStage<Void> insert(UUID writer, LogRow row, long writeTime) {
@@ -214,9 +213,8 @@ public final class CommitLogTable {
   }
 
   /**
-   * Reads up to a page of rows without gaps. The range ends where such a page does. Otherwise
-   * Cassandra would search the rest of the partition if the first rows are deleted, row by row as
-   * long as it has not compacted them.
+   * Reads up to a page of rows without gaps. The query names only one page's positions, or else
+   * Cassandra would scan on through deleted rows, one by one, until it has compacted them.
    */
   public CompletionStage<LogPage> read(UUID writer, long from) {
     return read(writer, from, Lanes.ALL);
@@ -235,10 +233,11 @@ public final class CommitLogTable {
         .thenCompose(
             page -> {
               List<LogRow> found = rowsByLane(writer, page.currentPage(), from, lanes);
-              return found == null || (found.isEmpty() && page.hasMorePages())
-                  ? readAllColumns(writer, from, maxRows, lanes)
-                  : completedFuture(
-                      pageOf(found, page.hasMorePages(), from, maxRows, /* storedTo= */ 0));
+              if (found == null || (found.isEmpty() && page.hasMorePages())) {
+                return readAllColumns(writer, from, maxRows, lanes);
+              }
+              long storedTo = 0; // Only rows after a gap give a value.
+              return completedFuture(pageOf(found, page.hasMorePages(), from, maxRows, storedTo));
             });
   }
 
@@ -331,7 +330,7 @@ public final class CommitLogTable {
 
   /** The write time falls as the limit rises, so that the lowest one remains. */
   public CompletionStage<Void> limit(UUID writer, long position) {
-    return insert(writer, fact(LIMIT, position, Instant.EPOCH), 1_000_000_000_000_000L - position);
+    return insert(writer, fact(LIMIT, position, Instant.EPOCH), MAX_LIMIT_WRITE_TIME - position);
   }
 
   public CompletionStage<Long> readLimit(UUID writer) {
@@ -391,7 +390,7 @@ public final class CommitLogTable {
             });
   }
 
-  /** The rows of the first page, up to the first gap or the first incomplete row. */
+  /** The rows before a gap or an incomplete row. Notes their size and form for later reads. */
   private LogPage decode(
       UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows, Lanes lanes) {
     List<LogRow> rows = new ArrayList<>();
@@ -447,8 +446,8 @@ public final class CommitLogTable {
   }
 
   /**
-   * Stores where the log begins, in the row at position 0. That row has the position as its write
-   * time, so that the highest one remains.
+   * Stores where the log begins, with the time of the row before; without that row, does nothing.
+   * The position is also the write time, so that the highest one remains.
    */
   public CompletionStage<Void> beginAt(UUID writer, long position) {
     return readOne(writer, position - 1)
@@ -525,12 +524,12 @@ public final class CommitLogTable {
 
   private CompletionStage<Long> searchEnd(UUID writer, long begin) {
     long bucketBefore = begin / BUCKET_SIZE - 1;
-    return findLastSettledTo(writer, /* settledTo= */ 0, bucketBefore, /* step= */ 1)
+    return findLastSettledTo(writer, /* foundSoFar= */ 0, bucketBefore, /* step= */ 1)
         .thenCompose(settledTo -> readToEnd(writer, Math.max(begin, settledTo)));
   }
 
   /**
-   * The same in one request if the log is idle.
+   * Like {@link #readEnd(UUID)}, but needs only one request if the log is idle.
    *
    * @param near a position that the log has recently had as its end
    */
@@ -576,16 +575,16 @@ public final class CommitLogTable {
    * After an empty bucket, it begins at 1 again, from the last bucket that had some.
    */
   private CompletionStage<Long> findLastSettledTo(
-      UUID writer, long settledTo, long bucket, long step) {
-    return readSettledTo(writer, bucket + step, Long.MAX_VALUE)
+      UUID writer, long foundSoFar, long passedBucket, long step) {
+    return readSettledTo(writer, passedBucket + step, Long.MAX_VALUE)
         .thenCompose(
             found -> {
               if (found > 0) {
-                return findLastSettledTo(writer, found, bucket + step, step * 2);
+                return findLastSettledTo(writer, found, passedBucket + step, step * 2);
               }
               return step > 1
-                  ? findLastSettledTo(writer, settledTo, bucket, 1)
-                  : completedFuture(settledTo);
+                  ? findLastSettledTo(writer, foundSoFar, passedBucket, 1)
+                  : completedFuture(foundSoFar);
             });
   }
 

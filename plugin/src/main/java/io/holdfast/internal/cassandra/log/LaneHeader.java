@@ -19,17 +19,16 @@ import java.util.UUID;
 
 /**
  * All of a log row that is stored by {@linkplain Lanes lane}, except its entries. Each node reads
- * each header, so it is one short value. {@code docs/internals/storage-format.md} describes the
- * bytes.
+ * each header, so it is one short value: a flag, the lists if any is filled, and the fixed fields.
+ * Most numbers are {@link Varints}. {@code docs/internals/storage-format.md} describes the bytes.
  *
  * @param row the row without its entries
  * @param order a byte for each entry: its lane
  */
 record LaneHeader(LogRow row, ByteBuffer order) {
-
   /**
-   * Of two values with one write time, Cassandra keeps the greater one. Only a flag precedes the
-   * count of void entries, so after {@link CommitLogTable#replace} the header with more wins.
+   * Each {@link CommitLogTable#replace} voids more entries, with the same write time. Cassandra
+   * then keeps the greater value, so the count of void entries comes right after the flag.
    */
   static ByteBuffer encode(LogRow row, ByteBuffer order) {
     int voidCount = row.voided().values().stream().mapToInt(Set::size).sum();
@@ -42,10 +41,9 @@ record LaneHeader(LogRow row, ByteBuffer order) {
     bytes.put((byte) (hasLists ? 1 : 0));
     if (hasLists) {
       bytes.putInt(voidCount);
-      new TreeMap<>(row.voided())
-          .forEach(
-              (position, indexes) ->
-                  new TreeSet<>(indexes).forEach(index -> put(bytes, position, index)));
+      for (Map.Entry<Long, Set<Integer>> ofRow : new TreeMap<>(row.voided()).entrySet()) {
+        new TreeSet<>(ofRow.getValue()).forEach(index -> put(bytes, ofRow.getKey(), index));
+      }
       put(bytes, row.after().size());
       for (Map.Entry<UUID, Long> dependency : new TreeMap<>(row.after()).entrySet()) {
         UUID writer = dependency.getKey();

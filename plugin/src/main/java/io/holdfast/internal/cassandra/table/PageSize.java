@@ -7,8 +7,9 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
  * The size of the next page. Cassandra limits a page by its number of rows, and does not tell their
  * sizes in advance, so they are estimated from earlier rows.
  *
- * <p><em>Room</em> is memory in the {@code ReadBudget}. A requested row needs at least half of the
- * largest possible size: 512 KiB of 1 MiB. After its arrival, a row of 1 KiB holds only 3 KiB.
+ * <p><em>Room</em> is memory in the {@code ReadBudget}. A row {@linkplain #inFlight in flight} has
+ * an unknown size, so it needs at least half of the largest possible one: 512 KiB of 1 MiB. After
+ * its arrival, its real size {@linkplain #held counts}: a row of 1 KiB holds only 3 KiB.
  *
  * @param rows how many to request if there is room; at least 1
  * @param rowBytes the room that each of them needs in flight
@@ -25,7 +26,7 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
   private static final int USUAL_FIRST_ROWS = 50;
 
   /** A first page has this many rows even if they are large, unless they exceed two pages. */
-  private static final int FEW_ROWS = 4;
+  private static final int MIN_FIRST_ROWS = 4;
 
   /** The next rows are assumed to be at most this many times larger than recent ones. */
   private static final long GROWTH = 8;
@@ -37,7 +38,7 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
    * Sizes a page from three row sizes in bytes. The first page of a reader is small; later ones
    * have as many of its rows as fit into {@link #BYTES}.
    *
-   * @param largest the largest possible row, unless larger ones were read
+   * @param largest the largest row that the settings allow; a stored one may still be larger
    * @param metByAny the largest row that any reader has met recently; 0 for none
    * @param metByThis the same for this reader
    * @param maxRows the most rows that are of use
@@ -45,27 +46,24 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
   public static PageSize of(long largest, long metByAny, long metByThis, long maxRows) {
     long recent = Math.max(metByAny, metByThis);
     long fitting = metByThis == 0 ? firstRows(metByAny) : BYTES / metByThis;
-    return new PageSize(
-        Math.max(1, Math.min(fitting, maxRows)),
-        Math.max(inFlight(largest, recent), held(1, recent)),
-        held(1, largest));
+    long rows = Math.max(1, Math.min(fitting, maxRows));
+    long roomOfRow = Math.max(inFlight(largest, recent), held(1, recent));
+    return new PageSize(rows, roomOfRow, /* largestBytes= */ held(1, largest));
   }
 
   /** This page if no row can exceed {@code largest}: it may have more rows, each with less room. */
   public PageSize limitedTo(long largest, long maxRows) {
     long room = held(1, largest);
-    return new PageSize(
-        Math.max(rows, Math.min(BYTES / largest, maxRows)),
-        Math.min(rowBytes, room),
-        Math.min(largestBytes, room));
+    long moreRows = Math.max(rows, Math.min(BYTES / largest, maxRows));
+    return new PageSize(moreRows, Math.min(rowBytes, room), Math.min(largestBytes, room));
   }
 
   static int firstRows(long metByAny) {
     if (metByAny == 0) {
       return USUAL_FIRST_ROWS;
     }
-    long few = Math.max(1, Math.min(FEW_ROWS, 2L * BYTES / metByAny));
-    return (int) Math.max(few, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / metByAny));
+    long minRows = Math.max(1, Math.min(MIN_FIRST_ROWS, 2L * BYTES / metByAny));
+    return (int) Math.max(minRows, Math.min(MAX_FIRST_ROWS, FIRST_BYTES / metByAny));
   }
 
   /** The room for a requested row: the recent size with growth, within 50–100% of the largest. */
@@ -87,9 +85,8 @@ public record PageSize(long rows, long rowBytes, long largestBytes) {
   /** The room to ask for. A large page may begin, with fewer rows, at 1/16 of the budget. */
   public Need need(long budgetBytes) {
     long pageBytes = rows * rowBytes;
-    return new Need(
-        Math.max(rowBytes, Math.min(pageBytes, budgetBytes / 16)),
-        Math.max(pageBytes, largestBytes));
+    long least = Math.max(rowBytes, Math.min(pageBytes, budgetBytes / 16));
+    return new Need(least, /* most= */ Math.max(pageBytes, largestBytes));
   }
 
   /** How many rows to request with this much room; at least 1. */

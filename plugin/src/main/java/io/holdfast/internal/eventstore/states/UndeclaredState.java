@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class UndeclaredState<S> implements HeldState<S> {
   private final S state;
   private final Constants constants;
-  private volatile @Nullable Contents contents;
+  private volatile @Nullable Contents contents; // Recorded on demand; changes are undone to this.
 
   /** Undoes {@link #afterNew}. Null for a shareable state; a no-op for an uncopyable one. */
   private @Nullable Runnable undo;
@@ -54,14 +54,14 @@ final class UndeclaredState<S> implements HeldState<S> {
 
   private Contents inspect(S value) {
     Imprint own = new Imprint(constants.parts, Collections.singleton(value), constants::has);
-    own.reportUnknown();
-    return new Contents(own, constants.mutable(own.skipped()));
+    own.reportUnknown(); // Warns of a class that reflection cannot restore.
+    return new Contents(own, constants.mutable(own.skipped())); // It has skipped the constants.
   }
 
   @Override
   public <R> R show(Function<S, R> function) {
     if (contents != null && !isShareable()) {
-      contents = null; // Only the changes from now on are those of the decider.
+      contents = null; // Record anew, so that only this function's changes are undone.
     }
     Contents before = contents();
     if (!before.own().isMutable() && before.borrowed().isEmpty()) {
@@ -69,12 +69,12 @@ final class UndeclaredState<S> implements HeldState<S> {
     }
     return constants.guarding(
         before.borrowed(),
-        borrowed -> {
+        shared -> {
           try {
-            // New events may contain parts of the state, which change before they are written.
+            // New events get copies of parts of the state, which may change before the write.
             R result = function.apply(state);
             Predicate<Object> mayBeOfState =
-                part -> before.own().has(part) || borrowed.has(part) || JdkParts.isView(part);
+                part -> before.own().has(part) || shared.has(part) || JdkParts.isView(part);
             return imprintToCopy(result).copy(result, mayBeOfState);
           } finally {
             before.own().undoing().run();
@@ -102,25 +102,25 @@ final class UndeclaredState<S> implements HeldState<S> {
   @Override
   public <E> HeldState<S> after(List<E> events, BiFunction<S, E, S> evolve) {
     HeldState<S> next = evolved(events, evolve);
-    contents().own().reportChanges();
+    contents().own().reportChanges(); // Warns if evolve has changed the state in place.
     return next;
   }
 
   private <E> HeldState<S> evolved(List<E> events, BiFunction<S, E, S> evolve) {
     S next = state;
-    int guarded = 0;
+    int guardedEvents = 0;
     List<Object> borrowed = contents().borrowed();
     for (E event : events) {
       S before = next;
       if (borrowed.isEmpty()) {
         next = evolve.apply(before, event);
-      } else {
+      } else { // The state keeps copies of the constants that evolve changes.
         next =
             constants.guarding(
                 borrowed, imprint -> imprint.withChangesCopied(evolve.apply(before, event)));
       }
-      // Constants mostly leave a state early, so it is inspected after 1, 2, 4, ... events.
-      if (constants.has(next) || (!borrowed.isEmpty() && Integer.bitCount(++guarded) == 1)) {
+      // Constants mostly leave a state early, so inspect it when the count is a power of two.
+      if (constants.has(next) || (!borrowed.isEmpty() && Integer.bitCount(++guardedEvents) == 1)) {
         borrowed = inspect(next).borrowed();
       }
     }
@@ -145,7 +145,7 @@ final class UndeclaredState<S> implements HeldState<S> {
     if (undo == null) {
       return true;
     } else if (!isCopyable()) {
-      return false;
+      return false; // The imprint is incomplete, so the state cannot be used again.
     }
     undo.run();
     undo = null;

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,17 +80,15 @@ public final class CopyReads {
     this.pages = new SharedPages<>(clocks, maxBytes, StoredCopies::bytes);
   }
 
-  /** The most copies that the rows of one {@link #read} should have together. */
+  /** The most copies for one {@link #read}: they fit a page, and 1/16 of the memory for reads. */
   public long copiesAtOnce() {
     return Math.min(MAX_COPIES, Math.min(PageSize.BYTES, storage.maxReadBytes() / 16) / copyBytes);
   }
 
   /** The room for a read that brings in this many copies, of which some are decoded. */
   public Need need(long copies, int decoded) {
-    return Need.of(
-        Math.min(
-            storage.maxReadBytes() / 4,
-            Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes))));
+    long bytes = Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes));
+    return Need.of(Math.min(storage.maxReadBytes() / 4, bytes));
   }
 
   /**
@@ -97,7 +96,8 @@ public final class CopyReads {
    * streams is cheaper: few of the batches are wanted, and few readers could share the rest.
    */
   public int copiesOf(WantedRow row) {
-    long savedStreamReads = (long) row.parts().size() * Math.max(1, readers.getAsInt());
+    long wantedBatches = row.parts().size();
+    long savedStreamReads = wantedBatches * Math.max(1, readers.getAsInt());
     return storage.readsCopies() && savedStreamReads * COPIES_PER_STREAM_READ >= row.copies()
         ? row.copies()
         : 0;
@@ -115,12 +115,12 @@ public final class CopyReads {
   /** Reads the copies of those batches for which it is worth it. */
   public CompletionStage<Copied> read(List<WantedBatch> batches, Lanes lanes, Moment readerBegan) {
     if (readers.getAsInt() <= 1) {
-      // A reader uses no page from before its start, and this one needs only its last pages again.
+      // Keep only this reader's last pages: a future reader uses none from before its start.
       pages.trimTo(PageSize.BYTES);
     }
     Lookup lookup = new Lookup(batches, lanes.with(lanesOfReaders.get())); // So all share pages.
     return lookup
-        .findInPagesSince(readerBegan)
+        .findInPagesSince(readerBegan) // Cached pages first, then fresh ones for the rest.
         .thenCompose(first -> lookup.findInPagesSince(lookup.began))
         .thenApply(second -> lookup.end());
   }
@@ -181,14 +181,14 @@ public final class CopyReads {
     private void take(Map<Key, Page<StoredCopies>> arrived) {
       for (int i = 0; i < missing.size(); i++) {
         LogEntry batch = missing.get(i);
-        missing.set(i, null);
-        Page<StoredCopies> page = batch == null ? null : arrived.get(keyOf(batch));
-        if (batch == null || page == null) {
+        if (batch == null) {
           continue;
         }
+        Page<StoredCopies> page = requireNonNull(arrived.get(keyOf(batch)));
         ByteBuffer copy = page.content().toCompletableFuture().join().find(batch);
+        boolean needsFreshPage = copy == null && !page.beganAfter(began);
+        missing.set(i, needsFreshPage ? batch : null);
         if (copy == null) {
-          missing.set(i, page.beganAfter(began) ? null : batch);
           continue;
         }
         List<EventRow> rows = CopyFormat.decode(copy, batch); // Null if removed or damaged.
@@ -213,13 +213,11 @@ public final class CopyReads {
         .with(tables -> tables.copies().read(keys.stream().map(Key::place).toList(), lanes))
         .exceptionally(failure -> Map.of())
         .thenApply(
-            read -> {
-              recordSizes(read);
-              return keys.stream()
-                  .collect(
-                      Collectors.toMap(
-                          key -> key,
-                          key -> read.getOrDefault(key.place(), StoredCopies.none(key.place()))));
+            byPlace -> {
+              recordSizes(byPlace);
+              Function<Key, StoredCopies> pageOf =
+                  key -> byPlace.getOrDefault(key.place(), StoredCopies.none(key.place()));
+              return keys.stream().collect(Collectors.toMap(key -> key, pageOf));
             });
   }
 

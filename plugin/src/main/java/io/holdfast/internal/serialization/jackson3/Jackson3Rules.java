@@ -51,7 +51,7 @@ final class Jackson3Rules extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.insertAnnotationIntrospector(new Names());
+    context.insertAnnotationIntrospector(new NamesAndCreators());
     context.addSerializerModifier(new Writing());
     context.addDeserializerModifier(new Reading());
   }
@@ -68,7 +68,7 @@ final class Jackson3Rules extends SimpleModule {
     }
   }
 
-  private final class Names extends NopAnnotationIntrospector {
+  private final class NamesAndCreators extends NopAnnotationIntrospector {
     /** The compiled name of a parameter, unless a mix-in configures the class. */
     @Override
     public @Nullable String findImplicitPropertyName(
@@ -122,6 +122,16 @@ final class Jackson3Rules extends SimpleModule {
       Class<?> type = bean.getBeanClass();
       checkAnnotations(config, type);
       List<BeanPropertyDefinition> properties = bean.get().findProperties();
+      noteAliases(type, properties);
+      skipComputed(type, properties, builder);
+      if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
+        keepScalarForm(creators);
+      }
+      return builder;
+    }
+
+    /** Notes the names that Jackson 2 writes, which {@code findPropertyAliases} then returns. */
+    private void noteAliases(Class<?> type, List<BeanPropertyDefinition> properties) {
       Map<String, String> namesInJackson2 = OtherNames.withoutModules(type);
       List<String> ownNames = properties.stream().map(BeanPropertyDefinition::getName).toList();
       for (BeanPropertyDefinition property : properties) {
@@ -129,11 +139,6 @@ final class Jackson3Rules extends SimpleModule {
             property.hasGetter() ? property.getGetter().getName() : property.getInternalName();
         otherNames.add(property.getMutator(), namesInJackson2.get(accessor), ownNames);
       }
-      skipComputed(type, properties, builder);
-      if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
-        keepScalarForm(creators);
-      }
-      return builder;
     }
 
     /** A constructor with one named parameter still takes a plain string or number, too. */
@@ -164,9 +169,9 @@ final class Jackson3Rules extends SimpleModule {
               .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
-      // If these properties cover all fields, any other getter computes its value.
-      if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
-          && Constructors.areAllData(type, stored)) {
+      boolean hasArgsCreator = builder.getValueInstantiator().canCreateFromObjectWith();
+      // If the stored properties cover all fields, any other getter computes its value.
+      if ((hasArgsCreator || Language.KOTLIN.has(type)) && Constructors.areAllData(type, stored)) {
         for (BeanPropertyDefinition property : properties) {
           if (!property.couldDeserialize()
               && builder.removeProperty(property.getFullName()) != null) {

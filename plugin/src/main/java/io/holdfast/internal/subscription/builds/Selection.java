@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  *   <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B
  *       is now <em>awaited</em>: the {@link BuildHistory} expects it to come back.
  *   <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
- *   <li>{@link #sort} lets orders through, and defers each event that only B selects or knows. It
- *       stays parked until the stored build or the awaited ones change.
+ *   <li>{@link #sort} triages events: it lets orders through, and defers each that only B selects
+ *       or knows. That stays parked until the stored build or the awaited ones change.
  * </ol>
  *
  * <p>A decoded event does not show why it was selected, so a doubtful one is read again with each
@@ -72,7 +72,7 @@ public final class Selection {
   private final String reason;
 
   /** The ids of the stored build and of the awaited ones; empty if none is awaited. */
-  private final List<String> builds;
+  private final List<String> buildIds;
 
   private final Class<?> payloadType;
   private final Set<String> abandonedTypeHashes;
@@ -91,12 +91,12 @@ public final class Selection {
     this.awaited = history.awaited();
     this.abandonedTypeHashes = history.abandonedBy(running);
     this.knownTypes = store.knownTypes();
-    this.awaitedFilters = awaited.stream().map(other -> including(List.of(other), build)).toList();
+    this.awaitedFilters = awaited.stream().map(other -> filterFor(List.of(other), build)).toList();
     this.widest =
         awaited.isEmpty()
             ? own
-            : including(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
-    this.builds =
+            : filterFor(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
+    this.buildIds =
         awaited.isEmpty()
             ? List.of()
             : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
@@ -109,7 +109,7 @@ public final class Selection {
    * The narrowest filter with which a reader gets all events of some builds. It leaves out the
    * reader's damaged streams.
    */
-  private static FeedFilter including(List<Build> builds, Build reader) {
+  private static FeedFilter filterFor(List<Build> builds, Build reader) {
     FeedFilter filter =
         FeedFilter.all()
             .slices(
@@ -150,7 +150,7 @@ public final class Selection {
     return widest;
   }
 
-  /** Explains why the own filter gives no events, if only other writers have its streams. */
+  /** Warns if only persistent actors write the streams of a store's filter, or the reverse. */
   public CompletionStage<Optional<String>> blindSpot() {
     Streams streams = StoreView.of(store).streams();
     return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
@@ -166,7 +166,7 @@ public final class Selection {
   }
 
   public boolean isSameAs(Selection other) {
-    return builds.equals(other.builds);
+    return buildIds.equals(other.buildIds);
   }
 
   /** Like {@link #defers}, for a row that is looked at again and again. */
@@ -198,7 +198,7 @@ public final class Selection {
       FeedEvent before = kept.isEmpty() ? null : kept.get(kept.size() - 1);
       if (isForHandler(part.event())) {
         kept.add(part);
-      } else if (part.last() && before != null && !before.last()) {
+      } else if (part.last() && before != null && !before.last()) { // Both are of one event.
         kept.set(kept.size() - 1, asLastPart(before, part.offset()));
       }
     }
@@ -215,34 +215,34 @@ public final class Selection {
 
   public CompletionStage<Boolean> defers(String stream, long version) {
     return awaitsBuilds()
-        ? read(own, stream, version).thenCompose(found -> needsAwaitedBuild(stream, version, found))
+        ? lookUp(own, stream, version).thenCompose(ours -> needsAwaitedBuild(stream, version, ours))
         : completedFuture(false);
   }
 
   /** Whether an awaited build knows a newer type, or selects more than the own filter has found. */
-  private CompletionStage<Boolean> needsAwaitedBuild(String stream, long version, Found found) {
+  private CompletionStage<Boolean> needsAwaitedBuild(String stream, long version, Found ours) {
     CompletionStage<Boolean> isDeferred =
         completedFuture(
-            found.parts().stream().anyMatch(this::isOnlyKnownToAwaited)
-                || found.unreadableType().filter(this::hasNewerVersion).isPresent());
+            ours.parts().stream().anyMatch(this::isOnlyKnownToAwaited)
+                || ours.unreadableType().filter(this::awaitedKnowsNewer).isPresent());
     for (FeedFilter other : awaitedFilters) {
       isDeferred =
           isDeferred.thenCompose(
               isDeferredAlready ->
                   isDeferredAlready
                       ? completedFuture(true)
-                      : read(other, stream, version).thenApply(wanted -> !found.includes(wanted)));
+                      : lookUp(other, stream, version).thenApply(theirs -> !ours.includes(theirs)));
     }
     return isDeferred;
   }
 
   private boolean isOnlyKnownToAwaited(StreamDomainEvent<?> event) {
-    return !knownTypes.containsKey(event.type()) && hasNewerVersion(event.type());
+    return !knownTypes.containsKey(event.type()) && awaitedKnowsNewer(event.type());
   }
 
-  private boolean hasNewerVersion(String type) {
-    return awaited.stream()
-        .anyMatch(build -> build.knows(type, knownTypes.getOrDefault(type, 0) + 1));
+  private boolean awaitedKnowsNewer(String type) {
+    int nextVersion = knownTypes.getOrDefault(type, 0) + 1; // 1 if this build lacks the type
+    return awaited.stream().anyMatch(build -> build.knows(type, nextVersion));
   }
 
   /** Applies {@link #sort} to some events, and leaves out those of which nothing remains. */
@@ -259,18 +259,18 @@ public final class Selection {
    * Narrows one stored event, as the {@link #widest} filter has read it, to the parts that the own
    * filter selects, or replaces it with a {@link Delivery.Deferred}.
    */
-  public CompletionStage<List<Delivery>> sort(List<Delivery> whole) {
-    if (!awaitsBuilds() || whole.stream().allMatch(this::isOwn)) {
-      return completedFuture(whole);
+  public CompletionStage<List<Delivery>> sort(List<Delivery> allParts) {
+    if (!awaitsBuilds() || allParts.stream().allMatch(this::isOwn)) {
+      return completedFuture(allParts);
     }
-    Delivery last = whole.get(whole.size() - 1);
+    Delivery last = allParts.get(allParts.size() - 1);
     List<Delivery> deferred =
         List.of(new Delivery.Deferred(last.streamId(), last.version(), last.offset(), reason));
-    return read(own, last.streamId(), last.version())
+    return lookUp(own, last.streamId(), last.version())
         .thenCompose(
             found ->
                 needsAwaitedBuild(last.streamId(), last.version(), found)
-                    .thenApply(defers -> defers ? deferred : ownParts(whole, found)));
+                    .thenApply(defers -> defers ? deferred : ownParts(allParts, found)));
   }
 
   private boolean isOwn(Delivery part) {
@@ -283,8 +283,8 @@ public final class Selection {
   }
 
   /** Drops the parts that only the wider filter has selected. An unreadable event stays whole. */
-  private static List<Delivery> ownParts(List<Delivery> whole, Found found) {
-    List<Delivery> kept = new ArrayList<>(whole);
+  private static List<Delivery> ownParts(List<Delivery> allParts, Found found) {
+    List<Delivery> kept = new ArrayList<>(allParts);
     if (found.unreadableType().isEmpty()) {
       // A delivery that is not Given stands for the whole event, so any selected part keeps it.
       kept.removeIf(
@@ -292,7 +292,7 @@ public final class Selection {
               part instanceof Delivery.Given ? !found.has(part.part()) : found.parts().isEmpty());
     }
     if (!kept.isEmpty() && kept.get(kept.size() - 1) instanceof Delivery.Given last) {
-      FeedOffset end = whole.get(whole.size() - 1).offset();
+      FeedOffset end = allParts.get(allParts.size() - 1).offset();
       kept.set(kept.size() - 1, new Delivery.Given(asLastPart(last.event(), end)));
     }
     return kept;
@@ -315,7 +315,7 @@ public final class Selection {
     return readQuery(types, stream, version).thenApply(parts -> FeedEvent.sharing(offset, parts));
   }
 
-  private CompletionStage<Found> read(FeedFilter filter, String stream, long version) {
+  private CompletionStage<Found> lookUp(FeedFilter filter, String stream, long version) {
     return readParts(filter, stream, version)
         .thenApply(parts -> new Found(parts, Optional.empty()))
         .exceptionallyCompose(

@@ -75,14 +75,13 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   record Refuse() implements Decision {}
 
   /**
-   * @param isRenewed whether the row has changed since the start began. A start rewrites even its
-   *     own build, to fail others' pending writes. Nodes that start together need only one rewrite
+   * @param isRenewed whether a node has stored a build since this start began. A start stores even
+   *     an unchanged build, so that others' pending writes fail; one such write is enough
    */
   Decision atStart(Optional<Stored> row, boolean isRenewed, Evidence evidence) {
     if (row.isEmpty() || isOwn(row.get())) {
-      return isRenewed && row.isPresent() && row.get().phase() == phase()
-          ? new Keep()
-          : store(phase());
+      boolean isJustStored = isRenewed && row.isPresent() && row.get().phase() == phase();
+      return isJustStored ? new Keep() : store(phase());
     }
     Stored other = row.get();
     return objection(other, evidence)
@@ -91,8 +90,7 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
 
   /**
    * Keeps another service from taking the subscription; empty if the start may go on. A service's
-   * name proves little: its default, the actor system's name, may be shared, and it may change. So
-   * in doubt, the stored build must be dead, or this cluster must already have the subscription.
+   * name proves little: its default, the actor system's name, may be shared, and it may change.
    */
   private Optional<Decision> objection(Stored other, Evidence evidence) {
     boolean hasSameName = own.service().equals(other.build().service());
@@ -101,7 +99,13 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
       return Optional.empty();
     } else if (!hasSameName && !hasSameFilter) {
       return Optional.of(new Refuse());
-    } else if (evidence.life().isEmpty()) {
+    }
+    return objectionInDoubt(other, evidence);
+  }
+
+  /** Objects unless the stored build is dead, or this cluster already has the subscription. */
+  private Optional<Decision> objectionInDoubt(Stored other, Evidence evidence) {
+    if (evidence.life().isEmpty()) {
       return Optional.of(new FindOut(Fact.LIFE));
     } else if (evidence.life().get() == Life.NONE) {
       return Optional.empty();
@@ -125,7 +129,7 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
    *     it is a member, these writes are its only sign of life
    */
   Decision atPoll(Stored row, boolean isHeartbeatDue, Evidence evidence) {
-    if (isOwn(row)) {
+    if (isOwn(row)) { // Keep the phase up to date. The other cases may replace another build.
       boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
       boolean saysStopped = row.phase() == Build.Phase.STOPPED;
       boolean isOutdated = members.isUp() ? saysStopped || saysJoining : isHeartbeatDue;

@@ -52,7 +52,7 @@ final class Replay {
   private final boolean keepsOrder;
 
   /** Whether this is an instance's own replay under {@code parkStream}, which retries failures. */
-  private final boolean isRetrying;
+  private final boolean isAutomatic;
 
   /** For each stream, a version below which nothing is parked. It spares reads of tombstones. */
   private final Map<String, Long> emptyBelow = new HashMap<>();
@@ -61,7 +61,7 @@ final class Replay {
   private final Set<String> blockedStreams = new HashSet<>();
 
   Replay(LocalSubscription local, Subscription definition, ReplayLease lease, boolean retries) {
-    this.isRetrying = retries;
+    this.isAutomatic = retries;
     this.local = local;
     this.definition = definition;
     this.lease = lease;
@@ -97,8 +97,8 @@ final class Replay {
    */
   private void requireMayGoOn(Subscription now) {
     lease.check();
-    boolean runsAnotherBuild = !local.build().countsIn(now);
-    if (runsAnotherBuild) {
+    boolean rowNamesAnotherBuild = !local.build().countsIn(now);
+    if (rowNamesAnotherBuild) {
       Build.Stored stored = local.storedBuild(now).orElseThrow();
       if (!local.build().covers(stored.build())) {
         throw lease.unavailable(
@@ -141,7 +141,7 @@ final class Replay {
         : completedFuture(STAYS);
   }
 
-  /** Filters an event again that has never failed: it may be parked for another build alone. */
+  /** An event that has never failed must pass the filter: maybe only another build selects it. */
   private CompletionStage<List<FeedEvent>> read(ParkedEvent parked) {
     return parked.attempts() == 0
         ? selection.selected(parked.streamId(), parked.version(), parked.offset())
@@ -164,13 +164,13 @@ final class Replay {
     return readUnerased(parked)
         .thenCombine(
             local.read(),
-            (whole, now) -> {
-              requireMayGoOn(now);
-              return whole.stream()
-                  .filter(event -> new Delivery.Given(event).isParkedAs(parked))
+            (allParts, latestDefinition) -> {
+              requireMayGoOn(latestDefinition);
+              return allParts.stream()
+                  .filter(part -> new Delivery.Given(part).isParkedAs(parked))
                   .toList();
             })
-        .thenCompose(events -> callHandler(parked, ownRows, events))
+        .thenCompose(parkedParts -> callHandler(parked, ownRows, parkedParts))
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof RejectedException unreadable
@@ -182,7 +182,7 @@ final class Replay {
       ParkedEvent parked, List<ParkedEvent> ownRows, List<FeedEvent> parts) {
     ProgressStore store = local.progress();
     List<FeedEvent> wanted = selection.forHandler(parts);
-    return (isRetrying ? store.retry(parked, wanted) : store.replay(parked, wanted))
+    return (isAutomatic ? store.retry(parked, wanted) : store.replay(parked, wanted))
         .thenCompose(
             commit ->
                 commit instanceof ProgressStore.Commit.Refused refused
@@ -212,24 +212,24 @@ final class Replay {
   /**
    * Records a failure. With 10 attempts, the first failure of an automatic replay stores a row with
    * -1, which means "still retried". Failures 2–9 are counted in memory. The tenth stores a row
-   * with 10, which waits for an operator, and which later failures leave as it is. Outages do not
-   * count.
+   * with 10, which waits for an operator, and which later failures leave as it is.
    */
   private CompletionStage<ReplayedEvents> keepParked(
       ParkedEvent parked, List<ParkedEvent> ownRows, Blame blame, Throwable failure) {
-    ParkedEvent retried = ownRows.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
-    boolean counts = blame != Blame.OUTAGE && !local.isNodeStopping();
-    int attempts = (retried == null ? 0 : local.retries().attempts(retried)) + (counts ? 1 : 0);
+    ParkedEvent retryRow = ownRows.stream().filter(ParkedRows::isRetried).findFirst().orElse(null);
+    boolean usesAttempt = blame != Blame.OUTAGE && !local.isNodeStopping();
+    int earlierAttempts = retryRow == null ? 0 : local.retries().attempts(retryRow);
+    int attempts = earlierAttempts + (usesAttempt ? 1 : 0);
     boolean wasGivenUp = ownRows.stream().allMatch(row -> row.attempts() > 0);
+    boolean getsRetries = !wasGivenUp && (isAutomatic || retryRow != null);
     boolean hasAttemptsLeft = blame == Blame.EVENT && attempts < local.settings().maxAttempts();
-    boolean isAutomatic = isRetrying || retried != null;
-    boolean isRetriedAgain = !wasGivenUp && isAutomatic && (!counts || hasAttemptsLeft);
+    boolean isRetriedAgain = getsRetries && (!usesAttempt || hasAttemptsLeft);
     String error = FailureText.of(failure);
-    if (isRetrying) {
+    if (isAutomatic) {
       local.meters().failed();
     }
-    if (isRetriedAgain && retried != null) {
-      local.retries().failed(retried, attempts, error); // Only in memory.
+    if (isRetriedAgain && retryRow != null) {
+      local.retries().failed(retryRow, attempts, error); // Only in memory.
       return completedFuture(STAYS);
     }
     LOG.warn(
@@ -239,7 +239,7 @@ final class Replay {
         parked.streamId(),
         isRetriedAgain ? "is retried" : "stays parked",
         failure);
-    return wasGivenUp || !counts
+    return wasGivenUp || !usesAttempt
         ? completedFuture(STAYS)
         : replaceRows(parked, ownRows, isRetriedAgain ? -attempts : attempts, error);
   }

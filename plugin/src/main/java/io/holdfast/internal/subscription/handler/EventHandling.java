@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Calls the application's handler, after the earlier calls of the same {@link Turn}. Thread-safe.
+ * Apart from that, {@link #inParallel} runs a batch through a handler of single events.
  *
  * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
  *     event at a time. Each part of a split event then has a call of its own
@@ -57,7 +58,7 @@ public record EventHandling(
         Optional.empty());
   }
 
-  /** The same handler with a policy, and with other threads than those of its callers. */
+  /** Replaces the defaults, which park failed events and call on the caller's thread. */
   public EventHandling with(FailurePolicy onFailure, HandlerCalls newCalls) {
     return new EventHandling(
         maxEvents, handler, transactional, onFailure, newCalls, payloadType, erasures);
@@ -92,9 +93,10 @@ public record EventHandling(
     return handle(turn, events, handler);
   }
 
+  /** Calls {@code target}, which wraps the handler, in its place. */
   public CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
-    boolean isOneCall = events.size() == 1 || (maxEvents != ONE_BY_ONE && !events.isEmpty());
-    return isOneCall
+    boolean takesAllAtOnce = maxEvents != ONE_BY_ONE || events.size() == 1;
+    return takesAllAtOnce && !events.isEmpty()
         ? handleTogether(turn, events, target)
         : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), target));
   }
@@ -107,7 +109,7 @@ public record EventHandling(
         failure -> HandlerException.at(events, failure));
   }
 
-  /** Runs the callback for an erasure. A failure quotes none of the rows that it has met. */
+  /** Runs the callback for an erasure. A failure drops messages that may quote personal data. */
   public CompletionStage<Object> erase(Turn turn, String subject, Optional<OffsetChange> offset) {
     return Stages.translated(
         calls.<Object>call(turn, () -> erasures.orElseThrow().callback().onErased(subject, offset)),
@@ -128,14 +130,14 @@ public record EventHandling(
     // A call may block, so it must not run on the unknown thread that completes the earlier one.
     Executor threads = oneAtATime(HandlerCalls.threads());
     for (FeedEvent event : events) {
+      Callable<CompletionStage<?>> call = () -> handler.handle(event);
       lastCalls.compute(
           event.event().streamId(),
           (stream, earlier) ->
               earlier == null
-                  ? callHere(() -> handler.handle(event))
+                  ? callHere(call)
                   : earlier.thenComposeAsync(
-                      done -> callHere(() -> handler.handle(event)),
-                      earlier.isDone() ? Runnable::run : threads));
+                      done -> callHere(call), earlier.isDone() ? Runnable::run : threads));
     }
     return Stages.all(lastCalls.values());
   }

@@ -103,17 +103,17 @@ record InstanceMachine(
     private final SubscriptionSettings settings;
     private final Instant now;
     private final List<Effect> effects = new ArrayList<>();
-    private Phase phase;
-    private Reading reading;
+    private Phase phase; // Busy means that a step is in flight.
+    private Reading reading; // The state of the feed; Following means that it is open.
     private ReportSchedule reports;
     private InstanceProgress progress;
     private @Nullable Orders wanted; // The latest ones; null until the row is taken.
     private @Nullable Orders followed; // They catch up with wanted between two steps.
     private boolean isStopping;
     private boolean isInspectionDue;
-    private int maxEvents;
-    private Instant movedAt;
-    private Optional<String> retried; // The status text about an event that is set aside.
+    private int batchSize;
+    private Instant movedAt; // When the offset last moved, or a later one was sought.
+    private Optional<String> retryStatus; // Describes an event that is set aside.
 
     Turn(InstanceMachine machine, InstanceState state, Instant now) {
       this.machine = machine;
@@ -127,9 +127,9 @@ record InstanceMachine(
       this.followed = state.followed();
       this.isStopping = state.isStopping();
       this.isInspectionDue = state.isInspectionDue();
-      this.maxEvents = state.maxEvents();
+      this.batchSize = state.maxEvents();
       this.movedAt = state.movedAt();
-      this.retried = state.retried();
+      this.retryStatus = state.retried();
     }
 
     private InstanceState state() {
@@ -142,9 +142,9 @@ record InstanceMachine(
           followed,
           isStopping,
           isInspectionDue,
-          maxEvents,
+          batchSize,
           movedAt,
-          retried);
+          retryStatus);
     }
 
     Transition apply(InstanceInput input) {
@@ -213,18 +213,17 @@ record InstanceMachine(
     }
 
     /**
-     * Clears an old failure from the status if no event waits, and the feed is <em>steady</em>: it
-     * has been open without a complaint for so long that it would have failed again by now.
+     * If no event waits, an {@link #obstacle} replaces an old failure in the status. Without one,
+     * the failure stays until the feed is <em>steady</em>: it would have failed again by now.
      */
     private void inspected() {
       phase = new Idle();
       isInspectionDue = false; // Otherwise slow inspections would leave no turn to events.
-      boolean isSteady =
-          !(reading instanceof Following following) || !now.isBefore(following.steadyAt());
-      if (isSteady && reading instanceof Following following) {
-        reading = new Following(following.backlog(), following.steadyAt(), Optional.empty());
+      boolean mayFailAgain = reading instanceof Following open && now.isBefore(open.steadyAt());
+      if (!mayFailAgain && reading instanceof Following open) {
+        reading = new Following(open.backlog(), open.steadyAt(), /* obstacle= */ Optional.empty());
       }
-      if ((isSteady || obstacle().isPresent()) && state().isWaiting()) {
+      if ((!mayFailAgain || obstacle().isPresent()) && state().isWaiting()) {
         progress = withoutOwnFailure(progress);
       }
     }
@@ -240,8 +239,8 @@ record InstanceMachine(
     /** The instance's own failure, or its call that hangs, goes first in the status. */
     private void retrying(Optional<String> event) {
       boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
-      if (!event.equals(retried) && !isOverdue) {
-        retried = event;
+      if (!event.equals(retryStatus) && !isOverdue) {
+        retryStatus = event;
         if (reading instanceof Following && progress.attempts() == 0) {
           progress = withoutOwnFailure(progress);
         }
@@ -252,9 +251,10 @@ record InstanceMachine(
       return now.plus(settings.heartbeatInterval().multipliedBy(STEADY_HEARTBEATS));
     }
 
+    /** Trouble that is no failure of a step: the feed waits, or an event is set aside. */
     private Optional<String> obstacle() {
       return reading instanceof Following following
-          ? following.obstacle().or(() -> retried)
+          ? following.obstacle().or(() -> retryStatus)
           : Optional.empty();
     }
 
@@ -276,6 +276,15 @@ record InstanceMachine(
 
     private void polled() {
       isInspectionDue = true;
+      showOverdueStep();
+      // An idle instance moves its offset on, or all logs since its last event must be kept.
+      if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
+        movedAt = now;
+        effects.add(new Effect.Seek(followed, progress.offset())); // May yield NothingBetween.
+      }
+    }
+
+    private void showOverdueStep() {
       if (phase instanceof Busy busy && !isLeaving() && !now.isBefore(busy.overdueAt())) {
         phase = new Busy(busy.step(), ALREADY_OVERDUE);
         String delay =
@@ -285,11 +294,6 @@ record InstanceMachine(
         String before =
             progress.attempts() == 0 ? "" : "; the last failure was: " + progress.error();
         progress = progress.retrying(progress.attempts(), delay + before);
-      }
-      // An idle instance moves its offset on, or all logs since its last event must be kept.
-      if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
-        movedAt = now;
-        effects.add(new Effect.Seek(followed, progress.offset())); // May yield NothingBetween.
       }
     }
 
@@ -362,10 +366,10 @@ record InstanceMachine(
     }
 
     private void passed(InstanceInput.Passed passed) {
-      progress = withoutOwnFailure(progress.after(passed.events(), !machine.storesOffsets));
+      boolean crashWouldRepeatThem = !machine.storesOffsets;
+      progress = withoutOwnFailure(progress.after(passed.events(), crashWouldRepeatThem));
       movedAt = now;
-      maxEvents = Math.min(machine.maxEvents, maxEvents + 1 + maxEvents / GROWTH_DIVISOR);
-
+      batchSize = Math.min(machine.maxEvents, batchSize + 1 + batchSize / GROWTH_DIVISOR);
       changeBacklog(backlog -> backlog.after(passed.events()));
       if (reading instanceof Following following && following.backlog().isEmpty()) {
         effects.add(new Effect.Demand()); // Asks the feed for more.
@@ -389,7 +393,7 @@ record InstanceMachine(
     /** A batch may be too large for a timeout, so a healthy handler gets a smaller one. */
     private void shrink(List<Delivery> events) {
       if (!Backlog.isSingle(events)) {
-        maxEvents = Math.max(1, Math.min(maxEvents, events.size()) / 2);
+        batchSize = Math.max(1, Math.min(batchSize, events.size()) / 2);
       }
     }
 
@@ -473,19 +477,21 @@ record InstanceMachine(
           || orders.definition().instances() != machine.instances;
     }
 
-    /** Stores a last report, without a retry. Then ends, or hands the slices over. */
+    /** Runs after each input until the end. First stores a last report, without a retry. */
     private void leave() {
       closeFeed();
       if (!isLeaving()) {
         progress = progress.in(State.STOPPED);
         phase = new Leaving();
       }
-      if (reports.mode() != ReportSchedule.Mode.OFF) {
-        if (reports.mode() != ReportSchedule.Mode.WRITING) {
-          reports = reports.write(progress, /* isIdle= */ false, effects::add);
-        }
-        return;
+      if (reports.mode() == ReportSchedule.Mode.OFF) { // The last report is done, or none is due.
+        endOrHandOver();
+      } else if (reports.mode() != ReportSchedule.Mode.WRITING) {
+        reports = reports.write(progress, /* isIdle= */ false, effects::add);
       }
+    }
+
+    private void endOrHandOver() {
       Subscription old = wanted == null ? null : wanted.definition(); // A handover replaces it.
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
         end(/* isReplaced= */ !isStopping);
@@ -527,7 +533,7 @@ record InstanceMachine(
         begin(new Effect.Inspect(orders, progress.offset()));
       } else if (reading instanceof Following following
           && !following.backlog().isEmpty()
-          && !reports.isFull(progress, settings)) {
+          && !reports.isFull(progress, settings)) { // Full: a report must be stored first.
         Backlog backlog = following.backlog();
         begin(
             backlog.parking().isPresent()
@@ -535,7 +541,7 @@ record InstanceMachine(
                 : new Effect.Offer(
                     orders,
                     progress.offset(),
-                    backlog.next(maxEvents),
+                    backlog.next(batchSize),
                     backlog.attempts(),
                     progress.attempts()));
       }

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  */
 record RetiredName(
     SubscriptionStore store, Clocks clocks, String name, Subscription row, Retirement mark) {
-  /** Three heartbeats, by default. The waits only spare repeated events; the mark is the fence. */
+  /** An instance without a report for this long (three default heartbeats) counts as gone. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
@@ -64,7 +64,7 @@ record RetiredName(
     return new LedgerRows.Held(name, row.instances(), this::confirm);
   }
 
-  /** Gives the instances time to finish their events, and to store their offsets. */
+  /** Lets instances finish and store offsets. This only spares repeats: the mark is the fence. */
   CompletionStage<?> awaitInstances() {
     return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
         .until(
@@ -85,7 +85,7 @@ record RetiredName(
   /**
    * Runs an action for each row of a parked event, or of a discarded one (partition -1).
    *
-   * @param guard the name that the action changes, confirmed after each read: this, or a new one
+   * @param guard the name whose rows the action writes: this one, or the new name in a renaming
    */
   CompletionStage<Void> eachParked(
       RetiredName guard, Function<ParkedEvent, CompletionStage<?>> action) {
@@ -95,10 +95,10 @@ record RetiredName(
             store
                 .parked(name, partition)
                 .thenCompose(
-                    rows -> rows.isEmpty() ? completedFuture(null) : guard.change(rows, action)));
+                    rows -> rows.isEmpty() ? completedFuture(null) : guard.ifMarked(rows, action)));
   }
 
-  private <T> CompletionStage<Void> change(
+  private <T> CompletionStage<Void> ifMarked(
       Collection<T> rows, Function<T, CompletionStage<?>> action) {
     return confirm().thenCompose(marked -> Stages.oneByOne(rows, action));
   }
@@ -109,7 +109,7 @@ record RetiredName(
         .owners(name)
         .thenCompose(
             owners ->
-                change(
+                ifMarked(
                     owners.entrySet(),
                     one -> store.removeInstance(name, one.getKey(), one.getValue())))
         .thenCompose(removed -> eachParked(this, event -> store.removeParked(name, event)));
