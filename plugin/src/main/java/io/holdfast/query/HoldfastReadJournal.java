@@ -215,7 +215,7 @@ public final class HoldfastReadJournal
   @Override
   public CompletionStage<Optional<Long>> currentLastSequenceNumberByPersistenceId(
       String persistenceId) {
-    return answer(
+    return translatedStage(
         events
             .highestSequenceNr(checked(persistenceId))
             .thenApply(highest -> highest == 0 ? Optional.empty() : Optional.of(highest)));
@@ -224,7 +224,7 @@ public final class HoldfastReadJournal
   /** The time when an event was written; empty if there is no event with this sequence number. */
   @Override
   public CompletionStage<Optional<Instant>> timestampOf(String persistenceId, long sequenceNr) {
-    return answer(
+    return translatedStage(
         events
             .find(checked(persistenceId), sequenceNr)
             .thenApply(row -> row.map(found -> Instant.ofEpochMilli(found.timestampMillis()))));
@@ -240,7 +240,7 @@ public final class HoldfastReadJournal
   public <E>
       CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
           String persistenceId, long sequenceNr) {
-    return answer(
+    return translatedStage(
         events
             .find(checked(persistenceId), sequenceNr)
             .thenCompose(
@@ -276,7 +276,7 @@ public final class HoldfastReadJournal
    */
   public <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> allEvents(
       FeedFilter filter, Offset offset) {
-    return typed(feed::live, requireNonNull(filter, "filter"), offset);
+    return typedFeed(feed::live, requireNonNull(filter, "filter"), offset);
   }
 
   /**
@@ -289,19 +289,19 @@ public final class HoldfastReadJournal
   public <E>
       Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> currentAllEvents(
           FeedFilter filter, Offset offset) {
-    return typed(feed::current, requireNonNull(filter, "filter"), offset);
+    return typedFeed(feed::current, requireNonNull(filter, "filter"), offset);
   }
 
   /** The events with a tag, delivered like {@link #allEvents}. */
   @Override
   public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-    return untyped(feed::live, tagged(tag), offset);
+    return untypedFeed(feed::live, tagged(tag), offset);
   }
 
   /** The events with a tag, delivered like {@link #currentAllEvents}. */
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-    return untyped(feed::current, tagged(tag), offset);
+    return untypedFeed(feed::current, tagged(tag), offset);
   }
 
   /**
@@ -368,6 +368,7 @@ public final class HoldfastReadJournal
 
   private static int partOf(String persistenceId, Offset offset) {
     if (offset instanceof FeedPosition position) {
+      // The offset is after the envelope's part, so it counts that part. An unsplit event has 0.
       return Math.max(0, position.usedParts(persistenceId) - 1);
     }
     throw new IllegalArgumentException(
@@ -387,28 +388,23 @@ public final class HoldfastReadJournal
     return FeedFilter.all().tag(requireNonNull(tag, "tag"));
   }
 
-  private <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> typed(
+  /** The offset may lie within a split event, so the envelopes skip the parts before it. */
+  private <E> Source<org.apache.pekko.persistence.query.typed.EventEnvelope<E>, NotUsed> typedFeed(
       FeedQuery query, FeedFilter filter, Offset offset) {
     FeedPosition begin = FeedPosition.of(FeedPosition.convert(offset));
-    return translated(
-        query
-            .rows(filter, begin)
-            .mapAsync(
-                PARALLEL_DECODINGS,
-                event -> inOrder(envelopes.<E>typed(event.row(), event.offset(), begin)))
-            .mapConcat(Supplier::get));
+    return enveloped(
+        query.rows(filter, begin),
+        PARALLEL_DECODINGS,
+        event -> envelopes.<E>typed(event.row(), event.offset(), begin));
   }
 
-  private Source<EventEnvelope, NotUsed> untyped(
+  private Source<EventEnvelope, NotUsed> untypedFeed(
       FeedQuery query, FeedFilter filter, Offset offset) {
     FeedPosition begin = FeedPosition.of(FeedPosition.convert(offset));
-    return translated(
-        query
-            .rows(filter, begin)
-            .mapAsync(
-                PARALLEL_DECODINGS,
-                event -> inOrder(envelopes.of(event.row(), event.offset(), begin)))
-            .mapConcat(Supplier::get));
+    return enveloped(
+        query.rows(filter, begin),
+        PARALLEL_DECODINGS,
+        event -> envelopes.of(event.row(), event.offset(), begin));
   }
 
   /** Turns a failure into an element. A failed stage would overtake the events before it. */
@@ -418,15 +414,20 @@ public final class HoldfastReadJournal
 
   private static <T> Source<T, NotUsed> enveloped(
       Source<EventRow, NotUsed> rows, Function<EventRow, CompletableFuture<List<T>>> envelopes) {
+    return enveloped(rows, /* parallelism= */ 1, envelopes);
+  }
+
+  private static <R, T> Source<T, NotUsed> enveloped(
+      Source<R, NotUsed> rows, int parallelism, Function<R, CompletableFuture<List<T>>> envelopes) {
     return translated(
-        rows.mapAsync(1, row -> inOrder(envelopes.apply(row))).mapConcat(Supplier::get));
+        rows.mapAsync(parallelism, row -> inOrder(envelopes.apply(row))).mapConcat(Supplier::get));
   }
 
   private static <T> Source<T, NotUsed> translated(Source<T, NotUsed> source) {
     return source.mapError(Throwable.class, HoldfastReadJournal::translate);
   }
 
-  private static <T> CompletionStage<T> answer(CompletionStage<T> stage) {
+  private static <T> CompletionStage<T> translatedStage(CompletionStage<T> stage) {
     return Stages.translated(stage, HoldfastReadJournal::translate);
   }
 

@@ -33,9 +33,8 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
             .toList();
     boolean isRead =
         mapper.getDeserializationConfig().introspect(written.getType()).findProperties().stream()
-            .filter(
-                property ->
-                    property.couldDeserialize() && !writtenNames.contains(property.getName()))
+            .filter(BeanPropertyDefinition::couldDeserialize)
+            .filter(property -> !writtenNames.contains(property.getName())) // so the JSON lacks it
             .anyMatch(property -> maySet(property, field, owner));
     return new HiddenField(field, isRead, accessor(field, owner));
   }
@@ -55,17 +54,18 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
             wanted ->
                 Stream.of(owner.getMethods())
                     .filter(method -> ObjectFields.plainName(method.getName()).equals(wanted)))
-        .filter(
-            method -> method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers()))
-        // A method that returns nothing or its object may set the field, such as validated().
-        .filter(
-            method ->
-                method.getReturnType() != void.class
-                    && (method.getReturnType() == field.getType()
-                        || !method.getReturnType().isAssignableFrom(owner)))
+        .filter(method -> mayBeGetter(method, field, owner))
         .filter(Method::trySetAccessible)
         .findFirst()
         .orElse(null);
+  }
+
+  /** Rules out methods that may set the field, such as a {@code validated()} that returns this. */
+  private static boolean mayBeGetter(Method method, Field field, Class<?> owner) {
+    Class<?> returned = method.getReturnType();
+    boolean mayReturnThis = returned != field.getType() && returned.isAssignableFrom(owner);
+    boolean maySet = returned == void.class || mayReturnThis;
+    return !maySet && method.getParameterCount() == 0 && !Modifier.isStatic(method.getModifiers());
   }
 
   /** Whether a program can see that the field has lost its value. */
@@ -74,13 +74,13 @@ record HiddenField(Field field, boolean isRead, @Nullable Method accessor) {
   }
 
   /** Whether a copy from the JSON lacks the value, and its accessor does not compute it again. */
-  boolean isLost(Object original, Object copy, Function<Class<?>, List<Field>> fieldsOf) {
+  boolean isLost(Object original, Object copy, Function<Class<?>, List<Field>> toCompare) {
     if (!SameValues.differ(
-        ObjectFields.get(field, original), ObjectFields.get(field, copy), fieldsOf)) {
+        ObjectFields.get(field, original), ObjectFields.get(field, copy), toCompare)) {
       return false;
     }
     return accessor == null
-        || SameValues.differ(result(accessor, original), result(accessor, copy), fieldsOf);
+        || SameValues.differ(result(accessor, original), result(accessor, copy), toCompare);
   }
 
   private static @Nullable Object result(Method accessor, Object target) {

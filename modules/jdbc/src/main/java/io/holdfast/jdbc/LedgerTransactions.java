@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>replay</em> applies a parked event, and locks all offsets. A <em>retry</em> does so for
  * an event that still has attempts left, and locks only the offset of its instance. This class
- * decides what a transaction does; {@link Database} runs it, and classifies its failure.
+ * decides what a transaction does; {@link Database} runs it, and classifies its failure. Both its
+ * {@code batch} and its {@code move} replace an offset, but only a batch calls the application.
  *
  * <p>Two guards notice the restore of a backup. Once a node has seen an offset, the {@link
  * OffsetMemory} forbids new tables ({@code mayBegin}), and fails reads without offsets ({@code
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class LedgerTransactions implements LedgerStore {
   private static final CompletionStage<Done> DONE = completedStage(Done.getInstance());
 
+  /** Step 3 of a batch: applies, parks or replays events. */
   private interface Step {
     void run(Effects effects) throws Exception;
   }
@@ -98,6 +100,7 @@ final class LedgerTransactions implements LedgerStore {
   @Override
   public CompletionStage<Contents> open(int instance) throws Exception {
     database.prepare(offsetMemory.mayBegin(database));
+    // Carries the contents out of the transaction. It is returned only if that commits.
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
@@ -160,31 +163,37 @@ final class LedgerTransactions implements LedgerStore {
     return new Ledger.Share(change.instance(), LedgerStore.instancesOf(change));
   }
 
-  /**
-   * Runs a batch, after a check that the {@link Versions} in memory are current. Usually the batch
-   * reads the ledger's summary for that.
-   *
-   * <p>At the level "serializable", that read would conflict with the batches of other read models.
-   * So the batch only looks for the last row of versions that it knows. If it knows none, or too
-   * many, a transaction at a lower level goes first: it reads the summary, and leaves such a row.
-   * It also rewrites the offset, so that no transaction with an older snapshot misses that row.
-   */
+  /** Runs a batch, after a check that the {@link Versions} in memory are current. */
   private void apply(OffsetChange change, Step step) throws Exception {
     Ledger.Share share = shareOf(change);
-    if (!database.isSerializable() || change.before().isEmpty()) {
+    boolean hasOffsetToRewrite = change.before().isPresent();
+    if (database.isSerializable() && hasOffsetToRewrite) {
+      // At this level, a read of the summary would conflict with the batches of other read models.
+      ensureKnownRow(change, share);
+      database.batch(change, share.instances(), withoutSummary(share, step));
+    } else {
       database.batch(change, share.instances(), afterSummary(share, step));
-      return;
     }
+  }
+
+  /**
+   * Prepares {@link #withoutSummary}, which needs a row of versions that this instance has stored.
+   * Batches add such rows, until there are so many that they must be unpacked into a row for each
+   * stream. If the instance knows no row, or unpacking is due, a transaction at a lower isolation
+   * level reads the summary, and leaves an empty row. It also rewrites the offset, so that no
+   * transaction with an older snapshot misses that row.
+   */
+  private void ensureKnownRow(OffsetChange change, Ledger.Share share) throws Exception {
     Versions known = cachedVersions.get(share.instance());
     if (known == null || !known.haveRoomFor(share)) {
       OffsetChange sameOffset =
-          new OffsetChange(change.instance(), change.before(), change.before().get());
+          new OffsetChange(change.instance(), change.before(), change.before().orElseThrow());
       Step storeEmptyRow = Effects::applyNothing;
       database.move(sameOffset, afterSummary(share, storeEmptyRow));
     }
-    database.batch(change, share.instances(), withoutSummary(share, step));
   }
 
+  /** Runs the step with the cached versions if they match the summary, or else with stored ones. */
   private Transaction.Work afterSummary(Ledger.Share share, Step step) {
     return transaction -> {
       Ledger ledger = transaction.ledger();
@@ -197,6 +206,10 @@ final class LedgerTransactions implements LedgerStore {
     };
   }
 
+  /**
+   * Runs the step with the cached versions if their last row still exists; any other writer would
+   * have deleted it. Otherwise the batch fails, and is retried without the cache.
+   */
   private Transaction.Work withoutSummary(Ledger.Share share, Step step) {
     return transaction -> {
       Versions versions = cachedVersions.remove(share.instance());
@@ -228,7 +241,8 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           Ledger ledger = transaction.ledger();
           requireUnerased(parts);
-          // Moves all instances' rows of versions to holdfast_streams, which outdates their caches.
+          // The replay raises a version that an instance may have cached. Unpacking moves all rows
+          // of versions to holdfast_streams, so each instance finds its cache outdated.
           Versions versions = Versions.unpacked(ledger, Ledger.Share.ALL);
           new Effects(transaction, versions, /* mayHaveParked= */ true, definition.handler())
               .replay(stream, version, parts);
@@ -308,7 +322,7 @@ final class LedgerTransactions implements LedgerStore {
           Ledger ledger = transaction.ledger();
           RestoreEvidence evidence = new RestoreEvidence(ledger);
           if (ledger.lockOffsets().isEmpty()) {
-            // Tables without offsets can be trusted, because this rebuild fills them.
+            // The guard against restores may trust tables without offsets: this rebuild fills them.
             ledger.dialect().facts.restores.adopt(evidence);
           }
           LedgerSchema.requireRestored(ledger); // Fails during a restore.

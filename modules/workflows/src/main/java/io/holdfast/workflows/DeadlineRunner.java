@@ -26,19 +26,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fires the deadlines of a {@link TimingWheel}, which explains slots and rings. A runner remembers
- * only what it has read from the slots. So it may end at any moment, and several may run at once:
- * at worst, a deadline is delivered again, which {@link ProcessStreams} allows. After an exception,
- * make a new runner.
+ * Fires the deadlines of a {@link TimingWheel}. A <em>slot</em> is a stream whose events
+ * (<em>entries</em>) are waiting deadlines. A <em>ring</em> is a set of slots for equal spans of
+ * time. Deadlines fire only from the <em>near</em> ring, which has the next minutes; the
+ * <em>far</em> rings have the later ones.
  *
- * <p>The first turns load all slots. Afterwards the runner makes no request until it is told that a
- * slot has {@link #grown}, or until a deadline comes close. One thread calls {@link #turn}, which
- * blocks; the other methods are thread-safe.
+ * <p>A runner remembers only what it has read from the slots. So it may end at any moment, and
+ * several may run at once: at worst, a deadline is delivered again, which {@link ProcessStreams}
+ * allows. After an exception, make a new runner.
  *
- * <p>That thread is the {@link DeadlineThread}. A <em>slot</em> is a stream whose events
- * (<em>entries</em>) are waiting deadlines. A <em>ring</em> is a set of slots of one width.
- * Deadlines fire only from the <em>near</em> ring, which has the next minutes; the <em>far</em>
- * rings have the later ones. An entry goes through these steps:
+ * <p>The {@link DeadlineThread} calls {@link #turn}, which blocks; the other methods are
+ * thread-safe. The first turns load all slots. Afterwards the runner makes no request until it is
+ * told that a slot has {@link #grown}, or until a deadline comes close.
+ *
+ * <p>An entry goes through these steps:
  *
  * <ol>
  *   <li>{@link #readGrownSlots} notes its time.
@@ -153,9 +154,7 @@ final class DeadlineRunner {
     List<String> slots = grown.stream().sorted().toList();
     for (String id : slots) {
       grown.remove(id);
-      NearSlot nearSlot = near.get(id);
-      FarSlot farSlot = far.get(id);
-      boolean hasMore = nearSlot != null ? catchUp(nearSlot) : farSlot != null && farSlot.catchUp();
+      boolean hasMore = catchUp(id);
       if (hasMore) {
         grown.add(id);
       }
@@ -164,7 +163,12 @@ final class DeadlineRunner {
   }
 
   /** Notes the times of the slot's next page of entries. Returns whether more follow. */
-  private boolean catchUp(NearSlot slot) {
+  private boolean catchUp(String slotId) {
+    NearSlot slot = near.get(slotId);
+    if (slot == null) {
+      FarSlot farSlot = far.get(slotId);
+      return farSlot != null && farSlot.catchUp();
+    }
     Page page = await(wheel.read(slot.streamId, slot.nextVersion(), Long.MAX_VALUE));
     slot.add(page);
     return page.readTo() < page.stream().version();
@@ -195,36 +199,29 @@ final class DeadlineRunner {
       } else if (entry.deadline().attemptMillis() > wheel.nowMillis()) {
         notDue.add(entry); // A clock has jumped, so the entry goes back into the wheel.
       } else {
-        inFlight++;
-        var unused =
-            StageFailures.caught(() -> fire.apply(entry.deadline()))
-                .whenComplete(
-                    (result, failure) -> {
-                      outcomes.add(new Outcome(slot, entry, failure));
-                      wake.run();
-                    });
+        startDelivery(slot, entry);
       }
     }
     await(wheel.add(notDue.stream().map(Entry::deadline).toList()));
     notDue.forEach(entry -> slot.done(entry.version()));
   }
 
-  /** Reads entries with one request for each range: versions 3, 5 and 90 as 3–5 and 90–90. */
+  /** Does not wait. A later turn finds the result in {@link #outcomes}. */
+  private void startDelivery(NearSlot slot, Entry entry) {
+    inFlight++;
+    var unused =
+        StageFailures.caught(() -> fire.apply(entry.deadline()))
+            .whenComplete(
+                (result, failure) -> {
+                  outcomes.add(new Outcome(slot, entry, failure));
+                  wake.run();
+                });
+  }
+
+  /** Reads the entries with these ascending versions, and perhaps some between them. */
   private Map<Long, Entry> read(NearSlot slot, List<Long> versions) {
-    record Range(long to, CompletionStage<Page> firstPage) {}
-    List<Range> ranges = new ArrayList<>();
-    long from = versions.get(0);
-    long to = from;
-    for (long version : versions) {
-      if (version - to > MAX_GAP) {
-        ranges.add(new Range(to, wheel.read(slot.streamId, from, to)));
-        from = version;
-      }
-      to = version;
-    }
-    ranges.add(new Range(to, wheel.read(slot.streamId, from, to)));
     Map<Long, Entry> entries = new HashMap<>();
-    for (Range range : ranges) {
+    for (RangeRead range : startReads(slot, versions)) {
       Page page = await(range.firstPage());
       page.entries().forEach(entry -> entries.put(entry.version(), entry));
       while (page.readTo() < Math.min(range.to(), page.stream().version())) {
@@ -233,6 +230,24 @@ final class DeadlineRunner {
       }
     }
     return entries;
+  }
+
+  private record RangeRead(long to, CompletionStage<Page> firstPage) {}
+
+  /** Starts one request for each range of close versions: 3, 5 and 90 are read as 3–5 and 90–90. */
+  private List<RangeRead> startReads(NearSlot slot, List<Long> versions) {
+    List<RangeRead> ranges = new ArrayList<>();
+    long from = versions.get(0);
+    long to = from;
+    for (long version : versions) {
+      if (version - to > MAX_GAP) {
+        ranges.add(new RangeRead(to, wheel.read(slot.streamId, from, to)));
+        from = version;
+      }
+      to = version;
+    }
+    ranges.add(new RangeRead(to, wheel.read(slot.streamId, from, to)));
+    return ranges;
   }
 
   /** A deadline that has failed goes back into the wheel, and so holds up no other. */

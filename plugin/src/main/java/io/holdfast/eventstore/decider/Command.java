@@ -28,7 +28,10 @@ record Command<S>(
     EventMetadata metadata,
     Reply<S, ?> reply) {
 
-  /** The caller's stage, and makers of its result. Without {@code refused}, a refusal fails it. */
+  /**
+   * Completes the caller's stage. {@code accepted} makes the result from the state and each
+   * stream's append. A refusal fails a {@link #throwing} reply, but completes one {@link #asValue}.
+   */
   record Reply<S, R>(
       CompletableFuture<R> stage,
       BiFunction<S, Map<String, AppendBatchResult>, R> accepted,
@@ -70,7 +73,7 @@ record Command<S>(
     }
   }
 
-  /** Whether two commands of one queue may share an append: their options and senders agree. */
+  /** Whether two commands of one queue may share an append: options, store and timeout agree. */
   boolean fits(Command<S> other) {
     return service.decidesLike(other.service) && view.sendsLike(other.view);
   }

@@ -12,7 +12,6 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.entity.Streams;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 
 /**
  * Deletes, truncates or closes a stream, or sets its metadata, and retries until the outcome is
@@ -33,6 +32,11 @@ final class StreamChanges {
   private final Streams streams;
   private final RetryWindow retryWindow;
 
+  /** Makes the reply from a retry's conflict, and the state that the stream has afterwards. */
+  private interface Judge {
+    StreamReply.ToChange judge(StreamReply.Conflict conflict, StreamReply.Info found);
+  }
+
   StreamChanges(RetryWindow retryWindow) {
     this.streams = retryWindow.streams();
     this.retryWindow = retryWindow;
@@ -45,26 +49,22 @@ final class StreamChanges {
       return setMetadata(streamId, set.metadata(), began);
     }
     if (change instanceof StreamChange.Close) {
-      return askAndCheck(
-          streamId,
-          change,
-          expected,
-          began,
-          (conflict, found) -> judgeClose(expected, conflict, found));
+      Judge judge = (conflict, found) -> judgeClose(expected, conflict, found);
+      return askAndCheck(streamId, change, expected, began, judge);
     }
-    // A deletion or truncation. If it expects no stream, no attempt can have deleted anything.
-    if (expected instanceof ExpectedVersion.NoStream) {
+    return deleteOrTruncate(streamId, change, expected, began);
+  }
+
+  private CompletionStage<StreamReply.ToChange> deleteOrTruncate(
+      String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
+    if (expected instanceof ExpectedVersion.NoStream) { // No attempt can have deleted anything.
       return ask(streamId, change, expected, began).thenApply(RetryUntilCertain.Answer::reply);
+    } else if (expected instanceof ExpectedVersion.Exactly exactly) {
+      long lastDeleted = lastDeleted(change, exactly.version());
+      Judge judge = (conflict, found) -> judgeDeletion(lastDeleted, conflict, found);
+      return askAndCheck(streamId, change, expected, began, judge);
     }
-    return expected instanceof ExpectedVersion.Exactly exactly
-        ? askAndCheck(
-            streamId,
-            change,
-            exactly,
-            began,
-            (conflict, found) ->
-                judgeDeletion(lastDeleted(change, exactly.version()), conflict, found))
-        : deleteWhatIsThere(streamId, change, expected, began);
+    return deleteWhatIsThere(streamId, change, expected, began);
   }
 
   /** Deletes no events that are appended after this call. */
@@ -86,13 +86,9 @@ final class StreamChanges {
             });
   }
 
-  /** Sends a change. If an earlier attempt may have acted, {@code outcome} judges a conflict. */
+  /** Sends a change. A conflict is judged if an earlier attempt may have met the expectation. */
   private CompletionStage<StreamReply.ToChange> askAndCheck(
-      String streamId,
-      StreamChange change,
-      ExpectedVersion expected,
-      Moment began,
-      BiFunction<StreamReply.Conflict, StreamReply.Info, StreamReply.ToChange> outcome) {
+      String streamId, StreamChange change, ExpectedVersion expected, Moment began, Judge judge) {
     long highestAllowed =
         expected instanceof ExpectedVersion.Exactly exactly ? exactly.version() : Long.MAX_VALUE;
     return ask(streamId, change, expected, began)
@@ -100,13 +96,15 @@ final class StreamChanges {
             answer ->
                 answer.reply() instanceof StreamReply.Conflict conflict
                         && answer.call().mayHaveActedAt(highestAllowed)
-                    ? info(streamId, began)
-                        .thenApply(
-                            now ->
-                                now instanceof StreamReply.Info found
-                                    ? outcome.apply(conflict, found)
-                                    : new StreamReply.Unknown(CANNOT_TELL))
+                    ? info(streamId, began).thenApply(now -> judgeIfRead(judge, conflict, now))
                     : completedFuture(answer.reply()));
+  }
+
+  private static StreamReply.ToChange judgeIfRead(
+      Judge judge, StreamReply.Conflict conflict, StreamReply.ToGetInfo now) {
+    return now instanceof StreamReply.Info found
+        ? judge.judge(conflict, found)
+        : new StreamReply.Unknown(CANNOT_TELL);
   }
 
   private CompletionStage<StreamReply.ToChange> setMetadata(
@@ -172,7 +170,7 @@ final class StreamChanges {
     return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(CANNOT_TELL);
   }
 
-  /** An unanswered attempt may have closed the stream, and a deletion then caused the conflict. */
+  /** An attempt may have closed the stream before a deletion took the events that it expects. */
   private static StreamReply.ToChange judgeClose(
       ExpectedVersion expected, StreamReply.Conflict conflict, StreamReply.Info found) {
     boolean mayHaveMatched =

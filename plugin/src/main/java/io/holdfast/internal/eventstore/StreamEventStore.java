@@ -69,8 +69,8 @@ final class StreamEventStore implements EventStore {
   private final EventStoreSettings settings;
   private final @Nullable Duration callTimeout; // Of withTimeout; null if only settings apply.
   private final StreamLimits limits;
-  private final TimeLimit time;
-  private final Duration appendTimeout;
+  private final TimeLimit time; // Applies callTimeout to the calls that are no appends or changes.
+  private final Duration appendTimeout; // Retries end after it: the setting, at most callTimeout.
   private final StreamAppends appends;
   private final SeveralAppends severalAppends;
   private final StreamChanges changes;
@@ -117,6 +117,7 @@ final class StreamEventStore implements EventStore {
         callTimeout == null || callTimeout.compareTo(settings.appendTimeout()) > 0
             ? settings.appendTimeout()
             : callTimeout;
+    // Without a timeout of its own, the caller also waits for the answer to the last attempt.
     Duration answerWithin = callTimeout == null ? null : appendTimeout;
     RetryWindow attempts = new RetryWindow(streams, clocks, appendTimeout, answerWithin);
     this.appends = new StreamAppends(attempts, codec, limits, measurements);
@@ -172,14 +173,15 @@ final class StreamEventStore implements EventStore {
   }
 
   StoreView view() {
-    return new StoreView(this, this, /* tracing= */ append -> append, appendTimeout, streams);
+    EventStore untraced = this;
+    return new StoreView(this, untraced, /* tracing= */ append -> append, appendTimeout, streams);
   }
 
   private StreamEventStore within(Duration timeout) {
     return new StreamEventStore(config, streams, codec, clocks, measurements, settings, timeout);
   }
 
-  /** Sends one of the tries of {@link UpcastAppends}, within the time that the others have left. */
+  /** {@link UpcastAppends} may resend an append. Each try gets only the time that is left. */
   private StreamAppends appendsWithin(EventCodec caching, Duration left) {
     StreamEventStore view = left.equals(appendTimeout) ? this : within(left);
     return new StreamAppends(view.appends.attempts(), caching, limits, measurements);
@@ -239,11 +241,11 @@ final class StreamEventStore implements EventStore {
     if (!upcastAppends.affect(expected)) {
       return appends.tryAppend(streamId, events, expected);
     }
-    EventCodec caching = codec.forOneAppend();
+    EventCodec caching = codec.forOneAppend(); // Serializes each event once for all tries.
     return upcastAppends.tryAppend(
         streamId,
         expected,
-        (sent, left) -> appendsWithin(caching, left).tryAppend(streamId, events, sent));
+        (widened, left) -> appendsWithin(caching, left).tryAppend(streamId, events, widened));
   }
 
   @Override

@@ -38,8 +38,8 @@ final class Subscriptions {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   /**
-   * The backoff begins again at its minimum when a source has run for five seconds. Pekko's default
-   * for this time is the shortest backoff, which even an attempt that fails often exceeds.
+   * The backoff begins again at its minimum when a source has run for five seconds. With Pekko's
+   * default, here 100 ms, it would seldom grow: an attempt often takes longer than that to fail.
    */
   static final RestartSettings BACKOFF =
       RestartSettings.create(Duration.ofMillis(100), MAX_BACKOFF, /* randomFactor= */ 0.2)
@@ -148,9 +148,8 @@ final class Subscriptions {
   /**
    * Follows the feed until it fails.
    *
-   * @param next where to begin. With a filter, the feed may fail far beyond the last delivered
-   *     event. This then moves to the place of the failure, so that the retry need not read the gap
-   *     again
+   * @param next where a restart begins: after the last delivered event. With a filter, the feed may
+   *     fail far beyond that event. The offset then skips ahead, so that the gap is not read again
    */
   private Source<Ready<FeedItem>, NotUsed> subscribedOnce(
       FeedFilter filter, AtomicReference<FeedOffset> next) {
@@ -165,14 +164,15 @@ final class Subscriptions {
                   lastRead.set(item.offset());
                   return item;
                 });
-    // The reader is told why it waits. An attempt that has advanced is not held up.
+    // RetryNotice tells the reader of such failures, which the restart would hide from it.
+    // An attempt that has moved the offset has not held the reader up.
     Predicate<Throwable> holdsUpReader = cause -> isTransient(cause) && begin.equals(next.get());
     return sources
         .withKeys(items, FeedItem::event)
         .mapError(
             FeedInterruptedException.class,
             failure -> {
-              // Skip ahead only if all events were delivered. Some may still wait for their keys.
+              // If the two differ, events that were read still wait for keys, so skip nothing.
               next.compareAndSet(lastRead.get(), failure.offset());
               return failure;
             })

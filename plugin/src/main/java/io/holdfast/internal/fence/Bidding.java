@@ -43,8 +43,8 @@ final class Bidding {
   }
 
   /**
-   * The tenure in which a known stream is written. A new stream is created first; that fails if
-   * another writer creates it too.
+   * This writer's tenure of a stream: its ownership in one epoch. A new stream is created first;
+   * that fails if another writer creates it too.
    */
   CompletionStage<Tenure> createIfNew(CachedStream stream) {
     if (stream.epoch() > 0) { // A new stream has no epoch yet.
@@ -68,11 +68,11 @@ final class Bidding {
    */
   CompletionStage<Outcome> bid(CachedStream stream, Bid bid, @Nullable StreamOwnership before) {
     ONE_OWNER.require(stream.isInDoubt(), "a bid puts its stream in doubt", stream);
-    log.expectBatch();
+    log.expectBatch(); // A batch will probably follow. This affects only the log's timing.
     String id = stream.persistenceId;
     StreamOwnership expected = StreamOwnership.afterBids(before, List.of(bid));
     return storage
-        .announce(id, bid) // Stores the bid.
+        .announce(id, bid) // Stores the bid, and tells whether the keyspace admits older builds.
         .thenCompose(olderBuildsMayRun -> readOutcome(id, expected, olderBuildsMayRun));
   }
 

@@ -48,7 +48,7 @@ final class ColdStreams {
   /**
    * Nothing follows it until the row changes.
    *
-   * @param after a reader that has reached these positions has got the stream up to the head
+   * @param after positions by writer log. A feed reader that has reached them has the whole stream
    */
   record SealedEnd(StreamOwnership row, long head, Map<UUID, Long> after) implements End {}
 
@@ -102,6 +102,7 @@ final class ColdStreams {
     return stream.readTail(storage, row).thenCompose(tail -> confirmEnd(stream, row, tail, seal));
   }
 
+  /** Checks the last batch, the last deletion, and then the row again. Remembers the result. */
   private CompletionStage<Optional<End>> confirmEnd(
       CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
     String id = stream.persistenceId;
@@ -119,13 +120,12 @@ final class ColdStreams {
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
     long head = Math.max(row.settledTo(), tail.sequenceNr());
     boolean ownerHasBatch = head > row.settledTo();
-    // A writer whose birth fails forgets its doubt if it then finds no row, so its seal does not
-    // name the stream. That birth may arrive later, without having won. So a seal covers a created
-    // stream only if a batch shows that the birth has won.
+    // A birth may time out, and arrive after its writer has found no row and dropped its doubt.
+    // The seal then seems to cover a stream that the writer never won. Only a batch rules that out.
     if (seal == null || (!ownerHasBatch && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
-    // If the owner wrote no batch here, only its seal may name the earlier owners' logs.
+    // An owner's log makes readers wait for earlier owners' logs. Without a batch, its seal must.
     Map<UUID, Long> after = new HashMap<>(ownerHasBatch ? Map.of() : seal.after());
     if (seal.hasRows()) {
       after.put(row.owner(), seal.logEnd());
@@ -136,7 +136,7 @@ final class ColdStreams {
   private CompletionStage<Boolean> isSettledIfUnchanged(
       String id, StreamOwnership row, Tail tail, boolean isSealed) {
     if (tail.hasHeaderlessRows()) {
-      return completedFuture(false);
+      return completedFuture(false); // Such rows are incomplete, and name no batch to judge.
     } else if (tail.sequenceNr() <= row.settledTo()) {
       return completedFuture(true);
     }

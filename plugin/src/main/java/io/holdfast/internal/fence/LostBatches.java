@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Tells claims and readers why a stream's last batch is incomplete. Suppose a read finds only event
@@ -65,19 +66,21 @@ public final class LostBatches {
     CompletionStage<Optional<Lost>> lost =
         isWholeOrSettled ? none() : findByHeaders(persistenceId, row, tail);
     if (tail.hasHeaderlessRows()) {
-      // These rows do not name their writer, so the log of each possible owner is searched.
+      // Incomplete rows follow the tail, and name no writer. Search each possible owner's log.
       long first = Math.max(settledTo, tail.sequenceNr()) + 1;
       for (Owner owner : row.owners()) {
-        LogEntry rows =
+        LogEntry guess = // the entry that this owner would have logged for them
             new LogEntry(
                 persistenceId, first, tail.headerlessTo(), owner.epoch(), Set.of(), Set.of());
-        lost =
-            lost.thenCompose(
-                found ->
-                    found.isPresent() ? completedFuture(found) : findHeaderless(row, owner, rows));
+        lost = orElse(lost, () -> findHeaderless(row, owner, guess));
       }
     }
     return lost;
+  }
+
+  private static CompletionStage<Optional<Lost>> orElse(
+      CompletionStage<Optional<Lost>> search, Supplier<CompletionStage<Optional<Lost>>> next) {
+    return search.thenCompose(found -> found.isPresent() ? completedFuture(found) : next.get());
   }
 
   /** Checks the batch that the remaining headers describe, unless it is of a former epoch. */
@@ -112,30 +115,30 @@ public final class LostBatches {
 
   /** Rows without headers name no log position, so the search begins at the previous batch's. */
   private CompletionStage<Optional<Lost>> findHeaderless(
-      StreamOwnership row, Owner owner, LogEntry rows) {
+      StreamOwnership row, Owner owner, LogEntry guess) {
     UUID writer = owner.writer();
     return storage
-        .readBatch(rows.persistenceId(), rows.firstSequenceNr() - 1)
+        .readBatch(guess.persistenceId(), guess.firstSequenceNr() - 1)
         .thenApply(previous -> previous.filter(batch -> batch.writer().equals(writer)))
         .thenApply(previous -> previous.map(StoredBatch::logPosition).orElse(LogRow.FIRST_POSITION))
         .thenCompose(
             from -> {
-              StoredBatch batch = new StoredBatch(rows, writer, from, /* transaction= */ null);
-              return searchToEnd(writer, from, rows).thenCompose(at -> ifOnceWhole(batch, at));
+              StoredBatch batch = new StoredBatch(guess, writer, from, /* transaction= */ null);
+              return searchToEnd(writer, from, guess).thenCompose(at -> ifOnceWhole(batch, at));
             })
         .thenCompose(onceWhole -> ifStillIncomplete(row, onceWhole));
   }
 
-  private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry rows) {
-    Predicate<LogEntry> reaches =
+  private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry guess) {
+    Predicate<LogEntry> fits =
         entry ->
-            entry.epoch() == rows.epoch()
-                && entry.lastSequenceNr() >= rows.firstSequenceNr()
-                && entry.persistenceId().equals(rows.persistenceId());
+            entry.epoch() == guess.epoch()
+                && entry.lastSequenceNr() >= guess.firstSequenceNr()
+                && entry.persistenceId().equals(guess.persistenceId());
     return storage
         .readLogBegin(writer)
         .thenCompose(
-            begin -> logs.find(writer, Math.max(from, begin.position()), Long.MAX_VALUE, reaches));
+            begin -> logs.find(writer, Math.max(from, begin.position()), Long.MAX_VALUE, fits));
   }
 
   private CompletionStage<Optional<Lost>> ifStillIncomplete(

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells a scan, which has read the events of many streams already, how far they are settled.
  *
- * <p>The reads are those that {@link LastBatch} demands, in the same order, but each request serves
- * many streams. The events need no second read: rows up to the head were settled before the first
- * read, and an owner never writes other content at one place in one epoch.
+ * <p>{@link LastBatch} demands four reads: the stream's row, its events, the revocations or
+ * decisions (the <em>evidence</em>), and the row again. Here each request serves many streams. The
+ * events need no second read: rows up to the head were settled before the first read, and an owner
+ * never writes other content at one place in one epoch.
  *
  * <p>Only the plain case is decided: the rows have no gap, end with a whole batch, and nobody has
  * claimed the stream meanwhile. In any other, the result is not {@linkplain SettledStream#complete
@@ -69,7 +70,7 @@ public final class ScannedStreams {
       StreamOwnership before = scan.before();
       long end = before.deletedTo();
       long settledTo = end;
-      Row last = null; // The last row so far, if it is after the head.
+      Row last = null; // The present owner's last row so far; null if it has written none.
       for (Row row : scan.rows()) {
         boolean isAfterHead = row.sequenceNr() > before.head();
         // Any of several bids may have won. The first row after the head shows which one has.
@@ -95,9 +96,9 @@ public final class ScannedStreams {
       return new ScanFacts(scan, settledTo, end, tail);
     }
 
-    SettledStream judge(Evidence evidence, Map<String, StreamOwnership> rowsAfter) {
+    SettledStream judge(Evidence evidence, Map<String, StreamOwnership> ownersAfter) {
       StreamOwnership before = scan.before();
-      Optional<StreamOwnership> after = Optional.ofNullable(rowsAfter.get(scan.persistenceId()));
+      Optional<StreamOwnership> after = Optional.ofNullable(ownersAfter.get(scan.persistenceId()));
       boolean complete =
           end != UNKNOWN_END
               && after.filter(before::isUnchangedIn).isPresent()

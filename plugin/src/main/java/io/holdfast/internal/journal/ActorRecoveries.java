@@ -36,7 +36,7 @@ public record ActorRecoveries(
    * Returns the sequence number after which the actor writes.
    *
    * @param snapshotSequenceNr the sequence number of the actor's snapshot; 0 for none
-   * @param request the journal's latest one. If it has this id, its actor sets the replay's pace
+   * @param request the last one that the journal got. It names the actor, which paces the replay
    */
   public CompletionStage<Long> recover(
       String persistenceId, long snapshotSequenceNr, @Nullable ReplayRequest request) {
@@ -101,32 +101,33 @@ public record ActorRecoveries(
    * not loaded that snapshot: a later recovery from it would skip new events 41–50.
    */
   private CompletionStage<Long> highest(String persistenceId, long snapshotSequenceNr) {
-    CompletionStage<Long> highestEvent = recoverStream(persistenceId);
-    CompletionStage<Long> highestSnapshot =
+    CompletionStage<Long> lastEvent = recoverStream(persistenceId);
+    CompletionStage<Long> lastSnapshot =
         storage.with(
             tables -> tables.snapshotLoads().highestAfter(persistenceId, snapshotSequenceNr));
-    return highestEvent.thenCompose(
-        highest ->
-            highestSnapshot.thenCompose(
-                saved ->
-                    saved <= highest
-                        ? completedFuture(highest)
-                        // Another owner may have just saved it, after events that the actor needs.
-                        : recoverStream(persistenceId).thenApply(now -> Math.max(now, saved))));
+    return lastEvent.thenCompose(
+        event -> lastSnapshot.thenCompose(snapshot -> higherOf(persistenceId, event, snapshot)));
+  }
+
+  /** Recovers again if the snapshot is ahead: another owner may have just added it, and events. */
+  private CompletionStage<Long> higherOf(String persistenceId, long eventNr, long snapshotNr) {
+    return snapshotNr <= eventNr
+        ? completedFuture(eventNr)
+        : recoverStream(persistenceId).thenApply(newEventNr -> Math.max(newEventNr, snapshotNr));
   }
 
   private CompletionStage<Long> recoverStream(String persistenceId) {
     return writer
         .use(w -> w.recover(persistenceId))
-        .thenApply(stream -> deletions.note(persistenceId, stream)) // So that kept ones expire.
+        .thenApply(stream -> deletions.note(persistenceId, stream)) // for DeletionExpiry
         .thenApply(KeptDeletions::applyTo)
         .thenApply(RecoveredStream::highestSequenceNr);
   }
 
   /**
-   * Whether a replay will have an event for each sequence number of a range. A filler does not
-   * count, because it may stand for imported state. The stream is recovered first, so that no
-   * earlier actor can delete these events afterwards.
+   * Whether each number of a range has an event, so that a replay can replace an unreadable
+   * snapshot. Reads skip fillers, which must not count: they may stand for imported state. The
+   * stream is recovered first, so that no earlier actor can delete these events afterwards.
    */
   CompletionStage<Boolean> hasEvents(String persistenceId, long from, long to) {
     return writer
@@ -145,13 +146,10 @@ public record ActorRecoveries(
         .thenApply(count -> count == to - from + 1);
   }
 
-  private static CompletionStage<Long> count(ReadAhead<EventRow> pages, long before) {
+  private static CompletionStage<Long> count(ReadAhead<EventRow> pages, long sum) {
     return pages
         .next()
         .thenCompose(
-            page ->
-                page.isEmpty()
-                    ? completedFuture(before)
-                    : count(pages, before + page.get().size()));
+            page -> page.isEmpty() ? completedFuture(sum) : count(pages, sum + page.get().size()));
   }
 }

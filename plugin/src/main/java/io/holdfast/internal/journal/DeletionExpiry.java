@@ -95,9 +95,8 @@ public final class DeletionExpiry {
       running = true;
       storage
           .probe(/* timeout= */ null)
-          .thenApply(
-              cassandra ->
-                  new Pass(Math.min(cassandra.toEpochMilli(), clocks.wall().millis()), retention))
+          .thenApply(cassandraNow -> Math.min(cassandraNow.toEpochMilli(), clocks.wall().millis()))
+          .thenApply(nowMillis -> new Pass(nowMillis, retention))
           .thenCompose(work)
           .whenComplete((done, failure) -> ended(failure));
     }
@@ -118,7 +117,7 @@ public final class DeletionExpiry {
   private final class Pass {
     private final long nowMillis;
     private final long cutoffMillis; // Deletions up to this time are due.
-    private volatile @Nullable Throwable failure;
+    private volatile @Nullable Throwable lastFailure; // Fails the scan when that has ended.
 
     Pass(long nowMillis, Duration retention) {
       this.nowMillis = nowMillis;
@@ -142,6 +141,7 @@ public final class DeletionExpiry {
               });
     }
 
+    /** A conditional write chooses the first node that asks in each interval. */
     CompletionStage<Void> scanIfChosen() {
       return storage.with(
           tables ->
@@ -149,10 +149,8 @@ public final class DeletionExpiry {
                   .settings()
                   .takeExpiryScan(Instant.ofEpochMilli(nowMillis), SCAN_INTERVAL)
                   .thenCompose(
-                      taken ->
-                          taken
-                              ? scan(tables.streams().scan(ALL_STREAMS))
-                              : completedFuture(null)));
+                      won ->
+                          won ? scan(tables.streams().scan(ALL_STREAMS)) : completedFuture(null)));
     }
 
     private CompletionStage<Void> scan(TableScan<StoredStream> streams) {
@@ -162,15 +160,15 @@ public final class DeletionExpiry {
     private CompletionStage<Void> eraseAndScanOn(
         List<StoredStream> page, TableScan<StoredStream> rest) {
       if (page.isEmpty() || closed) {
-        Throwable known = failure;
-        return known == null ? completedFuture(null) : CompletableFuture.failedFuture(known);
+        Throwable failed = lastFailure;
+        return failed == null ? completedFuture(null) : CompletableFuture.failedFuture(failed);
       }
       List<StoredStream> overdue =
           page.stream().filter(one -> one.owner().filter(this::isOverdue).isPresent()).toList();
       return Stages.tryEach(overdue, this::eraseOrTakeOver)
           .exceptionally(
               failed -> {
-                failure = failed;
+                lastFailure = failed;
                 return null;
               })
           .thenCompose(done -> scan(rest));
@@ -179,16 +177,16 @@ public final class DeletionExpiry {
     /** Whether a kept deletion has been due, under this owner, for longer than the allowance. */
     private boolean isOverdue(StreamOwnership row) {
       long allowanceMillis = deletions.settings().interval().multipliedBy(2).plus(GRACE).toMillis();
-      long ownedSinceMillis = TimeUnit.MICROSECONDS.toMillis(row.epoch());
+      long ownedSinceMillis = TimeUnit.MICROSECONDS.toMillis(row.epoch()); // the claim's time
       boolean ownerHadTime = ownedSinceMillis < nowMillis - allowanceMillis;
-      return ownerHadTime
+      return ownerHadTime // madeBy gives the last number that was deleted by then; 0 for none.
           && KeptDeletions.in(row.properties()).madeBy(cutoffMillis - allowanceMillis) > 0;
     }
 
     private CompletionStage<Void> eraseOrTakeOver(StoredStream stream) {
       String id = stream.persistenceId();
       return eraseIfOwn(stream)
-          .exceptionally(failed -> false)
+          .exceptionally(failed -> false) // The takeover tries again.
           .thenCompose(
               erased ->
                   erased || closed
@@ -197,6 +195,7 @@ public final class DeletionExpiry {
                           id, owner -> deletions.eraseDeleted(owner, id, cutoffMillis)));
     }
 
+    /** Returns false, and erases nothing, unless the row names this node's writer. */
     private CompletionStage<Boolean> eraseIfOwn(StoredStream stream) {
       return writer.change(
           current ->

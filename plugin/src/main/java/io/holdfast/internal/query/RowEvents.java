@@ -22,21 +22,20 @@ import org.jspecify.annotations.Nullable;
  * Converts rows to events. An event store and persistent actors share the tables, and a reader
  * takes only the rows of one of them.
  *
- * @param actors deserializes the event of an actor; {@code null} for a reader of an event store
+ * @param actors deserializes actors' rows; if {@code null}, the reader takes an event store's rows
  */
 record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayload>>> actors) {
   /** The adapter gets each event and its manifest, after Pekko's serializer and event adapters. */
   static RowEvents ofActors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
-    return new RowEvents(
-        row ->
-            pekko
-                .events(row)
-                .thenApply(
-                    events ->
-                        events.stream()
-                            .<Object>flatMap(event -> adapter.apply(event, row.manifest()).stream())
-                            .map(event -> new TypedPayload(row.type(), event))
-                            .toList()));
+    return new RowEvents(row -> pekko.events(row).thenApply(events -> adapt(row, events, adapter)));
+  }
+
+  private static List<TypedPayload> adapt(
+      EventRow row, List<?> events, BiFunction<Object, String, List<?>> adapter) {
+    return events.stream()
+        .<Object>flatMap(event -> adapter.apply(event, row.manifest()).stream())
+        .map(adapted -> new TypedPayload(row.type(), adapted))
+        .toList();
   }
 
   boolean takes(EventRow row) {
@@ -50,6 +49,7 @@ record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayloa
         : "written by an event store, not by a persistent actor; read such events with the EventStore in place of ActorEvents";
   }
 
+  /** An actor's event also gets its deserialized payloads, as only Pekko can read its bytes. */
   VersionedEvent of(EventRow row) {
     if (actors == null && row.content() instanceof StreamEvent stream) {
       return new VersionedEvent(

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * instances. Nodes of earlier releases cannot parse it, and never replace it.
  *
  * @param token identifies the deletion or the renaming
- * @param copy identifies the insert of the new name's row that got the offsets. A stalled caller
- *     may insert another row later, which must not go into service
+ * @param copy an id for each insert of the new name's row. {@code RENAMED} repeats that of the row
+ *     that got the offsets, so that a stalled caller's later, empty row never goes into service
  * @param other the other name of a renaming; empty in a deletion
  * @param build the one that the mark has replaced
  */
@@ -32,11 +32,11 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
 
   public enum Stage {
     DELETING,
-    /** The rows are being copied to the other name. */
+    /** On the old name, while its offsets and parked events are copied to the new one. */
     LEAVING,
-    /** The rows are being copied from the other name. */
+    /** On the new name, until the old one is {@code RENAMED}. */
     ARRIVING,
-    /** The mark stays, or a node with the old name would handle all events again. */
+    /** Stays on the old name, or a node that still uses it would handle all events again. */
     RENAMED
   }
 

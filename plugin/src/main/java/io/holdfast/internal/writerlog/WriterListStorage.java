@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 public interface WriterListStorage {
 
   /**
-   * Makes a starting writer a <em>candidate</em> for the list's next number, so that one {@link
-   * #enterAll} can add all who start together. It must have seen others at all lower numbers.
+   * Makes a writer a <em>candidate</em>, so that one {@link #enterAll} adds all who start together.
+   * The writer must have read that no lower number is free or its own, or it could be listed twice.
    */
   CompletionStage<Void> propose(UUID writer, long number, Instant now);
 
@@ -68,10 +68,10 @@ public interface WriterListStorage {
   CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers);
 
   /**
-   * Stores a summary of the list. An old summary stays true, so any node may do this at any time.
+   * Stores a summary, with which new readers of the list skip the writers whose logs have ended for
+   * good. An old summary stays true, so any node may do this at any time.
    *
-   * @param entries some entry, and all earlier ones that are not {@linkplain
-   *     RegisteredWriter#isFinished finished}
+   * @param entries the last entry that the summary covers, and all unfinished ones before it
    */
   CompletionStage<Void> writeSummary(List<RegisteredWriter> entries);
 

@@ -36,7 +36,7 @@ final class WriterRegistration {
   /** The time without a heartbeat after which this writer itself logs nothing more. */
   private static final Duration MAX_OWN_SILENCE = Duration.ofDays(1);
 
-  /** A little less than two calls of {@link #maintain}. */
+  /** Chosen so that every second call of {@link #maintain} sends a heartbeat. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(9);
 
   private static final Duration RETIRE_DEAD_INTERVAL = Duration.ofHours(1);
@@ -53,7 +53,7 @@ final class WriterRegistration {
   private Moment lastSuccess;
 
   @GuardedBy("this")
-  private Moment lastAttempt; // When maintain last began a heartbeat.
+  private Moment lastTried; // When maintain last began a heartbeat.
 
   @GuardedBy("this")
   private Moment lastRetireDead;
@@ -68,12 +68,12 @@ final class WriterRegistration {
   /** This writer has no entry below this number; 0 before its first attempt to register. */
   private volatile long lowestNumber;
 
-  /** The position after the last stored row, now and at the last call of {@link #maintain}. */
+  /** The position after the last stored row. */
   @GuardedBy("this")
   private long storedTo = LogRow.FIRST_POSITION;
 
   @GuardedBy("this")
-  private long storedToBefore;
+  private long storedToAtLastMaintain;
 
   /** The log's end while heartbeats report it as idle; otherwise 0. */
   private volatile long idleAt;
@@ -83,7 +83,7 @@ final class WriterRegistration {
     this.writer = writer;
     this.clocks = clocks;
     this.lastSuccess = clocks.now();
-    this.lastAttempt = lastSuccess;
+    this.lastTried = lastSuccess;
     this.lastRetireDead = lastSuccess;
   }
 
@@ -105,19 +105,19 @@ final class WriterRegistration {
     // The candidacy finds the entry of an earlier attempt, or adds one at the end of the list.
     lowestNumber()
         .thenCompose(new Candidacy(storage, clocks, writer, nextHeartbeatTime())::run)
-        .whenComplete((known, failure) -> Stages.complete(registered, known, failure));
+        .whenComplete((own, failure) -> Stages.complete(registered, own, failure));
     return registered;
   }
 
   private CompletionStage<Long> lowestNumber() {
     return lowestNumber > 0
         ? completedFuture(lowestNumber)
-        : storage.readSummary().thenApply(this::noteLowestNumber);
+        : storage.readSummary().thenApply(this::noteLowestNumber); // Skips most of a long list.
   }
 
-  private long noteLowestNumber(List<RegisteredWriter> summary) {
-    int last = summary.size() - 1;
-    lowestNumber = summary.isEmpty() ? RegisteredWriter.FIRST_NUMBER : summary.get(last).number();
+  private long noteLowestNumber(List<RegisteredWriter> earlier) {
+    int last = earlier.size() - 1;
+    lowestNumber = earlier.isEmpty() ? RegisteredWriter.FIRST_NUMBER : earlier.get(last).number();
     return lowestNumber;
   }
 
@@ -159,28 +159,33 @@ final class WriterRegistration {
   /** Must be called every few seconds. Sends heartbeats, and retires dead writers. */
   CompletionStage<Void> maintain() {
     CompletableFuture<Long> registered;
-    boolean beats;
+    boolean sendsHeartbeat;
     boolean retiresDead;
     synchronized (this) {
       registered = number;
       if (registered == null || !registered.isDone()) {
         return completedFuture(null);
       }
-      boolean becomesIdle = idleAt == 0 && storedTo == storedToBefore;
-      storedToBefore = storedTo;
-      if (becomesIdle) {
-        idleAt = storedTo;
-      }
-      beats = (becomesIdle || clocks.hasPassed(HEARTBEAT_INTERVAL, lastAttempt)) && !isExpired();
+      boolean isHeartbeatDue = markIfNewlyIdle() || clocks.hasPassed(HEARTBEAT_INTERVAL, lastTried);
+      sendsHeartbeat = isHeartbeatDue && !isExpired();
       retiresDead = clocks.hasPassed(RETIRE_DEAD_INTERVAL, lastRetireDead);
-      lastAttempt = beats ? clocks.now() : lastAttempt;
+      lastTried = sendsHeartbeat ? clocks.now() : lastTried;
       lastRetireDead = retiresDead ? clocks.now() : lastRetireDead;
     }
     if (registered.isCompletedExceptionally()) {
-      return number().thenAccept(known -> {}); // Retries the registration.
+      return number().thenAccept(own -> {}); // Retries the registration.
     }
-    CompletionStage<Void> recorded = beats ? heartbeat(registered) : completedFuture(null);
+    CompletionStage<Void> recorded = sendsHeartbeat ? heartbeat(registered) : completedFuture(null);
     return retiresDead ? recorded.thenCompose(done -> retireDead()) : recorded;
+  }
+
+  private synchronized boolean markIfNewlyIdle() {
+    boolean isNewlyIdle = idleAt == 0 && storedTo == storedToAtLastMaintain;
+    storedToAtLastMaintain = storedTo;
+    if (isNewlyIdle) {
+      idleAt = storedTo;
+    }
+    return isNewlyIdle;
   }
 
   private CompletionStage<Void> heartbeat(CompletableFuture<Long> registered) {
@@ -190,12 +195,12 @@ final class WriterRegistration {
             own ->
                 heartbeats.run(() -> storage.heartbeat(writer, own, nextHeartbeatTime(), idleAt)))
         .thenCompose(
-            isThere -> {
-              if (isThere) {
+            hasEntry -> {
+              if (hasEntry) {
                 noteSuccess(began);
                 return completedFuture(null);
               }
-              return registerAgain(registered).thenApply(number -> null);
+              return registerAgain(registered).thenApply(own -> null);
             });
   }
 
@@ -236,10 +241,10 @@ final class WriterRegistration {
 
   private CompletionStage<Void> retire(CompletableFuture<Long> registered, long end) {
     return registered
-        .thenCompose(known -> storage.retire(writer, known, end, clocks.wall().instant()))
+        .thenCompose(own -> storage.retire(writer, own, end, clocks.wall().instant()))
         .thenCompose(
-            isThere ->
-                isThere
+            hasEntry ->
+                hasEntry
                     ? completedFuture(null)
                     : registerAgain(registered).thenCompose(again -> retire(end)));
   }

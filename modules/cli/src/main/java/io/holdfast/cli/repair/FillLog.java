@@ -30,24 +30,26 @@ record FillLog(List<Finding> findings) implements Mend {
   public Optional<String> apply(WritingNode node) {
     UUID writer = UUID.fromString(subject());
     Finding gap = findings.get(0);
-    LogRow before =
-        readLog(node, writer, gap.first() - 1).stream()
-            .findFirst()
-            // The rows before the gap were deleted, which happens only after all their
-            // batches are known to be acknowledged or void.
-            .orElseGet(
-                () ->
-                    empty(
-                        gap.first() - 1,
-                        /* settledTo= */ gap.first(),
-                        /* deletableTo= */ 0,
-                        Instant.EPOCH));
+    LogRow before = rowBefore(node, writer, gap);
     for (long position = gap.first(); position <= gap.last(); position++) {
       LogRow row = empty(position, before.settledTo(), before.deletableTo(), before.loggedAt());
       node.change(() -> node.storage().insertLogRow(writer, row));
     }
     requireVisible(node, writer, gap);
     return Optional.empty(); // Nothing has prevented the change.
+  }
+
+  /**
+   * The row whose values the new ones repeat. If retention has deleted it, a substitute says that
+   * all rows before the gap are decided: rows are deleted only after all their batches are known to
+   * be acknowledged or void.
+   */
+  private static LogRow rowBefore(WritingNode node, UUID writer, Finding gap) {
+    long position = gap.first() - 1;
+    List<LogRow> stored = readLog(node, writer, position);
+    return stored.isEmpty()
+        ? empty(position, /* settledTo= */ gap.first(), /* deletableTo= */ 0, Instant.EPOCH)
+        : stored.get(0);
   }
 
   /** Cassandra also acknowledges a row that a tombstone with a later write time hides. */
@@ -69,6 +71,13 @@ record FillLog(List<Finding> findings) implements Mend {
 
   private static LogRow empty(long position, long settledTo, long deletableTo, Instant loggedAt) {
     return new LogRow(
-        position, List.of(), settledTo, Map.of(), Map.of(), List.of(), deletableTo, loggedAt);
+        position,
+        /* entries= */ List.of(),
+        settledTo,
+        /* voided= */ Map.of(),
+        /* after= */ Map.of(),
+        /* adopted= */ List.of(),
+        deletableTo,
+        loggedAt);
   }
 }

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -28,16 +29,7 @@ final class ListCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
-    List<String> names = new ArrayList<>();
-    new Reads(keyspace)
-        .get(KeyspaceReader::readSubscriptions)
-        .forEach(
-            (name, row) ->
-                Retirement.in(row.build())
-                    .ifPresentOrElse(
-                        retired ->
-                            tell("Subscription '%s': %s.".formatted(name, retired.explanation())),
-                        () -> names.add(name)));
+    List<String> names = namesInService(keyspace);
     List<InstanceReport> instances = new ArrayList<>();
     if (!names.isEmpty()) {
       try (LocalNode node = LocalNode.start(keyspace)) {
@@ -45,11 +37,27 @@ final class ListCommand extends KeyspaceCommand {
         names.forEach(name -> instances.addAll(reports.read(name)));
       }
     }
-    print(instances, out -> print(instances, out));
+    print(instances, out -> printAsText(instances, out)); // or as JSON, if that is asked for
     return ExitCode.FINE;
   }
 
-  private static void print(List<InstanceReport> instances, PrintWriter out) {
+  /** Leaves out the names that a deletion or renaming has marked, and tells the user of each. */
+  private List<String> namesInService(KeyspaceReader keyspace) {
+    List<String> names = new ArrayList<>();
+    var rowsByName = new Reads(keyspace).get(KeyspaceReader::readSubscriptions);
+    rowsByName.forEach(
+        (name, row) -> {
+          Optional<Retirement> mark = Retirement.in(row.build()); // It replaces the stored build.
+          if (mark.isPresent()) {
+            tell("Subscription '%s': %s.".formatted(name, mark.get().explanation()));
+          } else {
+            names.add(name);
+          }
+        });
+    return names;
+  }
+
+  private static void printAsText(List<InstanceReport> instances, PrintWriter out) {
     Table table =
         Table.of(
             "SUBSCRIPTION",

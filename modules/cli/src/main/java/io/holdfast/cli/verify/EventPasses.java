@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +31,14 @@ import org.jspecify.annotations.Nullable;
  * Knowledge} of earlier passes: a writer log should list it, and an encrypted event should have its
  * key.
  *
- * <p>The Bloom filter {@code knowledge.stored()} has several kinds of entries. It already has the
- * subjects with a key. The first pass adds the whole batches, and the streams that have rows. The
- * second looks these streams up, and adds those that have a deletion.
+ * <p>The Bloom filter {@code knowledge.stored()} has several kinds of entries:
+ *
+ * <ul>
+ *   <li>It already has the subjects with a key, which the first pass looks up.
+ *   <li>The first pass adds the whole batches, against which {@link LogPasses} checks the logs.
+ *   <li>It also adds the streams that have rows, so that the second pass finds those without any.
+ *   <li>The second pass adds the streams that have a deletion, for {@link CopyPass}.
+ * </ul>
  */
 final class EventPasses {
 
@@ -70,7 +76,10 @@ final class EventPasses {
       reads.forEachPage(
           range,
           page -> {
-            page.forEach(this::add);
+            for (StoredEvent row : page) {
+              noteIfWithoutKey(row);
+              addToPartition(row);
+            }
             events += page.size();
             checkEnded();
           });
@@ -80,12 +89,16 @@ final class EventPasses {
       knowledge.events().add(events);
     }
 
-    private void add(StoredEvent row) {
+    private void noteIfWithoutKey(StoredEvent row) {
       if (row.subject() != null
           && !knowledge.stored().mayHave(KeyFilter.subject(row.subject()))
           && withoutKey.size() < MAX_SUSPECTS) {
         withoutKey.add(row);
       }
+    }
+
+    /** The partition calls {@link EventPasses#noteBatch} for its batches. */
+    private void addToPartition(StoredEvent row) {
       PartitionRows partition = current;
       if (partition != null && partition.contains(row)) {
         partition.add(row);
@@ -172,7 +185,7 @@ final class EventPasses {
     }
     Long logEnd = knowledge.logEnds().get(writer);
     if (logEnd == null) {
-      Knowledge.addTo(knowledge.unknownWriters(), writer);
+      Knowledge.addTo(knowledge.unknownWriters(), writer); // unless the set is full
     } else if (!knowledge.logged().mayHave(batch.key())) {
       if (last.logPosition() > logEnd) {
         knowledge.laterPositions().merge(writer, last.logPosition(), Math::max);
@@ -190,7 +203,7 @@ final class EventPasses {
 
   private void checkStreams(TableScan<StoredStream> range) {
     List<String> suspects = new ArrayList<>();
-    long[] streams = new long[1];
+    LongAdder streams = new LongAdder();
     reads.forEachPage(
         range,
         page -> {
@@ -199,18 +212,26 @@ final class EventPasses {
               continue;
             }
             StreamOwnership owner = stream.owner().get();
-            streams[0]++;
-            if (owner.deletedTo() > 0) {
-              knowledge.stored().add(KeyFilter.deletion(stream.persistenceId()));
-            }
-            boolean mustHaveRows = owner.head() > owner.deletedTo();
-            if (mustHaveRows
-                && !knowledge.stored().mayHave(KeyFilter.stream(stream.persistenceId()))) {
+            streams.increment();
+            noteDeletion(stream.persistenceId(), owner);
+            if (lacksAllRows(stream.persistenceId(), owner)) {
               suspects.add(stream.persistenceId());
             }
           }
         });
     knowledge.findings().addAll(reads.confirm(suspects, streamCheck::checkEmpty));
-    knowledge.streams().add(streams[0]);
+    knowledge.streams().add(streams.sum());
+  }
+
+  private void noteDeletion(String persistenceId, StreamOwnership owner) {
+    if (owner.deletedTo() > 0) {
+      knowledge.stored().add(KeyFilter.deletion(persistenceId));
+    }
+  }
+
+  /** Whether the stream has events that are not deleted, but the first pass has met no row. */
+  private boolean lacksAllRows(String persistenceId, StreamOwnership owner) {
+    boolean mustHaveRows = owner.head() > owner.deletedTo();
+    return mustHaveRows && !knowledge.stored().mayHave(KeyFilter.stream(persistenceId));
   }
 }

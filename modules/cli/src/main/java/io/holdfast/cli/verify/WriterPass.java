@@ -46,13 +46,18 @@ final class WriterPass {
 
   /** Repeats {@link #find} for a moment while it finds something, to rule out writes in flight. */
   private List<Finding> findLasting() {
-    List<WriterPass> onlySuspect = List.of(this);
-    return reads.confirm(onlySuspect, WriterPass::find);
+    return reads.confirm(List.of("the whole list"), onlySuspect -> find());
   }
 
   private List<Finding> find() {
-    List<Finding> found = new ArrayList<>();
     List<RegisteredWriter> writers = reads.get(KeyspaceReader::readWriters);
+    List<Finding> found = new ArrayList<>(checkListed(writers));
+    found.addAll(findUnlisted(writers));
+    return found;
+  }
+
+  private List<Finding> checkListed(List<RegisteredWriter> writers) {
+    List<Finding> found = new ArrayList<>();
     long next = RegisteredWriter.FIRST_NUMBER;
     for (RegisteredWriter writer : writers) {
       if (writer.number() > next) {
@@ -62,11 +67,19 @@ final class WriterPass {
       checkLogEnd(writer).ifPresent(found::add);
       checkHeartbeat(writer).ifPresent(found::add);
     }
+    return found;
+  }
+
+  /** Judges the writers that {@link EventPasses} has found in events, but not on the list. */
+  private List<Finding> findUnlisted(List<RegisteredWriter> writers) {
+    List<Finding> found = new ArrayList<>();
     Set<UUID> listed = writers.stream().map(RegisteredWriter::id).collect(Collectors.toSet());
     for (UUID writer : knowledge.unknownWriters()) {
       // A writer that died before it logged anything was never on the list.
       if (!listed.contains(writer) && hasLogged(writer)) {
-        found.add(new Finding(FindingKind.UNLISTED_WRITER, writer.toString(), 0, 0));
+        found.add(
+            new Finding(
+                FindingKind.UNLISTED_WRITER, writer.toString(), /* first= */ 0, /* last= */ 0));
       }
     }
     return found;
@@ -102,8 +115,8 @@ final class WriterPass {
             new Finding(
                 FindingKind.SILENT_WRITER,
                 writer.id().toString(),
-                0,
-                0,
+                /* first= */ 0,
+                /* last= */ 0,
                 "number %s, last heard of at %s"
                     .formatted(writer.number(), writer.lastHeartbeat())))
         : Optional.empty();

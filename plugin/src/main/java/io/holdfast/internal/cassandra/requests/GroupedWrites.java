@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Sends writes of different streams in one request if their rows {@linkplain RequestGroups have the
  * same replicas}.
  *
- * <p>Each write is in one partition, and Cassandra applies it completely or not at all. If a
- * request has several writes, this says nothing about the others: after an uncertain answer, the
- * outcome of all of them is unknown. If a request was refused before it was applied, each of its
- * writes is sent again alone, so that no write is refused because of another one. Thread-safe.
+ * <p>Each write is in one partition, and Cassandra applies it completely or not at all. But it may
+ * apply only some writes of a request, so an uncertain answer leaves the outcome of each unknown.
+ * If a request was refused before it was applied, each of its writes is sent again alone, so that
+ * no write is refused because of another one. Thread-safe.
  */
 public final class GroupedWrites {
   /** Cassandra counts this for each cell's timestamp, time to live and deletion time. */
@@ -58,10 +58,10 @@ public final class GroupedWrites {
   public CompletionStage<Void> write(List<BoundStatement> rows, Supplier<String> operation) {
     Write write = new Write(rows, operation, new CompletableFuture<>());
     if (requests.waitsForDisk()) {
-      pace.began(write.result);
+      pace.began(write.result); // The more writes are in flight, the larger groups may be.
     }
     Set<Node> replicas = requests.replicas(rows.get(0).getRoutingKey());
-    if (replicas.isEmpty()) {
+    if (replicas.isEmpty()) { // The driver does not know them.
       sendAlone(write);
     } else {
       int bytes = 0;
@@ -73,14 +73,14 @@ public final class GroupedWrites {
     return write.result;
   }
 
-  private void send(List<Write> writes, Runnable notifyGroups) {
+  private void send(List<Write> writes, Runnable reportAnswered) {
     long sent = System.nanoTime();
     BiConsumer<@Nullable Object, @Nullable Throwable> onAnswer =
         (stored, failure) -> {
           if (failure == null) {
             pace.stored(writes.size(), sent, System.nanoTime());
           }
-          notifyGroups.run();
+          reportAnswered.run();
         };
     if (writes.size() == 1) {
       sendAlone(writes.get(0)).whenComplete(onAnswer);
@@ -93,7 +93,7 @@ public final class GroupedWrites {
         .whenComplete(
             (stored, failure) -> {
               onAnswer.accept(stored, failure);
-              // The writes all finish first, so that they can share their next requests.
+              // Finishes all writes now, and defers their next requests, so that they share these.
               DeferredActions.runAfter(() -> writes.forEach(write -> finish(write, failure)));
             });
   }

@@ -80,9 +80,9 @@ public final class Schema {
   public static final int VERSION = 10;
 
   /**
-   * The version to which earlier tables are upgraded at start. The later versions differ only in
-   * what nodes may do. An operator must confirm that all nodes whose build does not know them are
-   * stopped.
+   * The last version in which even a new stream needs a claim. A start upgrades earlier tables to
+   * it. Later versions differ only in what nodes may do, so an operator must first confirm that all
+   * nodes of older builds are stopped.
    */
   public static final int CLAIMING_VERSION = 3;
 
@@ -146,8 +146,8 @@ public final class Schema {
   }
 
   /**
-   * The replication that {@link #createKeyspace} gives the keyspace. Empty if Cassandra replaces a
-   * single number by the existing data centres.
+   * The replication that {@link #createKeyspace} gives the keyspace. Empty if only Cassandra can
+   * tell, because it expands {@code replication_factor} to all data centres that exist.
    */
   Optional<Replication> newReplication() {
     Map<String, String> replication = settings.replication();

@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
  * snapshots that begin with one of them, with a write time above all versions. Such a snapshot is
  * never valid again, so the deletion also hides one that arrives later.
  *
- * <p>The checksum of a snapshot with schema version {@code v} is in a row of its own, at {@code -v
- * - 1}: that of 2 is at -3. Saving 2 deletes the rows in between, which are 0, 1 and their
- * checksums. A node that knows no checksums deletes all rows below 2, so it leaves no stale
- * checksum. A snapshot with a negative schema version has no checksum.
+ * <p>A checksum has a row of its own, whose {@code schema_version} mirrors that of its snapshot: -1
+ * for 0, -2 for 1, and so on. So a save of schema version 2 deletes all older snapshots and their
+ * checksums as one range, -2 to 1. A node that knows no checksums deletes all rows below 2, so it
+ * leaves no stale checksum. A snapshot with a negative schema version has no checksum.
  */
 public final class StreamSnapshotsTable {
 
@@ -105,7 +105,7 @@ public final class StreamSnapshotsTable {
   /** Above all snapshots. Each deletion has a later write time than those that it covers. */
   private static final long DELETION_TIME_BASE = 1_000_000_000_000_000L;
 
-  /** The least memory that a read reserves: half of the largest size, as for an event. */
+  /** A read reserves at least this much memory: half of the size limit, as for an event. */
   private static final int MIN_RESERVED_BYTES = 512 << 10;
 
   private final Requests requests;
@@ -215,7 +215,7 @@ public final class StreamSnapshotsTable {
             });
   }
 
-  /** The key of a snapshot, if a row of {@link #SCAN} has its checksum. */
+  /** If this row of {@link #SCAN} is a checksum's row, returns the key of its snapshot. */
   public static Optional<SerializedSnapshot.Key> checkedKey(Row row) {
     int schemaVersion = -row.getInt("schema_version") - 1;
     return schemaVersion < 0
@@ -250,7 +250,7 @@ public final class StreamSnapshotsTable {
                 .thenApply(rows -> snapshot(key, rows)));
   }
 
-  /** A row that lacks columns was never acknowledged. */
+  /** Joins a snapshot's row and its checksum's. One that lacks columns was never acknowledged. */
   private Optional<Found> snapshot(SerializedSnapshot.Key key, List<Row> rows) {
     Row row = null;
     ByteBuffer checksum = null;
@@ -288,7 +288,7 @@ public final class StreamSnapshotsTable {
     return delete(streamId, version, DELETION_TIME_BASE + version);
   }
 
-  /** Deletes the snapshots that end at a version or before it. Later ones can still be saved. */
+  /** Deletes the snapshots that end by a version. Later ones survive by their higher write time. */
   public CompletionStage<Void> deleteEndingBy(String streamId, long version) {
     return delete(streamId, version, SNAPSHOT_TIME_BASE + TIMES_PER_VERSION * (version + 1) - 1);
   }

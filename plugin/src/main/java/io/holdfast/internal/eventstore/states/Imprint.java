@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * For a cart with the list [a], it records "cart: list" and "list: a". If a decider then adds b,
  * {@link #hasChanged} notices it, and {@link #undoing} refills the same list with a. A {@link
  * #copy} of the list also copies the cart, its <em>owner</em>. An imprint calls no method of the
- * state but those of collections and the constructors of records.
+ * state but those of collections and the constructors of records. A <em>view</em>, such as a
+ * sublist or a key set, shows another collection and changes with it.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class Imprint {
@@ -24,7 +25,7 @@ public final class Imprint {
   private record Node(Object object, List<?> parts, List<Node> owners) {}
 
   private final Parts inspector;
-  private final List<Node> nodes = new ArrayList<>(); // The roots come first.
+  private final List<Node> nodes = new ArrayList<>(); // Roots first: warnings name node 0's class.
   private final IdentityHashMap<Object, Node> byObject = new IdentityHashMap<>(2);
   private final List<Object> skipped = new ArrayList<>();
   private boolean isMutable;
@@ -43,7 +44,8 @@ public final class Imprint {
   }
 
   public static Imprint of(@Nullable Object state, Class<?> decider) {
-    return new Imprint(new Parts(decider, decider), Collections.singleton(state), part -> false);
+    Parts inspector = new Parts(decider, /* eventType= */ decider); // Only their packages matter.
+    return new Imprint(inspector, Collections.singleton(state), part -> false);
   }
 
   private void add(@Nullable Object object, @Nullable Node owner, Predicate<Object> isSkipped) {
@@ -145,7 +147,7 @@ public final class Imprint {
           isMutable || nodes.stream().anyMatch(node -> JdkParts.isView(node.object()));
       Predicate<Object> needsCopy =
           part -> (Parts.isMutable(part) || JdkParts.isView(part)) && isChosen.test(part);
-      return mayChange ? new Copy(needsCopy, /* isEvolved= */ false).of(root) : root;
+      return mayChange ? new Copy(needsCopy, /* keepsViews= */ false).of(root) : root;
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
       unknownClass = nodes.get(0).object().getClass();
       reportUnknown();
@@ -153,7 +155,7 @@ public final class Imprint {
     }
   }
 
-  /** A later state, with copies of the objects of this imprint that have changed. */
+  /** Gives a state its own copies of the shared objects, recorded here, that an event changed. */
   <T> T withChangesCopied(T state) {
     if (!hasChanged()) {
       return state;
@@ -162,7 +164,7 @@ public final class Imprint {
     Predicate<Object> wasChanged =
         part -> byObject.containsKey(part) && isChanged(byObject.get(part));
     try {
-      return later.new Copy(wasChanged, /* isEvolved= */ true).of(state);
+      return later.new Copy(wasChanged, /* keepsViews= */ true).of(state);
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
       throw new IllegalStateException(
           "%s has changed a state that all streams share, and that cannot be copied; %s"
@@ -176,11 +178,11 @@ public final class Imprint {
     private final IdentityHashMap<Object, Node> toCopy = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Object> copyByOriginal = new IdentityHashMap<>();
 
-    /** Whether the copy gets further events, so that its views must follow their collections. */
-    private final boolean isEvolved;
+    /** True if events will change the copy, so that its views must show the copied collections. */
+    private final boolean keepsViews;
 
-    Copy(Predicate<Object> isChosen, boolean isEvolved) {
-      this.isEvolved = isEvolved;
+    Copy(Predicate<Object> isChosen, boolean keepsViews) {
+      this.keepsViews = keepsViews;
       Deque<Node> waiting = new ArrayDeque<>();
       nodes.stream().filter(node -> isChosen.test(node.object())).forEach(waiting::add);
       while (!waiting.isEmpty()) {
@@ -199,25 +201,26 @@ public final class Imprint {
       }
       Object copy = copyByOriginal.get(object);
       if (copy == null) {
-        copy = create(node);
+        copy = keepsViews && JdkParts.isView(node.object()) ? createView(node) : create(node);
         copyByOriginal.put(object, copy);
       }
       return (T) copy;
     }
 
-    private Object create(Node node) throws ReflectiveOperationException {
-      if (isEvolved && JdkParts.isView(node.object())) {
-        // A view hides its collection, so look for the only one with the same elements.
-        List<Node> shown =
-            toCopy.values().stream()
-                .filter(other -> JdkParts.mayShow(node.object(), other.object()))
-                .filter(other -> Parts.areSame(node.parts(), other.parts()))
-                .toList();
-        if (shown.size() != 1) {
-          throw new InstantiationException("a view does not tell which collection it shows");
-        }
-        return JdkParts.readOnly(of(shown.get(0).object()));
+    /** A view hides its collection, so this looks for the only one with the same elements. */
+    private Object createView(Node view) throws ReflectiveOperationException {
+      List<Node> shown =
+          toCopy.values().stream()
+              .filter(other -> JdkParts.mayShow(view.object(), other.object()))
+              .filter(other -> Parts.areSame(view.parts(), other.parts()))
+              .toList();
+      if (shown.size() != 1) {
+        throw new InstantiationException("a view does not tell which collection it shows");
       }
+      return JdkParts.readOnly(of(shown.get(0).object()));
+    }
+
+    private Object create(Node node) throws ReflectiveOperationException {
       Object blank = Parts.blank(node.object()); // null for records and read-only collections
       if (blank != null) {
         copyByOriginal.put(node.object(), blank); // Its parts may refer to it.

@@ -134,7 +134,7 @@ public final class LogCursor {
     CompletionStage<?> listed =
         range.end().isPresent() ? completedFuture(null) : logs.readWriters();
     then(
-        listed.thenCompose(known -> logs.check(range.begin())),
+        listed.thenCompose(done -> logs.check(range.begin())), // refuses a foreign offset
         known ->
             then(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited)));
   }
@@ -202,7 +202,7 @@ public final class LogCursor {
     if (host.hasDemand()) {
       undecidedRows.askForAwaited(); // entries that were passed while their events were missing
     }
-    boolean hasOnlySkipped = host.hasDemand() && emit(merge);
+    boolean hasOnlySkipped = host.hasDemand() && emitOrSkip(merge);
     if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
@@ -216,7 +216,7 @@ public final class LogCursor {
   /** The reader wants more, and there are rows, but none can be taken now. */
   private void handleBlockedRows(LogMerge merge) {
     Optional<Duration> recheckDelay = undecidedRows.askForRows(merge);
-    List<UUID> neededLogs = merge.lacking();
+    List<UUID> neededLogs = merge.lacking(); // Another log waits for their next row.
     neededLogs.stream()
         .filter(id -> !readsInFlight.contains(id))
         .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
@@ -233,38 +233,40 @@ public final class LogCursor {
   }
 
   /** Returns true if it has only skipped rows. No demand follows then, so the caller must wake. */
-  private boolean emit(LogMerge merge) {
-    List<WantedRow> rows = new ArrayList<>();
-    boolean hasMoved = undecidedRows.passDecided(merge, rows);
+  private boolean emitOrSkip(LogMerge merge) {
+    List<WantedRow> wanted = new ArrayList<>(); // Passing a row adds its wanted batches here.
+    boolean hasMoved = undecidedRows.passDecided(merge, wanted); // rows whose verdicts have come
     if (hasMoved) {
       readAll(merge);
     }
-    long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead());
-    int measuredRows = 0;
-    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE; takenRows++) {
-      while (measuredRows < rows.size()) {
-        room -= rows.get(measuredRows++).size();
-      }
-      Taken taken = room > 0 ? merge.take(readsInFlight).orElse(null) : null;
+    long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead()) - sizeOf(wanted);
+    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE && room > 0; takenRows++) {
+      Taken taken = merge.take(readsInFlight).orElse(null);
       if (taken == null) {
         break;
       }
       hasMoved = true;
-      selection.pass(taken, /* missing= */ List.of(), merge, rows);
+      int firstAdded = wanted.size();
+      selection.pass(taken, /* missing= */ List.of(), merge, wanted);
+      room -= sizeOf(wanted.subList(firstAdded, wanted.size()));
       if (merge.ids().contains(taken.writer())) {
         read(merge, taken.writer());
       } else {
         readAll(merge); // That log is finished, so others may begin.
       }
     }
-    if (!rows.isEmpty()) {
-      host.emit(rows);
+    if (!wanted.isEmpty()) {
+      host.emit(wanted);
     }
-    return rows.isEmpty() && hasMoved;
+    return wanted.isEmpty() && hasMoved;
+  }
+
+  private static long sizeOf(List<WantedRow> rows) {
+    return rows.stream().mapToLong(WantedRow::size).sum();
   }
 
   private void readAll(LogMerge merge) {
-    merge.update(id -> findInList(merge, id));
+    merge.update(unknownWriter -> findInList(merge, unknownWriter)); // Opens and finishes logs.
     merge.ids().forEach(id -> read(merge, id));
   }
 

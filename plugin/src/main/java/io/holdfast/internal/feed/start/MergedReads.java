@@ -25,9 +25,10 @@ import org.apache.pekko.stream.javadsl.Source;
  * to 90, and then all slices together. So no event is missed or repeated. Until then, each event
  * has a merged offset, too, with the place of each range.
  *
- * @param begin resolved offsets, for just the slices of the filter
- * @param end the common place; taken after the offsets were resolved
- * @param afterEnd where all slices go on. It awaits undecided entries, which ranges may leave out
+ * @param begin the ranges of the filter's slices, each with its positions in the logs (40 and 70)
+ * @param end the common place (90): the ends of the logs, read after {@code begin} was found
+ * @param afterEnd the same place as a beginning. It also names earlier entries whose events may
+ *     still arrive, because a read up to {@code end} does not wait for these
  * @param events reads a part of the feed
  */
 public record MergedReads(
@@ -63,10 +64,11 @@ public record MergedReads(
     FeedRange toCommon = new FeedRange(storeId, from, Optional.of(end));
     return events
         .apply(filter.slices(range.min(), range.max()), toCommon)
-        .map(
-            event ->
-                new FeedRow(
-                    event.row(),
-                    places.with(event.row().persistenceId(), FeedPosition.of(event.offset()))));
+        .map(event -> withMergedOffset(event, places));
+  }
+
+  private static FeedRow withMergedOffset(FeedRow event, SliceOffsets places) {
+    FeedPosition placeOfItsRange = FeedPosition.of(event.offset());
+    return new FeedRow(event.row(), places.with(event.row().persistenceId(), placeOfItsRange));
   }
 }

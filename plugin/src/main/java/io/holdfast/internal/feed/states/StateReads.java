@@ -59,6 +59,9 @@ public final class StateReads {
   /** How many entries of logs a reader knows before it reads their states. */
   private static final int ENTRIES_AHEAD = 1_000;
 
+  /** A position after all rows, so that no reader moves back to it. */
+  private static final long NO_REWIND = Long.MAX_VALUE;
+
   private static final Backoff PAUSES = Backoff.ofMillis(10, 1_000);
 
   /** For this number of ids, a reader leaves out changes that it has delivered already. */
@@ -98,7 +101,7 @@ public final class StateReads {
     return Source.lazyCompletionStageSource(
             () ->
                 states
-                    .requireLogged()
+                    .requireLogged() // Fails if older builds may run, which log no states.
                     .thenCompose(logged -> new Run(filter, range, logRows).changes()))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
@@ -119,18 +122,16 @@ public final class StateReads {
                 end == LogRow.FIRST_POSITION
                     ? completedFuture(List.<LogRow>of())
                     : storage.readLog(writer.id(), end - 1))
-        .thenApply(last -> last.isEmpty() ? Long.MAX_VALUE : uncertainFrom(last.get(0)))
+        .thenApply(last -> last.isEmpty() ? NO_REWIND : uncertainFrom(last.get(0)))
         .thenApply(from -> new Uncertain(writer, from));
   }
 
-  /**
-   * Rows become deletable only when their writes are certain, so the last row's {@code deletableTo}
-   * is the first uncertain one. {@link Long#MAX_VALUE} if none is known.
-   */
+  /** The first row that is not deletable: rows become so only when their writes are certain. */
   private static long uncertainFrom(LogRow last) {
-    boolean isAllCertain = last.entries().isEmpty() && last.deletableTo() == last.position();
+    boolean areEarlierRowsCertain = last.deletableTo() == last.position();
+    boolean isAllCertain = areEarlierRowsCertain && last.entries().isEmpty();
     boolean isOfEarlierBuild = last.deletableTo() == 0;
-    return isAllCertain || isOfEarlierBuild ? Long.MAX_VALUE : last.deletableTo();
+    return isAllCertain || isOfEarlierBuild ? NO_REWIND : last.deletableTo();
   }
 
   private final class Run {
@@ -160,14 +161,11 @@ public final class StateReads {
       if (place == null) {
         return completedFuture(readLogged(range));
       }
-      boolean isFirst = place.equals(StreamPlace.BEGINNING);
       return logs.readWriters()
           .thenCompose(known -> logs.check(range.begin())) // refuses a foreign offset
           .thenCompose(
               writers ->
-                  (isFirst
-                          ? rewindToCertain(range.begin(), writers)
-                          : completedFuture(range.begin()))
+                  rewindIfNew(place, writers)
                       .thenCompose(positions -> storedThenLogged(place, positions, writers)));
     }
 
@@ -175,17 +173,18 @@ public final class StateReads {
         StreamPlace place, LogPositions positions, KnownWriters writers) {
       Source<StateChange, ?> logged =
           Source.lazyCompletionStageSource(() -> afterStored(positions, writers));
+      boolean isNew = place.equals(StreamPlace.BEGINNING);
       return states
-          .readIds(
-              place.equals(StreamPlace.BEGINNING)
-                  ? Optional.empty()
-                  : Optional.of(place.persistenceId()))
+          .readIds(isNew ? Optional.empty() : Optional.of(place.persistenceId()))
           .thenApply(ids -> readStored(ids, place, positions).concatLazy(logged));
     }
 
-    /** Moves the positions back to where the outcome of all earlier writes is certain. */
-    private CompletionStage<LogPositions> rewindToCertain(
-        LogPositions begin, KnownWriters writers) {
+    /** Moves a new reader back to where the outcome of all earlier writes is certain. */
+    private CompletionStage<LogPositions> rewindIfNew(StreamPlace place, KnownWriters writers) {
+      LogPositions begin = range.begin();
+      if (!place.equals(StreamPlace.BEGINNING)) {
+        return completedFuture(begin);
+      }
       return Stages.on(
           system.dispatcher(),
           Source.fromJavaStream(
@@ -241,11 +240,8 @@ public final class StateReads {
       List<Write> writes = new ArrayList<>(row.parts().size());
       for (EntryPart part : row.parts()) {
         boolean isLast = writes.size() == row.parts().size() - 1;
-        writes.add(
-            new Write(
-                part.entry(),
-                isLast ? row.after() : row.offsets().after(part, part.fromSequenceNr()),
-                met));
+        FeedOffset after = isLast ? row.after() : row.offsets().after(part, part.fromSequenceNr());
+        writes.add(new Write(part.entry(), after, met));
       }
       return writes;
     }
@@ -266,13 +262,12 @@ public final class StateReads {
 
     /** Waits for a write while it is the state's next revision. If it is not made, refuses it. */
     private CompletionStage<DurableStateRow> awaitOutcome(LogEntry write, Moment began) {
+      long replacedRevision = write.firstSequenceNr() - 1; // An entry's number is its revision.
       return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
           .until(
               began,
               () -> states.read(write.persistenceId(), use),
-              found ->
-                  found.isDecided(write)
-                      || found.latest().revision() != write.firstSequenceNr() - 1)
+              found -> found.isDecided(write) || found.latest().revision() != replacedRevision)
           .thenCompose(
               found ->
                   found.isDecided(write)

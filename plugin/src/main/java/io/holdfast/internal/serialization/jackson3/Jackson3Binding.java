@@ -37,27 +37,30 @@ public final class Jackson3Binding implements JsonBinding {
   public Jackson3Binding(
       @Nullable JsonMapper given, List<JacksonModule> modules, JsonBinding jackson2) {
     JsonMapper.Builder builder = given == null ? Jackson3Mappers.plain() : given.rebuild();
-    List<JacksonModule> chosen = new ArrayList<>(modules);
-    builder.withModules(chosen::add); // Only lists the modules that the builder has already.
-    List<Language> missing = new ArrayList<>(); // Jackson3Rules refuses their classes.
-    for (Language language : Language.values()) {
-      boolean hasModule = language.isAmong(chosen.stream().map(JacksonModule::getClass));
-      if (!hasModule && !Jackson3Mappers.add(builder, language)) { // from the class path
-        missing.add(language);
-      }
-    }
+    List<Language> unsupported = addLanguageModules(builder, modules);
     this.jackson2 = jackson2;
     this.mapper =
         builder
             .addModule(Jackson2Trees.module(jackson2))
             .addModules(modules)
-            .addModule(new Jackson3Rules(missing))
+            .addModule(new Jackson3Rules(unsupported)) // Refuses the classes of these languages.
             .addModule(
                 new SimpleModule("holdfast-order")
                     .setSerializerModifier(new Jackson3Order(new ContentOrder(this::sortKey))))
             .build();
-    // For payloads that are not bound to a class: a tree would read "NaN" as a string.
+    // For JSON that will be read as a tree, where a quoted "NaN" would become a string.
     this.treeWriter = mapper.writer().without(JsonWriteFeature.WRITE_NAN_AS_STRINGS);
+  }
+
+  /** Adds Kotlin's and Scala's modules from the class path. Returns the languages that lack one. */
+  private static List<Language> addLanguageModules(
+      JsonMapper.Builder builder, List<JacksonModule> modules) {
+    List<JacksonModule> chosen = new ArrayList<>(modules);
+    builder.withModules(chosen::add); // Only lists the modules that the builder has already.
+    List<Language> missing = new ArrayList<>(List.of(Language.values()));
+    missing.removeIf(language -> language.isAmong(chosen.stream().map(JacksonModule::getClass)));
+    missing.removeIf(language -> Jackson3Mappers.add(builder, language)); // true if it was found
+    return missing;
   }
 
   /** Orders the elements of a set, so that equal payloads give equal bytes. */
@@ -114,7 +117,7 @@ public final class Jackson3Binding implements JsonBinding {
     return JsonNode.class;
   }
 
-  /** Keeps the sign of -0.0: Jackson reads a "NaN" as a Double, and not as a BigDecimal. */
+  /** Calls -0.0 a NaN, so that Jackson reads it as a Double. A BigDecimal would lose its sign. */
   private static final class SignedZeros extends JsonParserDelegate {
     SignedZeros(JsonParser parser) {
       super(parser);

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** An input of the {@link InstanceMachine}: news from outside, or an {@link Effect}'s result. */
+/**
+ * An input of the {@link InstanceMachine}: news from outside, or an {@link Effect}'s result. An
+ * event is a list of deliveries, because an upcaster may split it into parts.
+ */
 sealed interface InstanceInput {
   enum Signal implements InstanceInput {
     /** The node asks the instance to stop. */
@@ -22,13 +25,13 @@ sealed interface InstanceInput {
     RESTED,
     /** The time until the next report is over. */
     REPORT_DUE,
-    /** The row names a {@link Pulse} that has ended. */
+    /** The instance's last report relies on a {@link Pulse} that has ended. A new one is due. */
     PULSE_ENDED,
     /** Another owner has taken the instance's row. This run ends. */
     SUPERSEDED,
     /** An inspection has found everything in order. */
     INSPECTED,
-    /** The stored progress, the build or a key has changed. The instance opens the feed again. */
+    /** Stored progress or build has changed, or a subject was erased. The feed is opened again. */
     DISPLACED,
     /** The handover waits for other instances. */
     STILL_HANDING_OVER,
@@ -36,7 +39,7 @@ sealed interface InstanceInput {
     HANDED_OVER
   }
 
-  /** The node has read the subscription's row, and has made the instance's orders from it. */
+  /** The node has read the subscription's row. Orders are that row, and what it asks of a build. */
   record Defined(Orders orders) implements InstanceInput {}
 
   /** The instance owns its row now, and has found the last report of earlier owners in it. */
@@ -45,7 +48,7 @@ sealed interface InstanceInput {
   /** Describes, for the status, a failed event or erasure that is still retried, if any. */
   record Retrying(Optional<String> event) implements InstanceInput {}
 
-  record Opened(FeedOffset offset) implements InstanceInput {}
+  record Opened(FeedOffset offset) implements InstanceInput {} // The feed is to be read from here.
 
   /** These items of the feed join the backlog, where they wait for the handler. */
   record Delivered(List<Delivery> deliveries) implements InstanceInput {}
@@ -66,7 +69,7 @@ sealed interface InstanceInput {
   /** The backlog's first event is to be parked. {@code row} is empty if one is stored already. */
   record MustPark(List<Delivery> event, Optional<ParkedEvent> row) implements InstanceInput {}
 
-  /** The backlog's first events are not passed. The attempt counts only if it is their fault. */
+  /** The backlog's first events have failed. Only their own fault counts towards parking them. */
   record Refused(List<Delivery> events, boolean isTheirFault, String error)
       implements InstanceInput {}
 
@@ -77,7 +80,7 @@ sealed interface InstanceInput {
   record NothingBetween(Orders orders, FeedOffset from, FeedOffset later)
       implements InstanceInput {}
 
-  record MovedOn(FeedOffset offset) implements InstanceInput {}
+  record MovedOn(FeedOffset offset) implements InstanceInput {} // It has skipped such a gap.
 
   /** A report is stored. If it names a pulse, the beats of that pulse keep it fresh. */
   record Reported(Effect.Report report, Optional<UUID> pulse) implements InstanceInput {}

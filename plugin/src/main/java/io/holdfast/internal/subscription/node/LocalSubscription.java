@@ -64,7 +64,7 @@ public final class LocalSubscription {
       EventConsumer consumer,
       FeedReader feed,
       Supplier<SubscriptionMeters> meters,
-      Subscription first) {
+      Subscription firstRow) {
     this.node = node;
     this.consumer = consumer;
     this.feed = feed;
@@ -76,7 +76,7 @@ public final class LocalSubscription {
             consumer.store().knownTypes(),
             consumer.store().typeChanges(),
             consumer.handling().policy().keepsOrder());
-    this.definition = new KnownDefinition(consumer, build, first, this::readOrCloseIfRetired);
+    this.definition = new KnownDefinition(consumer, build, firstRow, this::readOrCloseIfRetired);
     this.retries = new Retries(node);
     this.progress = progressOf.apply(this);
   }
@@ -158,8 +158,8 @@ public final class LocalSubscription {
   }
 
   /**
-   * Completes after this node's next poll. A poll's result may be older than the latest read, so it
-   * is never used: if it differs, the definition is read again.
+   * The definition after this node's next poll. The polled row may be older than the latest read,
+   * so it only signals a change: if it differs, the definition is read again.
    */
   public CompletionStage<Subscription> nextPoll() {
     return node.polls()
@@ -174,7 +174,7 @@ public final class LocalSubscription {
    * feed without this check. So it passes no event that was appended after another build had
    * started, however late it learns of that build.
    *
-   * @param used must still be the selection, because a build may have come and gone
+   * @param used the selection for that read. A newer build that came and went may have changed it
    */
   public CompletionStage<Boolean> confirm(Selection used) {
     return read().thenApply(now -> build.countsIn(now) && used.isSameAs(selection(now)));
@@ -205,8 +205,8 @@ public final class LocalSubscription {
   }
 
   /**
-   * A row for {@link ParkedRows#park}, which replaces the instance 0. Its generation is a new id,
-   * because a removed row never comes back.
+   * A row for {@link ParkedRows#park}, which sets the right instance in place of the 0. Each
+   * parking of an event gets a new id, because a removed row never comes back.
    */
   public ParkedEvent newRow(
       String stream, long version, FeedOffset offset, int attempts, String error) {

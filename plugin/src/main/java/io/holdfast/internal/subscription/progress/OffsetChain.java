@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * stored.
  *
  * <p>A transaction that has failed may have been committed all the same, and somebody else may have
- * committed one meanwhile. So the stored offset is read after each failure. If it has changed, the
- * instance must open the store again. That includes the offset that it tried to store: a former
- * owner may have stored it after parking the event. If it cannot be read, the database is probably
- * away, and the stage fails.
+ * committed one meanwhile. So the stored offset is read after each failure. After any change, the
+ * instance is <em>displaced</em>: it must open the store again. Even the offset that it has tried
+ * proves no commit, because a former owner may have stored the same after parking the event. If the
+ * read fails, too, the database is probably away, and the stage fails.
  *
  * <p>The links let a read tell the instance's own commits from a restore. For example, a read
  * begins at offset 10, while the instance commits 20 and tries 30. Each of these is a valid answer.
@@ -95,7 +95,7 @@ final class OffsetChain {
       Function<OffsetChange, CompletionStage<?>> transaction) {
     Mark before = erased;
     erased = mark;
-    instancesInText = instances; // Only a string with a number has room for the mark.
+    instancesInText = instances; // OffsetText can store a mark only after a number of instances.
     return commit(List.of(), offset, transaction)
         .whenComplete(
             (commit, failure) ->
@@ -135,6 +135,7 @@ final class OffsetChain {
               if (readFailure != null) {
                 throw failure.followedBy(HandlerException.of(readFailure));
               }
+              // The instance has not known of that parked event. Opening the store will list it.
               boolean storeHasEarlierParked = failure.earlierParked().isPresent();
               return storedNow.equals(change.before()) && !storeHasEarlierParked
                   ? ProgressStore.Commit.refusedBy(failure, /* ifGivenUp= */ Blame.OUTAGE)
