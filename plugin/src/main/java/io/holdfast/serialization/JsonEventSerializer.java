@@ -62,7 +62,7 @@ public final class JsonEventSerializer implements EventSerializer {
   /** Checks JSON, and reads the trees for upcasters. */
   private final Jackson2Binding trees;
 
-  private final JsonBinding objects;
+  private final JsonBinding objects; // Converts payload objects, with Jackson 2 or 3.
   private final Map<String, Class<?>> classes;
   private final Map<Class<?>, String> names;
   private final Map<String, Integer> schemaVersions;
@@ -131,7 +131,11 @@ public final class JsonEventSerializer implements EventSerializer {
   }
 
   private boolean isReadAsItsClass(String type) {
-    return classes.containsKey(type) && !upcasters.take(type, currentVersion(type));
+    return classes.containsKey(type) && !hasUpcaster(type, currentVersion(type));
+  }
+
+  private boolean hasUpcaster(String type, int schemaVersion) {
+    return upcasters.take(type, schemaVersion);
   }
 
   @Override
@@ -167,8 +171,8 @@ public final class JsonEventSerializer implements EventSerializer {
     if (registeredAs != null && refusals.containsKey(registeredAs)) {
       throw SerializationException.withSummary(refusals.get(registeredAs));
     }
-    boolean hasUpcaster = upcasters.take(type, schemaVersion);
-    if (registeredAs != null && !registeredAs.equals(type) && !hasUpcaster) {
+    boolean isUpcast = hasUpcaster(type, schemaVersion);
+    if (registeredAs != null && !registeredAs.equals(type) && !isUpcast) {
       throw SerializationException.withSummary(
           "the payload is a %s, which is registered as '%s', and the event has type '%s', under which it would not be read as one; leave the type out"
               .formatted(payload.getClass().getName(), registeredAs, type));
@@ -178,22 +182,21 @@ public final class JsonEventSerializer implements EventSerializer {
     long shapeHash = checkJson(type, payload, bytes, isBound).hash();
     SerializedPayload written =
         SerializedPayload.json(schemaVersion, ByteString.fromArrayUnsafe(bytes));
-    if (registeredAs == null) {
-      if (isBound) {
-        // Checks that another class, or a tree, can be read as the registered class.
-        deserialize(type, written);
-      }
-    } else if (hasUpcaster) {
+    if (registeredAs != null && isUpcast) {
       // An upcaster changes the payload on purpose, so it only has to be readable.
       lossCheck.oncePerShape(type, shapeHash, () -> deserialize(type, written));
-    } else {
-      Supplier<Object> read = () -> deserialize(type, written).get(0).payload();
-      lossCheck.check(
-          new LossCheck.Written(type, payload, written.bytes(), shapeHash, read),
-          objects.treeType(),
-          copy -> write(type, copy, /* isBound= */ true));
+    } else if (registeredAs != null) {
+      compareWithCopy(type, payload, written, shapeHash);
+    } else if (isBound) {
+      deserialize(type, written); // Another class, or a tree, must fit the registered class.
     }
     return written;
+  }
+
+  private void compareWithCopy(String type, Object payload, SerializedPayload json, long shape) {
+    Supplier<Object> readCopy = () -> deserialize(type, json).get(0).payload();
+    var written = new LossCheck.Written(type, payload, json.bytes(), shape, readCopy);
+    lossCheck.check(written, objects.treeType(), copy -> write(type, copy, /* isBound= */ true));
   }
 
   private byte[] write(String type, Object payload, boolean isBound) {
@@ -242,7 +245,7 @@ public final class JsonEventSerializer implements EventSerializer {
     }
     byte[] bytes = payload.bytes().toArrayUnsafe();
     int schemaVersion = payload.schemaVersion();
-    if (!upcasters.take(type, schemaVersion)) {
+    if (!hasUpcaster(type, schemaVersion)) {
       return List.of(bind(type, schemaVersion, target -> objects.read(bytes, target)));
     }
     JsonNode tree = (JsonNode) read(type, JsonNode.class, target -> trees.read(bytes, target));
@@ -522,15 +525,15 @@ public final class JsonEventSerializer implements EventSerializer {
       classes.forEach(
           (type, payloadClass) -> {
             foreign.check(payloadClass, complete.findMixInClassFor(payloadClass));
-            RoundTripCheck check = new RoundTripCheck(complete);
-            check.check(type, payloadClass);
-            if (check.hasOpenTypes()) {
+            RoundTripCheck trip = new RoundTripCheck(complete);
+            trip.check(type, payloadClass); // Throws if it could be written but not read.
+            if (trip.hasOpenTypes()) { // Its values decide whether an event can be read.
               openTypes.add(type); // Each event is checked, even if its shape has passed before.
             }
-            check.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
+            trip.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
-      Jackson2Binding binding = new Jackson2Binding(complete);
+      Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
       return new JsonEventSerializer(
           this, binding, binding, new LossCheck(level, lossy, openTypes, hiddenFields), refusals);
     }
@@ -540,7 +543,7 @@ public final class JsonEventSerializer implements EventSerializer {
         Jackson2Binding trees, JsonBinding objects, Consumer<Class<?>> check) {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
-      Set<String> openTypes = classes.keySet();
+      Set<String> openTypes = classes.keySet(); // Each event of every type is checked.
       LossCheck lossCheck = new LossCheck(level, lossy, openTypes, /* hiddenFields= */ null);
       return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }

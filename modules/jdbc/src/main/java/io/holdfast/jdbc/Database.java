@@ -31,10 +31,10 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * Runs the transactions of a read model on one node, and decides whose fault a failure is.
  *
- * <p>A failure is that of the events if it comes from the application's part of a transaction in
- * which Holdfast's own statements have worked, unless the connection is lost or the database names
- * another cause. Every other failure is an {@link OutageException}, which parks no event. Methods
- * named {@code attempt…} return a raw {@link Failure}, and {@link #classify} makes that decision.
+ * <p>A failure counts against the events only if the application's code has caused it: Holdfast's
+ * own statements have worked, the connection is alive, and the database names no other cause. Every
+ * other failure is an {@link OutageException}, which parks no event. Methods named {@code attempt…}
+ * return a raw {@link Failure}, and {@link #classify} makes that decision.
  *
  * <p>Batches of several instances run side by side, and in turns after a conflict; see {@link
  * ConflictQueue}. Replays and handovers lock all offsets. Thread-safe.
@@ -61,12 +61,12 @@ final class Database {
   }
 
   private final Definition definition;
-  private final TransactionRunner runner;
-  private final Transaction.Binding binding;
+  private final TransactionRunner runner; // Runs the transactions with the application's code.
+  private final Transaction.Binding binding; // Lets a framework see their connection.
   private final OffsetMemory memory;
   private final ConflictQueue turns = new ConflictQueue();
-  private final AnswerLimits answerLimits = new AnswerLimits();
-  private final DatabaseFacts facts = new DatabaseFacts();
+  private final AnswerLimits answerLimits = new AnswerLimits(); // a timeout for each instance
+  private final DatabaseFacts facts = new DatabaseFacts(); // shared by all transactions
 
   /** The instances whose last batch has ended with a cancelled statement of the handler. */
   private final Set<Integer> timedOutInstances = ConcurrentHashMap.newKeySet();
@@ -145,6 +145,7 @@ final class Database {
           }
         };
     Optional<Failure> failure = attemptPlain(check);
+    // requireFit reports a fault of the tables as an outage. An upgrade may mend it.
     boolean areUnfit = failure.isPresent() && failure.get().cause() instanceof OutageException;
     if (areUnfit && definition.createsTables()) {
       upgrade().get();
@@ -215,8 +216,9 @@ final class Database {
   }
 
   /**
-   * Runs a transaction that replaces the offset of one of some instances.
+   * Runs a transaction that replaces the offset of one instance.
    *
+   * @param instances how many the subscription has. A single one need not take turns
    * @throws LostRaceException if the caller should try again at once
    */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
@@ -238,7 +240,7 @@ final class Database {
    */
   private void judgingTimeouts(int instance, Work work, Execution execution) throws Exception {
     boolean avoidsLocks = timedOutInstances.remove(instance);
-    long lockWaits = avoidsLocks ? unpreventedLockWaits() : 0;
+    long lockWaitsBefore = avoidsLocks ? unpreventedLockWaits() : 0;
     try {
       execution.run(
           transaction -> {
@@ -252,9 +254,8 @@ final class Database {
         throw e;
       }
       timedOutInstances.add(instance);
-      throw avoidsLocks && unpreventedLockWaits() == lockWaits
-          ? e
-          : new OutageException(e.toString(), e);
+      boolean isStatementSlow = avoidsLocks && unpreventedLockWaits() == lockWaitsBefore;
+      throw isStatementSlow ? e : new OutageException(e.toString(), e);
     }
   }
 
@@ -305,12 +306,12 @@ final class Database {
       return true;
     }
     Exception cause = failure.get().cause();
-    if (!failure.get().hasOffset()
-        || !(SqlFailures.isConflict(cause) || SqlFailures.isLostRace(cause))) {
-      throw classifyOrRace(failure.get(), limits);
+    boolean hasCollided = SqlFailures.isConflict(cause) || SqlFailures.isLostRace(cause);
+    if (failure.get().hasOffset() && hasCollided) {
+      turns.conflicted();
+      return false;
     }
-    turns.conflicted();
-    return false;
+    throw classifyOrRace(failure.get(), limits);
   }
 
   /** Adds the change of an offset to some work. A first offset is refused if all have vanished. */
@@ -343,7 +344,8 @@ final class Database {
         exclusiveLimits(),
         transaction -> {
           Ledger ledger = transaction.ledger();
-          // The lock misses rows that a restore has replaced while it waited.
+          // Locks all offsets, and checks that there are some: the lock misses rows that a restore
+          // has replaced while it waited.
           memory.check(() -> new Contents(ledger.lockOffsets(), Map.of()));
           LedgerSchema.requireRestored(ledger);
           work.run(transaction);
@@ -407,14 +409,18 @@ final class Database {
     Transaction transaction = new Transaction(definition, binding, facts, limits, work);
     Optional<Failure> failure = transaction.runWith(through);
     if (failure.isPresent() && failure.get().culprit() == Culprit.APPLICATION) {
-      // A transaction locks its offset by writing a mark into it. The handler may have committed
-      // that, as with CREATE TABLE. The instance would take the changed offset for a restore, and
-      // never count the failure.
-      transaction
-          .removalOfMark()
-          .ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
+      undoOffsetLock(transaction);
     }
     return failure;
+  }
+
+  /**
+   * A transaction locks its offset by writing a provisional value, which it calls its mark. The
+   * handler may have committed that value, as with {@code CREATE TABLE}. If it stayed, the instance
+   * would take the changed offset for a restore, and never count the failure.
+   */
+  private void undoOffsetLock(Transaction failed) {
+    failed.removalOfMark().ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
   }
 
   /** Like {@link #classify}, but tells the caller to retry at once if it has only lost a race. */
@@ -435,15 +441,13 @@ final class Database {
       return cause;
     } else if (failure.culprit() == Culprit.APPLICATION && !SqlFailures.isOutage(cause)) {
       return explained(cause);
-    } else if (!failure.hasOffset()
-        && SqlFailures.isConflict(cause)
-        && !SqlFailures.isLostRace(cause)) {
+    } else if (!failure.hasOffset() && isLockTimeout(cause)) {
       return new OutageException(
           "waits for a lock on holdfast_offsets, held by %s: %s"
               .formatted(confrontHolders(limits), cause.getMessage()),
           null);
     } else if (!failure.hasOffset() && lacksTable(failure)) {
-      return missingTable(cause);
+      return investigateMissingTable(cause);
     } else if (SqlFailures.isOfAnotherSession(cause)) {
       return new OutageException(
           "a prepared statement belongs to another session. Behind PgBouncer, add prepareThreshold=0 to the JDBC URL: "
@@ -451,6 +455,10 @@ final class Database {
           cause);
     }
     return new OutageException(cause.toString(), cause);
+  }
+
+  private static boolean isLockTimeout(Exception cause) {
+    return SqlFailures.isConflict(cause) && !SqlFailures.isLostRace(cause);
   }
 
   private static Exception explained(Exception ofEvent) {
@@ -465,8 +473,11 @@ final class Database {
     return failure.hasConnection() && SqlFailures.isMissingTable(failure.cause());
   }
 
-  /** Advises a rebuild only if the offsets are gone. */
-  private OutageException missingTable(Exception cause) {
+  /**
+   * Finds out whether the missing table is that of the offsets, and tells the {@link RestoreRule},
+   * because a restore may have dropped it. The result advises a rebuild only if they are gone.
+   */
+  private OutageException investigateMissingTable(Exception cause) {
     if (!memory.hasHadOffset()) {
       return LedgerSchema.unreadable(cause);
     }

@@ -30,7 +30,9 @@ import java.util.stream.Stream;
  * <p>An <em>instance</em> is one of the workers that share the streams. A <em>batch</em> here is a
  * row of {@code holdfast_batches}, into which one transaction has packed the versions of all its
  * streams. The helpers {@code query} and {@code update} bind the read model's name to the first
- * {@code ?} of a statement, so their callers pass only the further values.
+ * {@code ?} of a statement, so their callers pass only the further values. If a statement needs the
+ * name twice, its caller passes the second one. The dialect's {@link Pipeline} sends the
+ * statements, and may hold one back to share the round trip of the next.
  *
  * <p>A restore may bring the offsets back before the application's rows. So {@link
  * LedgerSchema#requireRestored} fails while one is in progress.
@@ -52,8 +54,11 @@ record Ledger(Dialect dialect, String name) {
   private static final String INSERT_VERSIONS =
       "INSERT INTO holdfast_streams (read_model, stream_key, version) ";
 
-  /** After a change of the number of instances, any earlier row may have an instance's streams. */
-  private static final String BATCHES =
+  /**
+   * Selects the batches that may have streams of a {@link Share}: those of its instance, and all
+   * that were written with another number of instances, when the streams were divided differently.
+   */
+  private static final String BATCHES_OF_SHARE =
       " FROM holdfast_batches WHERE read_model = ? AND (instance_nr = ? OR instances <> ?)";
 
   /** The streams of one of a number of instances. */
@@ -64,7 +69,7 @@ record Ledger(Dialect dialect, String name) {
   /**
    * The facts that each transaction with events needs, in one round trip.
    *
-   * @param batches the number of rows in {@code holdfast_batches} that may be of a share
+   * @param batches the number of rows in {@code holdfast_batches} that may have streams of a share
    * @param lastId their highest id
    */
   record Summary(int batches, long lastId, boolean hasParked) {}
@@ -185,7 +190,7 @@ record Ledger(Dialect dialect, String name) {
     List<Summary> found = new ArrayList<>();
     query(
         "SELECT COUNT(*), MAX(id), (SELECT COUNT(*) FROM holdfast_parked WHERE read_model = ?)"
-            + BATCHES,
+            + BATCHES_OF_SHARE,
         row -> found.add(new Summary(row.getInt(1), row.getLong(2), row.getLong(3) > 0)),
         name,
         share.instance(),
@@ -200,9 +205,10 @@ record Ledger(Dialect dialect, String name) {
   }
 
   /**
-   * Looks for one row, and locks nothing beside it. Roll back if it is missing, because PostgreSQL
-   * has then inserted it. There an insert stands in for the query, which at the level
-   * "serializable" would conflict with the writes of other read models.
+   * Whether a batch exists. Locks no other row. If the result is false, the caller must roll back.
+   *
+   * <p>On PostgreSQL, a query at the level "serializable" would conflict with the writes of other
+   * read models. So this tries to insert the row there, which succeeds only if it was missing.
    */
   boolean hasBatch(Share share, long id) throws SQLException {
     if (isPostgres()) {
@@ -215,13 +221,13 @@ record Ledger(Dialect dialect, String name) {
   }
 
   /**
-   * Deletes and returns the packed versions that may be of a share. Waits for a transaction that
-   * takes some of them.
+   * Deletes and returns the packed versions of the {@link #BATCHES_OF_SHARE}. Waits for a
+   * transaction that takes some of them.
    */
   List<String> takeBatches(Share share) throws SQLException {
     List<Long> ids = new ArrayList<>();
     query(
-        "SELECT id" + BATCHES + " ORDER BY id",
+        "SELECT id" + BATCHES_OF_SHARE + " ORDER BY id",
         row -> ids.add(row.getLong(1)),
         share.instance(),
         share.instances());
@@ -319,7 +325,7 @@ record Ledger(Dialect dialect, String name) {
     return found;
   }
 
-  /** The parked versions of a stream up to one, inclusive and in order. */
+  /** The parked versions of a stream up to {@code upTo}, inclusive and in order. */
   List<Long> parked(String stream, long upTo) throws SQLException {
     List<Long> found = new ArrayList<>();
     query(

@@ -71,7 +71,7 @@ final class WireMessages {
             Append.class,
             WireFormat.Append.class,
             sent ->
-                body(
+                appendBody(
                     List.of(sent.event()),
                     sent.expectedVersion(),
                     sent.idsDrawnAt(),
@@ -89,7 +89,7 @@ final class WireMessages {
             AppendBatch.class,
             WireFormat.Append.class,
             sent ->
-                body(
+                appendBody(
                     sent.events(), sent.expectedVersion(), sent.idsDrawnAt(), sent.replyTo(), null),
             body ->
                 new AppendBatch(
@@ -100,7 +100,7 @@ final class WireMessages {
             Prepare.class,
             WireFormat.Append.class,
             sent ->
-                body(
+                appendBody(
                     sent.events(),
                     sent.expectedVersion(),
                     sent.idsDrawnAt(),
@@ -125,6 +125,7 @@ final class WireMessages {
                     body.toChange(),
                     WireFormat.expected(body.expected(), body.first()),
                     ref(body.replyTo())));
+    // "since" copies an entry under a newer manifest, for the messages that pass its test.
     return Stream.of(
             withAttempt(
                 append.since("A2", sent -> needsV2(List.of(sent.event()), sent.expectedVersion()))),
@@ -136,7 +137,7 @@ final class WireMessages {
         .flatMap(List::stream);
   }
 
-  /** Adds the entry for the command's attempts: the same manifest, with a stamp. It reads both. */
+  /** Adds an entry that writes attempts with a stamp, and reads bodies with or without one. */
   private static <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
       WireMessage<M, B> plain) {
     Class<M> type = plain.message();
@@ -216,20 +217,21 @@ final class WireMessages {
             "V1",
             GetVersion.class,
             WireFormat.Ask.class,
-            ask -> body(ask.consistency(), ask.replyTo()),
+            ask -> askBody(ask.consistency(), ask.replyTo()),
             body ->
                 new GetVersion(WireFormat.consistency(body.consistency()), ref(body.replyTo()))),
         new WireMessage<>(
             "E1",
             Exists.class,
             WireFormat.Ask.class,
-            ask -> body(ask.consistency(), ask.replyTo()),
+            ask -> askBody(ask.consistency(), ask.replyTo()),
             body -> new Exists(WireFormat.consistency(body.consistency()), ref(body.replyTo()))),
+        // Three queries share "I1". Optional fields tell them apart; see infoQuery.
         new WireMessage<>(
             "I1",
             GetInfo.class,
             WireFormat.Ask.class,
-            ask -> body(ask.consistency(), ask.replyTo()),
+            ask -> askBody(ask.consistency(), ask.replyTo()),
             this::getInfo),
         new WireMessage<>(
             "I1",
@@ -255,6 +257,7 @@ final class WireMessages {
                     new WireFormat.Lock(request.owner(), request.wanted())),
             this::infoQuery,
             /* writes= */ request -> true),
+        // Only replies follow. Their manifests are in lower case.
         new WireMessage<>(
             "a1",
             Appended.class,
@@ -345,7 +348,7 @@ final class WireMessages {
         body -> reader.apply(body.reason()));
   }
 
-  private WireFormat.Append body(
+  private WireFormat.Append appendBody(
       List<EventData> events,
       ExpectedVersion expectedVersion,
       OptionalLong idsDrawnAt,
@@ -362,7 +365,7 @@ final class WireMessages {
         /* stamp= */ null);
   }
 
-  private WireFormat.Ask body(ReadConsistency consistency, ActorRef<?> replyTo) {
+  private WireFormat.Ask askBody(ReadConsistency consistency, ActorRef<?> replyTo) {
     return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null, null);
   }
 

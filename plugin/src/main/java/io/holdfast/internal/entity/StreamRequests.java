@@ -58,6 +58,7 @@ final class StreamRequests {
    *
    * @param events how many it appends
    * @param writes whether it alone can change the stream. A part of a transaction cannot
+   * @param ticket which tickets it may use
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
    * @param maxSilence how long its shard may answer no probe before it fails; null for no limit
    * @param late gets a reply that comes after the attempt was given up
@@ -183,9 +184,9 @@ final class StreamRequests {
       Function<ActorRef<R>, StreamCommand> command,
       Write write,
       Duration timeout) {
-    Optional<String> full = write.writes() ? makeRoom(streamId, timeout) : Optional.empty();
-    if (full.isPresent()) {
-      return completedFuture(type.cast(new StreamReply.Unavailable(full.get())));
+    Optional<String> noRoom = write.writes() ? makeRoom(streamId, timeout) : Optional.empty();
+    if (noRoom.isPresent()) {
+      return completedFuture(type.cast(new StreamReply.Unavailable(noRoom.get())));
     }
     return whenReachable(
         type,
@@ -196,6 +197,7 @@ final class StreamRequests {
                 .orElseGet(() -> completedFuture(type.cast(Call.ENDED))));
   }
 
+  /** The {@code request} awaits the reply; the {@code entry} is its place in the sender's queue. */
   private <R extends StreamReply> CompletableFuture<R> begin(
       String streamId,
       Class<R> type,
@@ -203,7 +205,7 @@ final class StreamRequests {
       Write write,
       Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    boolean mayReachEarlierRelease = failover.hasStrangers(); // Those may ignore tickets.
+    boolean mayReachEarlierRelease = failover.hasStrangers(); // members without failover
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
     BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
         (sent, stamp) -> {
@@ -229,20 +231,21 @@ final class StreamRequests {
         .thenApply(type::cast)
         .whenComplete(
             (reply, failure) -> {
-              Optional<Ticket> ticket = entry.close(reply, write.events());
+              // Closing records a doubt if needed, and lets the stream's next attempts go.
+              Optional<Ticket> usedTicket = entry.close(reply, write.events());
               boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
               if (isUnanswered || reply instanceof StreamReply.Prepared) {
-                ticket.ifPresent(write.mayAct());
+                usedTicket.ifPresent(write.mayAct());
               }
               if (isUnanswered && mayReachEarlierRelease) {
-                write.call().addEarlierRelease();
+                write.call().addEarlierRelease(); // Such a node may store it without a ticket.
               }
             });
   }
 
   /** The caller has its answer. An attempt that was sent goes on; any other is dropped. */
   private static void onCallEnd(Request request, AttemptSender.Entry entry) {
-    entry.setOverdue();
+    entry.setOverdue(); // If it was sent, it holds up the stream's later attempts.
     if (!entry.wasSent()) {
       request.answer(Call.ENDED);
     }
@@ -285,10 +288,10 @@ final class StreamRequests {
   private static void onReply(
       Request request, AttemptSender.Entry entry, Write write, Object reply) {
     if (reply instanceof AttemptReply.Returned returned) {
-      request.returned();
-      entry.returned(returned.ticket());
+      request.returned(); // It only lacked a valid ticket, so it is not lost.
+      entry.returned(returned.ticket()); // Sends it again.
     } else if (reply instanceof AttemptReply.Untraceable untraceable) {
-      write.call().setUntraceable();
+      write.call().setUntraceable(); // No retry can find out whether an earlier attempt was stored.
       request.answer(new StreamReply.Unknown(untraceable.reason()));
     } else if (!request.answer(reply)) {
       write.late().accept(reply);

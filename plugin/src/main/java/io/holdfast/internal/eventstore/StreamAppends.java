@@ -45,7 +45,7 @@ record StreamAppends(
     return withKeys(
         streamId,
         events,
-        keyed -> keyed.append(streamId, events, expectedVersion, beganNanos),
+        withKeys -> withKeys.append(streamId, events, expectedVersion, beganNanos),
         refused -> ended(AppendOutcome.of(refused), beganNanos));
   }
 
@@ -53,7 +53,7 @@ record StreamAppends(
    * Loads the encryption keys that the payloads need, and then appends. The loading counts against
    * the append's timeout. A node whose queue of calls is full refuses first, to save the work.
    *
-   * @param append gets a copy of this object whose codec has the keys
+   * @param append gets a copy of this object whose codec has the keys, with the remaining time
    * @param refused makes the result if the keys are missing or the queue is full; nothing was sent
    */
   <T> CompletionStage<T> withKeys(
@@ -70,7 +70,7 @@ record StreamAppends(
     Moment began = attempts.clocks().now();
     CompletableFuture<EventCodec> loading;
     try {
-      loading = codec.toEncode(streamId, events).toCompletableFuture();
+      loading = codec.toEncode(streamId, events).toCompletableFuture(); // Loads the keys.
     } catch (EventStoreException rejected) {
       return CompletableFuture.completedFuture(refused.apply(rejected));
     }
@@ -92,12 +92,12 @@ record StreamAppends(
       String streamId,
       List<? extends NewEvent<?>> events,
       ExpectedVersion expectedVersion,
-      long began) {
+      long beganNanos) {
     List<EventData> data;
     try {
       data = encode(streamId, events, expectedVersion);
     } catch (EventStoreException rejected) {
-      return CompletableFuture.completedFuture(ended(AppendOutcome.of(rejected), began));
+      return CompletableFuture.completedFuture(ended(AppendOutcome.of(rejected), beganNanos));
     }
     boolean generatedIds = events.stream().allMatch(event -> event.id() == null);
     // Generated ids cannot be stored before the first attempt, so that one marks them as fresh.
@@ -105,14 +105,13 @@ record StreamAppends(
             streamId,
             data.stream().mapToLong(EventData::sizeInBytes).sum(),
             (call, isRetry) ->
-                new RepeatedAppends(attempts.streams(), codec, call)
+                new RepeatedAppends(attempts.streams(), codec, call) // Sends one attempt.
                     .append(streamId, data, expectedVersion, generatedIds && !isRetry),
-            unknown -> unknown, // These two kinds of failures are replies to an append already.
+            unknown -> unknown, // These two failures are of the type ToAppend already.
             unsent -> unsent,
             attempts)
-        .thenApply(
-            answer ->
-                ended(outcome(streamId, events, data, null, generatedIds, answer.reply()), began));
+        .thenApply(answer -> outcome(streamId, events, data, null, generatedIds, answer.reply()))
+        .thenApply(outcome -> ended(outcome, beganNanos));
   }
 
   /** Converts a reply for the caller. {@code transaction} is null in an append to one stream. */
@@ -168,9 +167,10 @@ record StreamAppends(
   }
 
   /** Measures the append's time, and returns its outcome unchanged. */
-  AppendOutcome ended(AppendOutcome outcome, long began) {
+  AppendOutcome ended(AppendOutcome outcome, long beganNanos) {
     if (measurements != null) {
-      measurements.completed(TimedOperation.APPEND, measured(outcome), System.nanoTime() - began);
+      long nanos = System.nanoTime() - beganNanos;
+      measurements.completed(TimedOperation.APPEND, measured(outcome), nanos);
     }
     return outcome;
   }
@@ -188,7 +188,7 @@ record StreamAppends(
         : OperationOutcome.UNAVAILABLE;
   }
 
-  /** Checks and serializes events. Throws the exception of input that is rejected. */
+  /** Checks and serializes events. {@code reject} throws only if its check finds a problem. */
   List<EventData> encode(
       String streamId, List<? extends NewEvent<?>> events, ExpectedVersion expectedVersion) {
     reject(streamId, limits.checkStreamId(streamId));

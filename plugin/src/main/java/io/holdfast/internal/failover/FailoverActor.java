@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *       <em>report</em>: whom they reach, and which shards they host.
  *   <li>The {@link RoutingRule} <em>diverts</em>: C's streams get temporary actors, {@link
  *       StandIns}, on A and B. Requests in flight on a former route are retried.
- *   <li>C returns or is removed. Each shard goes back to Cluster Sharding as soon as a {@linkplain
- *       ShardProbes probe} gets through.
+ *   <li>C returns or is removed. Each shard is <em>unconfirmed</em> until a {@linkplain ShardProbes
+ *       probe} gets through to it, and then goes back to Cluster Sharding.
  * </ol>
  */
 final class FailoverActor extends AbstractActorWithTimers {
@@ -67,7 +67,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Peers peers = new Peers(getSelf());
   private final Failover failover;
   private final FailoverSettings settings;
-  private final LocalStreams local;
+  private final LocalStreams localStreams;
   private final ActorRef region;
   private final Supplier<CompletionStage<Void>> connect;
   private final RoutingRule rule;
@@ -80,13 +80,13 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Set<String> failedOver = new HashSet<>();
 
   private @Nullable CompletableFuture<Void> connecting;
-  private boolean hasEverDoubtedShards;
+  private boolean hasEverUnconfirmedShards;
   private long ticks;
 
   FailoverActor(Failover failover, ActorRef region, Supplier<CompletionStage<Void>> connect) {
     this.failover = failover;
     this.settings = failover.settings;
-    this.local = failover.local();
+    this.localStreams = failover.local();
     this.region = region;
     this.connect = connect;
     this.rule = new RoutingRule(Resolver.of(system.settings().config()), failover.role);
@@ -159,7 +159,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     }
     // A member that restarts quickly may be removed before anybody suspects it.
     if (!hasLeftInOrder && peers.ids().contains(id)) {
-      doubtAllShards();
+      unconfirmAllShards();
       failover.requests().doubt(request -> true); // All may be lost: retryRerouted fails them.
     }
     peers.remove(id);
@@ -167,11 +167,11 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   /** Distrusts Cluster Sharding for each shard, until a probe gets through to it. */
-  private void doubtAllShards() {
+  private void unconfirmAllShards() {
     if (!isFailingOver()) {
       reports.clear(); // They are of an earlier failover.
     }
-    hasEverDoubtedShards = true;
+    hasEverUnconfirmedShards = true;
     probes.doubtAll();
   }
 
@@ -218,7 +218,7 @@ final class FailoverActor extends AbstractActorWithTimers {
         isReady
             && (failover.role.isEmpty() || cluster.getSelfRoles().contains(failover.role))
             && CoordinatedShutdown.get(system).getShutdownReason().isEmpty();
-    // The routes do not tell: they are suspended while a new member has not started the store.
+    // Judged by probes, because routes are suspended while a new member has not started the store.
     boolean isDiverting = !probes.unconfirmed().isEmpty();
     var unused =
         Stages.on(
@@ -254,8 +254,8 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (report.isReady()) {
       peers.setReady(report.from());
     }
-    if (report.isDiverting() && !hasEverDoubtedShards) {
-      doubtAllShards(); // This node has joined after the loss.
+    if (report.isDiverting() && !hasEverUnconfirmedShards) {
+      unconfirmAllShards(); // This node has joined after the loss.
     }
     if (isFailingOver()) {
       Report previous = reports.put(report.from(), report);
@@ -275,8 +275,8 @@ final class FailoverActor extends AbstractActorWithTimers {
     RoutingRule.Decision decision = isFailingOver() ? rule.decide(view()) : All.SHARDING;
     if (decision instanceof Divert divert) {
       if (!membership.suspects().isEmpty()) {
-        doubtAllShards();
-        membership.suspects().stream().filter(failedOver::add).forEach(this::publish);
+        unconfirmAllShards();
+        membership.suspects().forEach(this::announceOnce);
       }
       failover.route(divert.routes(probes.unconfirmed()));
     } else if (decision == All.UNDECIDED) {
@@ -290,7 +290,8 @@ final class FailoverActor extends AbstractActorWithTimers {
       }
       failover.route(Map.of());
     }
-    boolean isNewlyCutOff = local.setCutOff(decision == All.CUT_OFF);
+    // On the losing side of a partition, this node must not take streams back from stand-ins.
+    boolean isNewlyCutOff = localStreams.setCutOff(decision == All.CUT_OFF);
     if (isNewlyCutOff) {
       LOG.warn(
           "This node cannot reach {}: it serves its streams until they take them",
@@ -299,11 +300,12 @@ final class FailoverActor extends AbstractActorWithTimers {
     retryRerouted();
   }
 
-  private void publish(String id) {
-    LOG.warn("Member {} is unreachable: stand-ins serve its streams", Node.addressOf(id));
-    system
-        .getEventStream()
-        .publish(new StreamsFailedOver(AddressFromURIString.parse(Node.addressOf(id))));
+  private void announceOnce(String suspect) {
+    if (failedOver.add(suspect)) {
+      String address = Node.addressOf(suspect);
+      LOG.warn("Member {} is unreachable: stand-ins serve its streams", address);
+      system.getEventStream().publish(new StreamsFailedOver(AddressFromURIString.parse(address)));
+    }
   }
 
   /** Fails the attempts that are rerouted or may be lost, so that their callers retry them. */

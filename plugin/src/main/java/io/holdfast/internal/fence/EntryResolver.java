@@ -72,10 +72,10 @@ public final class EntryResolver {
                 return isInHistory(entry)
                     .thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
-              // The read is complete unless a claim keeps the last batch in doubt.
+              // During a claim, the last batch is in doubt. It may be the entry's batch.
               StoredBatch last = settled.inDoubt();
               boolean endsBefore =
-                  settled.complete()
+                  settled.complete() // no batch is in doubt
                       || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());
               return completedFuture(endsBefore ? Verdict.MISSING : Verdict.IN_DOUBT);
             });
@@ -103,17 +103,17 @@ public final class EntryResolver {
   private CompletionStage<Boolean> hasEnded(UUID writer, String id, long epoch) {
     return storage
         .readOwnership(id)
-        .thenCompose(
-            row ->
-                row.isPresent() && row.get().hasEpoch(epoch)
-                    ? storage
-                        .readRevocations(writer, id)
-                        .thenCombine(
-                            storage.readLogLimit(writer),
-                            (revocations, limit) ->
-                                limit < Long.MAX_VALUE // Only a closing limits a log.
-                                    || revocations.stream().anyMatch(one -> one.covers(id, epoch)))
-                    : completedFuture(true));
+        .thenApply(row -> row.isEmpty() || !row.get().hasEpoch(epoch))
+        .thenCompose(taken -> taken ? completedFuture(true) : isRevokedOrClosed(writer, id, epoch));
+  }
+
+  private CompletionStage<Boolean> isRevokedOrClosed(UUID writer, String id, long epoch) {
+    return storage
+        .readRevocations(writer, id)
+        .thenCombine(
+            storage.readLogLimit(writer), // Only a closing limits a log.
+            (inbox, limit) ->
+                limit < Long.MAX_VALUE || inbox.stream().anyMatch(one -> one.covers(id, epoch)));
   }
 
   /**
@@ -121,19 +121,19 @@ public final class EntryResolver {
    * that no deletion explains: the reader must meet that damage, and not skip it.
    */
   private CompletionStage<Boolean> isInHistory(LogEntry entry) {
-    long last = entry.lastSequenceNr();
     return storage
-        .readBatch(entry.persistenceId(), last)
+        .readBatch(entry.persistenceId(), entry.lastSequenceNr())
         .thenCompose(
             batch ->
                 batch.isPresent()
                     ? completedFuture(batch.get().entry().isSame(entry))
-                    : storage
-                        .readOwnership(entry.persistenceId())
-                        .thenApply(
-                            row ->
-                                row.isPresent()
-                                    && row.get().hasEpoch(entry.epoch())
-                                    && row.get().deletedTo() < last));
+                    : shouldHaveRows(entry));
+  }
+
+  private CompletionStage<Boolean> shouldHaveRows(LogEntry entry) {
+    return storage
+        .readOwnership(entry.persistenceId())
+        .thenApply(found -> found.filter(row -> row.hasEpoch(entry.epoch())))
+        .thenApply(row -> row.isPresent() && row.get().deletedTo() < entry.lastSequenceNr());
   }
 }

@@ -63,29 +63,31 @@ public final class EventMapper {
         tags = checked(tagged.tags());
         payload = tagged.payload();
       }
-      if (payload == null) {
-        throw new IllegalArgumentException("the event is null");
-      } else if (payload instanceof Tagged) {
-        throw new IllegalArgumentException(
-            "the event is Tagged in Tagged; give it all tags at once");
+      requireStorable(payload, event.manifest());
+      if (tags.isEmpty() && payload instanceof RecordedEvent recorded) {
+        tags = recorded.data().tags();
       }
-      if (payload instanceof RecordedEvent recorded) {
-        Optional<String> problem = recorded.data().payload().problem();
-        if (problem.isPresent()) {
-          throw new IllegalArgumentException(problem.get());
-        }
-        if (tags.isEmpty()) {
-          tags = recorded.data().tags();
-        }
-      }
-      if (event.manifest() == null) {
-        throw new IllegalArgumentException("the event adapter's manifest is null");
-      }
-      Utf8Strings.checked("the event adapter's manifest", event.manifest());
     } catch (RuntimeException e) {
       return failedFuture(e);
     }
     return serialize(event, payload, tags);
+  }
+
+  private static void requireStorable(@Nullable Object payload, @Nullable String manifest) {
+    if (payload == null) {
+      throw new IllegalArgumentException("the event is null");
+    } else if (payload instanceof Tagged) {
+      throw new IllegalArgumentException("the event is Tagged in Tagged; give it all tags at once");
+    } else if (payload instanceof RecordedEvent recorded) {
+      Optional<String> problem = recorded.data().payload().problem();
+      if (problem.isPresent()) {
+        throw new IllegalArgumentException(problem.get());
+      }
+    }
+    if (manifest == null) {
+      throw new IllegalArgumentException("the event adapter's manifest is null");
+    }
+    Utf8Strings.checked("the event adapter's manifest", manifest);
   }
 
   private static Set<String> checked(scala.collection.immutable.@Nullable Set<String> tags) {
@@ -141,10 +143,7 @@ public final class EventMapper {
         metadata);
   }
 
-  /**
-   * Converts a row to an event. Fails with the exception of the event's serializer, as {@link
-   * EventRow#named} describes.
-   */
+  /** Converts a row to an event. Fails with a {@code SerializationException} that names it. */
   CompletableFuture<PersistentRepr> toRepr(EventRow row) {
     CompletableFuture<PersistentRepr> event =
         row.payload(objects).thenApply(object -> toRepr(row, object));

@@ -51,17 +51,17 @@ public final class WritePlan {
   private long openLoggedBytes;
 
   /**
-   * @param writes each returns the rows of a write, or throws the reason for its rejection
-   * @param request the same writes as a persistent actor has sent them; empty for an append of the
+   * @param rows each returns the rows of a write, or throws the reason for its rejection
+   * @param writes the same writes as a persistent actor has sent them; empty for an append of the
    *     event store, whose versions have no gaps
    */
   private WritePlan(
-      JournalSettings settings, List<Supplier<List<EventRow>>> writes, List<AtomicWrite> request) {
+      JournalSettings settings, List<Supplier<List<EventRow>>> rows, List<AtomicWrite> writes) {
     this.settings = settings;
-    writes.forEach(this::addWrite);
+    rows.forEach(this::addWrite);
     closeBatch();
-    if (anyRejected && !request.isEmpty()) {
-      fillEnd(request);
+    if (anyRejected && !writes.isEmpty()) {
+      fillEnd(writes);
     }
   }
 
@@ -117,13 +117,13 @@ public final class WritePlan {
   }
 
   /** Fills the numbers after the last batch. Those before a batch are filled when it is written. */
-  private void fillEnd(List<AtomicWrite> request) {
-    String persistenceId = request.get(0).persistenceId();
+  private void fillEnd(List<AtomicWrite> writes) {
+    String persistenceId = writes.get(0).persistenceId();
     long first =
         batches.isEmpty()
-            ? request.get(0).lowestSequenceNr()
+            ? writes.get(0).lowestSequenceNr()
             : batches.get(batches.size() - 1).lastSequenceNr() + 1;
-    long last = request.get(request.size() - 1).highestSequenceNr();
+    long last = writes.get(writes.size() - 1).highestSequenceNr();
     if (first <= last && isValid(persistenceId)) {
       batches.add(Batch.ofFillers(persistenceId, first, last));
     }
@@ -165,11 +165,10 @@ public final class WritePlan {
   /** Rejects a write that exceeds a limit alone. Otherwise it joins the open or a new batch. */
   private void add(List<EventRow> rows) {
     EventRow first = rows.get(0);
-    EventRow last = rows.get(rows.size() - 1);
     PersistenceIds.check(first.persistenceId());
     long idBytes = sizeInBytes(first.persistenceId());
     // The id counts only for actors. The event store limits its ids itself, and its largest
-    // batch may already fill the journal's limit.
+    // batch may fill the journal's limit even without the id.
     long bytes = first.content() instanceof ActorEvent ? idBytes : 0;
     long loggedBytes = idBytes;
     for (EventRow row : rows) {
@@ -180,38 +179,11 @@ public final class WritePlan {
       // The quick sum counts repeated types and tags, but the log has each only once.
       loggedBytes = idBytes + Utf8Strings.sizeOf(types(rows)) + Utf8Strings.sizeOf(tags(rows));
     }
-    if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
-      throw new BatchRejectedException(
-          ("events %s to %s of '%s', written together, have %s bytes of persistence id, event types"
-                  + " and tags, all different; a batch takes at most %s, because the log that the feed"
-                  + " is read from has them too. Use fewer or shorter tags, or persist fewer events at"
-                  + " once")
-              .formatted(
-                  first.sequenceNr(),
-                  last.sequenceNr(),
-                  first.persistenceId(),
-                  loggedBytes,
-                  BatchSettings.MAX_LOGGED_BYTES));
-    }
-    if (rows.size() > settings.maxBatchSize() || bytes > settings.maxBatchBytes()) {
-      throw new BatchRejectedException(
-          ("events %s to %s of '%s' are %s events of %s bytes, with their tags, manifests and ids,"
-                  + " written together; a batch takes at most %s events (%s) and %s bytes (%s)."
-                  + " Persist fewer or smaller events at once")
-              .formatted(
-                  first.sequenceNr(),
-                  last.sequenceNr(),
-                  first.persistenceId(),
-                  rows.size(),
-                  bytes,
-                  settings.maxBatchSize(),
-                  settings.maxBatchSizePath(),
-                  settings.maxBatchBytes(),
-                  settings.maxBatchBytesPath()));
-    }
+    requireWithinLimits(rows, bytes, loggedBytes);
+    long last = rows.get(rows.size() - 1).sequenceNr();
     // Counts sequence numbers, not rows: fillers will replace rejected events in between.
     if (!openBatch.isEmpty()
-        && (last.sequenceNr() - openBatch.get(0).sequenceNr() >= settings.maxBatchSize()
+        && (last - openBatch.get(0).sequenceNr() >= settings.maxBatchSize()
             || openBytes + bytes > settings.maxBatchBytes()
             || openLoggedBytes + loggedBytes > BatchSettings.MAX_LOGGED_BYTES)) {
       closeBatch();
@@ -219,6 +191,36 @@ public final class WritePlan {
     openBatch.addAll(rows);
     openBytes += bytes;
     openLoggedBytes += loggedBytes;
+  }
+
+  private void requireWithinLimits(List<EventRow> rows, long bytes, long loggedBytes) {
+    String persistenceId = rows.get(0).persistenceId();
+    long first = rows.get(0).sequenceNr();
+    long last = rows.get(rows.size() - 1).sequenceNr();
+    if (loggedBytes > BatchSettings.MAX_LOGGED_BYTES) {
+      throw new BatchRejectedException(
+          ("events %s to %s of '%s', written together, have %s bytes of persistence id, event types"
+                  + " and tags, all different; a batch takes at most %s, because the log that the feed"
+                  + " is read from has them too. Use fewer or shorter tags, or persist fewer events at"
+                  + " once")
+              .formatted(first, last, persistenceId, loggedBytes, BatchSettings.MAX_LOGGED_BYTES));
+    }
+    if (rows.size() > settings.maxBatchSize() || bytes > settings.maxBatchBytes()) {
+      throw new BatchRejectedException(
+          ("events %s to %s of '%s' are %s events of %s bytes, with their tags, manifests and ids,"
+                  + " written together; a batch takes at most %s events (%s) and %s bytes (%s)."
+                  + " Persist fewer or smaller events at once")
+              .formatted(
+                  first,
+                  last,
+                  persistenceId,
+                  rows.size(),
+                  bytes,
+                  settings.maxBatchSize(),
+                  settings.maxBatchSizePath(),
+                  settings.maxBatchBytes(),
+                  settings.maxBatchBytesPath()));
+    }
   }
 
   private void closeBatch() {

@@ -30,17 +30,20 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The durable subscriptions in a store's keyspace. Thread-safe. */
+/**
+ * The durable subscriptions in a store's keyspace. {@link WayBack} keeps their rows readable for
+ * earlier releases: it refuses a write, or gives an offset that they can parse. Thread-safe.
+ */
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
   private final Feed feed;
-  private final WayBack downgrade; // Keeps rows readable for earlier releases, or refuses a write.
+  private final WayBack wayBack;
 
   /** Opens the store whose sections have this path in the system's configuration. */
   public CassandraSubscriptions(ClassicActorSystemProvider system, String store) {
     this.storage = CassandraStorage.of(system, store);
     this.feed = Feed.get(system, store);
-    this.downgrade = new WayBack(storage);
+    this.wayBack = new WayBack(storage);
   }
 
   private <T> CompletionStage<T> definitions(
@@ -67,8 +70,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   private CompletionStage<SubscriptionRow> registerNew(
       String name, int instances, FeedOffset from) {
-    return feed.find(from)
-        .thenCompose(downgrade::allowBeginning)
+    return feed.find(from) // Resolves an offset such as "now" to positions in the logs.
+        .thenCompose(wayBack::allowBeginning)
         .thenCompose(
             begin -> definitions(table -> table.register(name, instances, begin.toString())));
   }
@@ -118,7 +121,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> replaceInstance(
       String name, int instance, @Nullable UUID owner, Progress progress) {
-    return store(name, instance, owner, SubscriptionStore.newOwner(), progress, progress.offset());
+    return write(name, instance, owner, SubscriptionStore.newOwner(), progress, progress.offset());
   }
 
   @Override
@@ -145,11 +148,12 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Void> reset(String name, FeedOffset to) {
     return feed.find(to)
-        .thenCompose(downgrade::allowBeginning)
+        .thenCompose(wayBack::allowBeginning)
         .thenCompose(begin -> definitions(table -> table.reset(name, begin.toString())))
         .thenCompose(done -> done ? completedFuture(null) : explainOrRetryReset(name, to));
   }
 
+  /** The table refuses a reset without a row, or during a rescaling, which may be over by now. */
   private CompletionStage<Void> explainOrRetryReset(String name, FeedOffset to) {
     return definitions(table -> table.read(name))
         .thenCompose(
@@ -166,10 +170,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next) {
     boolean withdraws = next == 0;
-    CompletionStage<Void> allowed = withdraws ? completedFuture(null) : downgrade.allowRescaling();
-    Function<SubscriptionsTable, CompletionStage<Boolean>> write =
+    CompletionStage<Void> allowed = withdraws ? completedFuture(null) : wayBack.allowRescaling();
+    Function<SubscriptionsTable, CompletionStage<Boolean>> update =
         table -> table.setNextInstances(name, before.generation(), before.nextInstances(), next);
-    return allowed.thenCompose(done -> definitions(write));
+    return allowed.thenCompose(done -> definitions(update));
   }
 
   @Override
@@ -240,12 +244,12 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Boolean> checkpoint(
       String name, int instance, UUID owner, Progress progress) {
-    return downgrade
+    return wayBack
         .ofProgress(
             progress.offset(),
             /* isFinal= */ progress.state().equals(Progress.HANDED_OVER),
             () -> storedOffset(name, instance, progress.generation()))
-        .thenCompose(offset -> store(name, instance, owner, owner, progress, offset));
+        .thenCompose(portable -> write(name, instance, owner, owner, progress, portable));
   }
 
   private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
@@ -259,7 +263,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                     .orElse(definition.beginning()));
   }
 
-  private CompletionStage<Boolean> store(
+  private CompletionStage<Boolean> write(
       String name,
       int instance,
       @Nullable UUID expectedOwner,
@@ -278,9 +282,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
     return instances(table -> table.checkpoint(name, instance, expectedOwner, nextOwner, row));
   }
 
+  /** Stores two offsets: a portable one, and the exact one, which may name a part of an event. */
   @Override
   public CompletionStage<Void> park(String name, ParkedEvent event) {
-    return downgrade
+    return wayBack
         .ofParked(event.offset())
         .thenCompose(
             portable ->

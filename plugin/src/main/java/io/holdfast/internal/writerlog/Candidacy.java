@@ -101,30 +101,30 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     return storage
         .readCandidates(number)
         .thenCompose(
-            ifFree -> {
-              if (ifFree.isEmpty()) {
-                // The number is taken. Another candidate may have entered this writer, too.
-                return search(number, progress.lost());
-              }
-              List<Candidate> queue = new ArrayList<>(ifFree.get());
-              queue.sort(Comparator.comparing(Candidate::startedAt).thenComparing(Candidate::id));
-              int rank = queue.stream().map(Candidate::id).toList().indexOf(writer);
-              int size = Math.min(queue.size(), MAX_TOGETHER);
-              Moment since = size > seen.candidates() ? clocks.now() : seen.since();
-              boolean isDue = clocks.remaining(delay(rank), since).isZero();
-              boolean isCandidate = rank >= 0;
-              // A lone candidate waits only if it has met rivals, who may be about to join it.
-              if (!isCandidate || (size == 1 && (isDue || !progress.hasRivals()))) {
-                return enterAlone(number, progress);
-              } else if (isDue) {
-                Collections.swap(queue, 0, rank); // The first one gets this number.
-                return enterAll(queue.subList(0, size), number, progress);
-              }
-              Seen now = new Seen(size, since, seen.polls() + 1);
-              return clocks
-                  .pause(POLLS.after(now.polls()))
-                  .thenCompose(passed -> awaitTurn(number, now, progress));
-            });
+            ifFree ->
+                ifFree.isEmpty() // It is taken. Another candidate may have entered this writer.
+                    ? search(number, progress.lost())
+                    : enterOrWait(number, new ArrayList<>(ifFree.get()), seen, progress));
+  }
+
+  private CompletionStage<Long> enterOrWait(
+      long number, List<Candidate> queue, Seen seen, Progress progress) {
+    queue.sort(Comparator.comparing(Candidate::startedAt).thenComparing(Candidate::id));
+    int rank = queue.stream().map(Candidate::id).toList().indexOf(writer);
+    int size = Math.min(queue.size(), MAX_TOGETHER);
+    Moment lastGrowth = size > seen.candidates() ? clocks.now() : seen.since();
+    boolean isDue = clocks.remaining(delay(rank), lastGrowth).isZero();
+    boolean isCandidate = rank >= 0; // A keyspace of schema version 2 stores no candidates.
+    // A lone candidate waits only if it has met rivals, who may be about to join it.
+    if (!isCandidate || (size == 1 && (isDue || !progress.hasRivals()))) {
+      return enterAlone(number, progress);
+    } else if (isDue) {
+      Collections.swap(queue, 0, rank); // The first one gets this number.
+      return enterAll(queue.subList(0, size), number, progress);
+    }
+    Seen now = new Seen(size, lastGrowth, seen.polls() + 1);
+    Duration backoff = POLLS.after(now.polls());
+    return clocks.pause(backoff).thenCompose(passed -> awaitTurn(number, now, progress));
   }
 
   /** Rank 0 waits one poll for others. Rank 1 waits one timeout, 2–3 wait two, 4–7 three. */
@@ -135,39 +135,36 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
   }
 
   private CompletionStage<Long> enterAlone(long number, Progress progress) {
-    return afterEntering(
-        storage.enter(writer, number, startedAt).thenApply(writer::equals),
-        number,
-        progress,
-        () -> search(number + 1, progress.lost()));
+    CompletionStage<UUID> holder = storage.enter(writer, number, startedAt);
+    Supplier<CompletionStage<Long>> ifRefused = () -> search(number + 1, progress.lost());
+    return afterEntering(holder.thenApply(writer::equals), number, progress, ifRefused);
   }
 
-  /** A refusal while the number is free means that a later one is taken. Then one writer fits. */
   private CompletionStage<Long> enterAll(List<Candidate> queue, long number, Progress progress) {
-    return afterEntering(
-        storage.enterAll(queue, number),
-        number,
-        progress,
-        () ->
-            storage
-                .readWriters(number)
-                .thenCompose(
-                    page ->
-                        page.isEmpty()
-                            ? enterAlone(number, progress)
-                            : search(number, page, progress.lost())));
+    Supplier<CompletionStage<Long>> ifRefused = () -> afterRefusalOfAll(number, progress);
+    return afterEntering(storage.enterAll(queue, number), number, progress, ifRefused);
+  }
+
+  private CompletionStage<Long> afterRefusalOfAll(long number, Progress progress) {
+    return storage
+        .readWriters(number)
+        .thenCompose(
+            page ->
+                page.isEmpty() // This number is still free, so only a later one was in the way.
+                    ? enterAlone(number, progress)
+                    : search(number, page, progress.lost()));
   }
 
   private CompletionStage<Long> afterEntering(
       CompletionStage<Boolean> write,
       long number,
       Progress progress,
-      Supplier<CompletionStage<Long>> refused) {
+      Supplier<CompletionStage<Long>> ifRefused) {
     return write
         .<CompletionStage<Long>>handle(
             (applied, failure) -> {
               if (failure == null) {
-                return applied ? completedFuture(number) : refused.get();
+                return applied ? completedFuture(number) : ifRefused.get();
               }
               return progress.failures() + 1 < ATTEMPTS
                   ? search(number, progress.failed())

@@ -58,7 +58,7 @@ final class IdImport {
   private final long compareFrom;
 
   private final ImportFindings findings;
-  private final SourceEvents events;
+  private final SourceEvents sourceEvents;
   private final @Nullable StreamWrites writes; // null in a dry run or a verification
   private final EventDigest sourceDigest = new EventDigest();
   private final EventDigest targetDigest = new EventDigest();
@@ -87,7 +87,7 @@ final class IdImport {
     this.compareFrom =
         copy.holder() == Holder.OTHER ? Math.max(readFrom, copy.deletedTo() + 1) : readFrom;
     this.findings = new ImportFindings(id);
-    this.events =
+    this.sourceEvents =
         new SourceEvents(tables, original, readFrom, compared, copy.highest(), choices, findings);
     this.writes =
         target == null || choices.mode() != Mode.IMPORT
@@ -113,16 +113,16 @@ final class IdImport {
               Limits.MAX_SEQUENCE_NR));
     }
     if (choices.mode() == Mode.IMPORT && hasOnlyGrown(tables, original, copy)) {
-      IdImport brief =
+      IdImport resumed =
           new IdImport(tables, target, choices, original, copy, original.listed().comparedRows());
-      if (brief.commonEventsAreEqual() && !brief.findings.has(Kind.DUPLICATE)) {
-        return brief.storeFingerprint(brief.importRest(), /* unreadTo= */ 0);
+      if (resumed.commonEventsAreEqual() && !resumed.findings.has(Kind.DUPLICATE)) {
+        return resumed.storeFingerprint(resumed.importRest(), /* unreadTo= */ 0);
       }
     }
-    IdImport whole = new IdImport(tables, target, choices, original, copy, RowSum.NONE);
-    return whole.commonEventsAreEqual()
-        ? whole.storeFingerprint(whole.importRest(), original.deletedTo())
-        : whole.reportDifference();
+    IdImport fromStart = new IdImport(tables, target, choices, original, copy, RowSum.NONE);
+    return fromStart.commonEventsAreEqual()
+        ? fromStart.storeFingerprint(fromStart.importRest(), /* unreadTo= */ original.deletedTo())
+        : fromStart.reportDifference();
   }
 
   /**
@@ -145,8 +145,8 @@ final class IdImport {
    * Stores the fingerprint of an equal id. An id with two writers gets none, because the choice
    * between them depends on all its rows and snapshots.
    *
-   * @param unreadTo the rows up to here are deleted and not added up yet. The old journal may not
-   *     have removed them
+   * @param unreadTo this attempt has skipped the rows up to here as deleted. The old journal may
+   *     not have removed them, so their keys are added to the sum. 0 if the sum has them already
    */
   private IdResult storeFingerprint(IdResult result, long unreadTo) {
     if (target == null || writes == null) {
@@ -158,7 +158,7 @@ final class IdImport {
           .fingerprints()
           .store(
               id,
-              events.sum().plus(tables.keys().sum(original.listed(), 0, unreadTo)),
+              sourceEvents.sum().plus(tables.keys().sum(original.listed(), 0, unreadTo)),
               original.deletedTo(),
               writes.owns() ? target.self() : copy.owner());
     }
@@ -167,15 +167,15 @@ final class IdImport {
 
   /** Step 1. It consumes the source's events up to the target's end. */
   private boolean commonEventsAreEqual() {
-    for (EventRow event = events.nextUpTo(copy.highest());
+    for (EventRow event = sourceEvents.nextUpTo(copy.highest());
         event != null;
-        event = events.nextUpTo(copy.highest())) {
+        event = sourceEvents.nextUpTo(copy.highest())) {
       if (event.sequenceNr() >= compareFrom) {
         sourceDigest.add(event);
       }
     }
     long to = copy.highest();
-    if (copy.holder() == Holder.OTHER && !events.hasNext()) {
+    if (copy.holder() == Holder.OTHER && !sourceEvents.hasNext()) {
       // The source ends here. The moved application's later events are no difference.
       to = Math.min(to, sourceHighest());
       targetHasLaterEvents = to < copy.highest();
@@ -186,9 +186,9 @@ final class IdImport {
     return sourceDigest.value().equals(targetDigest.value());
   }
 
-  /** Known when all events are read. */
+  /** The source's last event, deletion or snapshot. Known when all events are read. */
   private long sourceHighest() {
-    return Math.max(events.lastRow(), Math.max(original.deletedTo(), original.coveredTo()));
+    return Math.max(sourceEvents.lastRow(), Math.max(original.deletedTo(), original.coveredTo()));
   }
 
   private IdResult reportDifference() {
@@ -230,34 +230,39 @@ final class IdImport {
         clash("each side has changes that the other lacks");
         return result();
       }
-      write(StreamWrites::own);
+      writeIfAllowed(StreamWrites::own); // Only the source is ahead: take the stream over.
     } else if (!copy.isLogged()) {
       // A killed run has only stored its last batch. Taking the stream over logs it.
-      change("the feed lacks the last imported events", StreamWrites::own);
+      writeOrReport("the feed lacks the last imported events", StreamWrites::own);
     }
     long highest = importEvents();
     NavigableMap<Long, Long> snapshots = importSnapshots(highest);
     importDeletions(snapshots);
-    if (writes != null
-        && !findings.hasProblem()
-        && !snapshots.equals(copy.snapshots())
-        && !requireNonNull(target).snapshotTimes(id).equals(snapshots)) {
-      findings.problem(Kind.DIFFERENT, "Holdfast has other snapshots than were written: run again");
-    }
+    checkWrittenSnapshots(snapshots);
     if (original.latestSnapshot() > highest) {
       findings.problem(Kind.BEHIND, "the application has gone on during the run: run again");
     }
     return choices.mode() == Mode.DRY_RUN ? result() : compareDigests();
   }
 
+  /** If this attempt has saved or deleted snapshots, reads the target's list back. */
+  private void checkWrittenSnapshots(NavigableMap<Long, Long> expected) {
+    boolean hasChangedThem =
+        writes != null && !findings.hasProblem() && !expected.equals(copy.snapshots());
+    if (hasChangedThem && !requireNonNull(target).snapshotTimes(id).equals(expected)) {
+      findings.problem(Kind.DIFFERENT, "Holdfast has other snapshots than were written: run again");
+    }
+  }
+
   /** Deletes the events that the source has deleted, and all snapshots but the given ones. */
   private void importDeletions(NavigableMap<Long, Long> snapshots) {
     if (original.deletedTo() > copy.deletedTo()) {
-      change("events up to %s are deleted".formatted(original.deletedTo()), StreamWrites::delete);
+      writeOrReport(
+          "events up to %s are deleted".formatted(original.deletedTo()), StreamWrites::delete);
     }
     for (long sequenceNr : copy.snapshots().keySet()) {
       if (!snapshots.containsKey(sequenceNr)) {
-        change(
+        writeOrReport(
             "snapshot %s is deleted".formatted(sequenceNr),
             stream -> stream.deleteSnapshot(sequenceNr));
       }
@@ -267,7 +272,7 @@ final class IdImport {
   /** Whether the source has later events, deletions or snapshots than the target. */
   private boolean isSourceAhead() {
     long latest = copy.snapshots().isEmpty() ? -1 : copy.snapshots().lastKey();
-    return events.hasNext()
+    return sourceEvents.hasNext()
         || sourceHighest() > copy.highest()
         || original.deletedTo() > copy.hiddenTo()
         || original.latestSnapshot() > Math.max(latest, copy.hiddenTo());
@@ -285,7 +290,7 @@ final class IdImport {
 
   /** Compares only what both sides have: the application may have deleted or replaced the rest. */
   private IdResult compareWithUsedCopy() {
-    if (events.lastRow() > 0 && events.lastRow() <= copy.deletedTo()) {
+    if (sourceEvents.lastRow() > 0 && sourceEvents.lastRow() <= copy.deletedTo()) {
       findings.add(
           Kind.CLASH,
           /* problem= */ choices.mode() != Mode.VERIFY,
@@ -308,19 +313,19 @@ final class IdImport {
   /** Returns the highest sequence number that the target must have. */
   private long importEvents() {
     long common = sourceDigest.value().events();
-    for (EventRow event = events.nextUpTo(Long.MAX_VALUE);
+    for (EventRow event = sourceEvents.nextUpTo(Long.MAX_VALUE);
         event != null;
-        event = events.nextUpTo(Long.MAX_VALUE)) {
+        event = sourceEvents.nextUpTo(Long.MAX_VALUE)) {
       EventRow next = event;
       sourceDigest.add(next);
-      write(stream -> stream.add(next));
+      writeIfAllowed(stream -> stream.add(next));
     }
-    long known = Math.max(copy.highest(), Math.max(events.lastRow(), original.deletedTo()));
+    long known = Math.max(copy.highest(), Math.max(sourceEvents.lastRow(), original.deletedTo()));
     // A snapshot may be beyond the last event. The actor goes on after it, so the stream must too.
     long highest = Math.max(known, original.coveredTo());
-    events.checkGap(known + 1, highest); // Reports these numbers as missing, if there are any.
+    sourceEvents.checkGap(known + 1, highest); // Reports these numbers, if any, as missing.
     if (highest > copy.highest()) {
-      change(
+      writeOrReport(
           "%s new, and the highest sequence number is %s instead of %s"
               .formatted(
                   Plural.of(sourceDigest.value().events() - common, "event is", "events are"),
@@ -366,7 +371,7 @@ final class IdImport {
         .ifPresent(
             problem ->
                 findings.add(Kind.TOO_LARGE, /* problem= */ true, snapshot.sequenceNr(), problem));
-    change(
+    writeOrReport(
         "snapshot %s is new".formatted(snapshot.sequenceNr()),
         stream -> {
           stream.save(snapshot, choices.limits().chunkBytes());
@@ -394,15 +399,15 @@ final class IdImport {
     requireNonNull(target).snapshot(id, sequenceNr).ifPresent(targetDigest::add);
   }
 
-  /** An import makes the change, a verification reports it, and a dry run expects it. */
-  private void change(String description, Consumer<StreamWrites> change) {
+  /** An import makes the change, a verification reports it as missing, a dry run ignores it. */
+  private void writeOrReport(String description, Consumer<StreamWrites> change) {
     if (choices.mode() == Mode.VERIFY) {
       findings.problem(Kind.BEHIND, description + "; run the import again");
     }
-    write(change);
+    writeIfAllowed(change);
   }
 
-  private void write(Consumer<StreamWrites> change) {
+  private void writeIfAllowed(Consumer<StreamWrites> change) {
     if (writes != null && !findings.hasProblem()) {
       change.accept(writes);
     }
@@ -418,10 +423,12 @@ final class IdImport {
   }
 
   private IdResult result() {
+    boolean isEqual = !findings.hasProblem() && sourceDigest.value().equals(targetDigest.value());
+    boolean isContinued = targetHasLaterEvents && !findings.hasProblem();
     return new IdResult(
         id,
-        !findings.hasProblem() && sourceDigest.value().equals(targetDigest.value()),
-        targetHasLaterEvents && !findings.hasProblem(),
+        isEqual,
+        isContinued,
         compareFrom,
         Side.of(sourceDigest),
         Side.of(targetDigest),

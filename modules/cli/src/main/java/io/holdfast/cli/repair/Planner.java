@@ -91,6 +91,16 @@ final class Planner {
   /** Streams that go on after missing events, or that {@code --give-up-events} names. */
   private final Set<String> notToVoid = new HashSet<>();
 
+  // The findings by their remedy. The maps group them by stream.
+  private final Map<String, List<Finding>> leftovers = new LinkedHashMap<>();
+  private final Map<String, List<Finding>> unfit = new LinkedHashMap<>();
+  private final Map<String, List<Finding>> badSnapshots = new LinkedHashMap<>();
+  private final Map<String, List<Finding>> givenUp = new LinkedHashMap<>();
+  private final List<Finding> silentWriters = new ArrayList<>();
+  private final List<Finding> writerListFaults = new ArrayList<>();
+  private final List<Finding> logGaps = new ArrayList<>();
+  private final List<Finding> staleCopies = new ArrayList<>();
+
   private final List<Mend> mends = new ArrayList<>();
   private final List<Finding> left = new ArrayList<>();
 
@@ -106,25 +116,29 @@ final class Planner {
     this.restored = restored;
     this.consent = consent;
     this.writers = ShownOwner.Writers.read(reads);
-    boolean damagedLogs = false;
     for (Finding finding : report.findings()) {
-      // The ids of durable states are independent of those of streams. Copies are only a cache.
-      if (finding.kind().isDamage()
-          && finding.kind() != FindingKind.CHANGED_STATE
-          && finding.kind() != FindingKind.STALE_COPIES) {
+      if (mayForbidMends(finding.kind())) {
         damage
             .computeIfAbsent(finding.subject(), subject -> EnumSet.noneOf(FindingKind.class))
             .add(finding.kind());
-        // In a backup, a log may end earlier than the events.
-        damagedLogs |=
-            DAMAGED_LOGS.contains(finding.kind())
-                && !(restored && finding.kind() == FindingKind.MISSING_LOG_ROWS);
       }
     }
-    this.logsAreDamaged = damagedLogs;
+    this.logsAreDamaged =
+        damage.values().stream().flatMap(Set::stream).anyMatch(kind -> damagesLogs(kind, restored));
     this.lostStreams =
         report.lost().stream().map(LoggedBatch::persistenceId).collect(Collectors.toSet());
     this.hasMoreLost = report.lost().size() >= Report.MOST_LOST;
+  }
+
+  /** The ids of durable states are independent of those of streams. Copies are only a cache. */
+  private static boolean mayForbidMends(FindingKind kind) {
+    return kind.isDamage() && kind != FindingKind.CHANGED_STATE && kind != FindingKind.STALE_COPIES;
+  }
+
+  /** In a backup, a log may end earlier than the events. */
+  private static boolean damagesLogs(FindingKind kind, boolean restored) {
+    boolean isExpectedInBackup = restored && kind == FindingKind.MISSING_LOG_ROWS;
+    return DAMAGED_LOGS.contains(kind) && !isExpectedInBackup;
   }
 
   Plan plan() {
@@ -136,37 +150,7 @@ final class Planner {
       // Empties the caches of events, which the backup may have from a later moment.
       mends.addAll(EmptyTable.plan(reads));
     }
-    Map<String, List<Finding>> leftovers = new LinkedHashMap<>();
-    Map<String, List<Finding>> unfit = new LinkedHashMap<>();
-    Map<String, List<Finding>> badSnapshots = new LinkedHashMap<>();
-    List<Finding> silentWriters = new ArrayList<>();
-    List<Finding> writerListFaults = new ArrayList<>();
-    List<Finding> logGaps = new ArrayList<>();
-    Map<String, List<Finding>> givenUp = new LinkedHashMap<>();
-    List<Finding> staleCopies = new ArrayList<>();
-    for (Finding finding : report.findings()) {
-      if (consent.events().contains(finding.subject())
-          && GiveUpEvents.LOSSES.contains(finding.kind())) {
-        givenUp.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
-        continue;
-      }
-      switch (finding.kind()) {
-        case UNDELETED_EVENTS, UNCLEARED_EVENTS, UNADOPTED_BATCH ->
-            leftovers.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
-        case MISSING_WRITER, UNLISTED_WRITER -> writerListFaults.add(finding);
-        case STALE_COPIES -> staleCopies.add(finding);
-        case SILENT_WRITER -> silentWriters.add(finding);
-        case ORPHANED_CHUNKS -> mends.add(new DeleteChunks(List.of(finding)));
-        case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
-            badSnapshots.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
-        case EPOCHS_OUT_OF_ORDER -> clearEvents(finding);
-        case MISSING_EVENTS, PARTIAL_BATCH, FOREIGN_EPOCH, UNKNOWN_STREAM ->
-            (restored ? unfit.computeIfAbsent(finding.subject(), id -> new ArrayList<>()) : left)
-                .add(finding);
-        case MISSING_LOG_ROWS -> (restored ? logGaps : left).add(finding);
-        default -> left.add(finding);
-      }
-    }
+    report.findings().forEach(this::groupByRemedy);
     if (!staleCopies.isEmpty()) {
       mends.add(new RemoveCopies(staleCopies));
     }
@@ -179,11 +163,49 @@ final class Planner {
       unfit.forEach(this::fitStream);
       // After giveUp and fitStream, which fill notToVoid.
       voidLostBatches();
-      endLogs();
+      endAllLogs();
     } else {
-      silentWriters.forEach(this::endLog);
+      silentWriters.forEach(this::endSilentLog);
     }
     return new Plan(mends, left);
+  }
+
+  /** Adds a finding to its group. A finding that needs no group is planned, or left, at once. */
+  private void groupByRemedy(Finding finding) {
+    if (consent.events().contains(finding.subject())
+        && GiveUpEvents.LOSSES.contains(finding.kind())) {
+      addByStream(givenUp, finding);
+      return;
+    }
+    switch (finding.kind()) {
+      case UNDELETED_EVENTS, UNCLEARED_EVENTS, UNADOPTED_BATCH -> addByStream(leftovers, finding);
+      case MISSING_WRITER, UNLISTED_WRITER -> writerListFaults.add(finding);
+      case STALE_COPIES -> staleCopies.add(finding);
+      case SILENT_WRITER -> silentWriters.add(finding);
+      case ORPHANED_CHUNKS -> mends.add(new DeleteChunks(List.of(finding)));
+      case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
+          addByStream(badSnapshots, finding);
+      case EPOCHS_OUT_OF_ORDER -> clearEvents(finding);
+      case MISSING_EVENTS, PARTIAL_BATCH, FOREIGN_EPOCH, UNKNOWN_STREAM -> {
+        if (restored) {
+          addByStream(unfit, finding);
+        } else {
+          left.add(finding);
+        }
+      }
+      case MISSING_LOG_ROWS -> {
+        if (restored) {
+          logGaps.add(finding);
+        } else {
+          left.add(finding);
+        }
+      }
+      default -> left.add(finding);
+    }
+  }
+
+  private static void addByStream(Map<String, List<Finding>> group, Finding finding) {
+    group.computeIfAbsent(finding.subject(), id -> new ArrayList<>()).add(finding);
   }
 
   private void leave(List<Finding> findings, String reason) {
@@ -216,10 +238,11 @@ final class Planner {
   /** Leaves damaged streams alone: a take-over could fail, or reuse the versions of lost events. */
   private void takeOver(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
+    // In a backup, a log may end earlier than the events, and so lack their batches.
+    Set<FindingKind> expected = restored ? Set.of(FindingKind.UNLOGGED_BATCH) : Set.of();
     if (logsAreDamaged) {
       leave(findings, "not mended before the writer logs are");
-    } else if (hasDamageBesides(
-        persistenceId, restored ? Set.of(FindingKind.UNLOGGED_BATCH) : Set.of())) {
+    } else if (hasDamageBesides(persistenceId, expected)) {
       leave(findings, "not mended, since the stream is damaged");
     } else if (found.isEmpty()) {
       leave(findings, "not mended, since the stream has changed");
@@ -253,12 +276,12 @@ final class Planner {
       leave(findings, "not mended, since the stream goes on after missing events");
       return;
     }
-    // The row fits if it knows nothing of the missing events. Then only the logs have to change.
-    // It knows the events up to its head, and which event must be the first one.
-    long rowKnowsTo = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
+    // The row promises the events up to its head, and the first one after its deletion. If only
+    // later events are missing, the row fits, and only the logs have to change.
+    long promisedTo = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
     boolean rowFits =
         findings.stream()
-            .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > rowKnowsTo);
+            .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > promisedTo);
     boolean isInLogs = lostStreams.contains(persistenceId);
     boolean isSurelyInNoLog = !isInLogs && !hasMoreLost;
     if (!rowFits || (found.isPresent() && isSurelyInNoLog)) {
@@ -304,7 +327,7 @@ final class Planner {
    * Ends the logs of all writers. Otherwise, readers would wait for days for rows that the backup
    * does not have.
    */
-  private void endLogs() {
+  private void endAllLogs() {
     for (WriterRow row : writers.byId().values()) {
       if (row.entry().end().isEmpty()) {
         String id = row.entry().id().toString();
@@ -314,7 +337,7 @@ final class Planner {
     }
   }
 
-  private void endLog(Finding finding) {
+  private void endSilentLog(Finding finding) {
     WriterRow row = writers.byId().get(UUID.fromString(finding.subject()));
     if (hasDamageBesides(finding.subject(), Set.of())) {
       leave(finding, "not mended, since its log lacks rows");
@@ -349,31 +372,30 @@ final class Planner {
     } else if (row.isEmpty() || hasDamageBesides(persistenceId, UNUSABLE_SNAPSHOTS)) {
       leave(findings, "not mended, since the actor's events are damaged or in another journal");
     } else {
-      // The row's properties record deletions whose events the feed still keeps. For the actor,
-      // these events are deleted and their numbers are used, even if their rows are lost.
-      long highest =
-          KeptDeletions.usedTo(
-              reads.get(keyspace -> keyspace.readHighestSequenceNr(persistenceId, row.get())),
-              row.get().properties());
-      List<StoredSnapshot> snapshots = reads.get(keyspace -> keyspace.readSnapshots(persistenceId));
-      Optional<StoredSnapshot> kept = latestUsable(snapshots, highest);
-      Optional<String> loss =
-          consent.snapshots().contains(persistenceId)
-              ? Optional.empty()
-              : lossOfState(
-                  snapshots,
-                  kept,
-                  KeptDeletions.deletedTo(row.get().deletedTo(), row.get().properties()),
-                  highest);
+      deleteUnlessStateIsLost(persistenceId, findings, row.get());
+    }
+  }
+
+  /** Keeps the latest usable snapshot. A loss of state needs the operator's consent. */
+  private void deleteUnlessStateIsLost(String id, List<Finding> findings, StreamOwnership row) {
+    // The row's properties record deletions whose events the feed still keeps. For the actor,
+    // these events are deleted and their numbers are used, even if their rows are lost.
+    long highestStored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, row));
+    long highest = KeptDeletions.usedTo(highestStored, row.properties());
+    List<StoredSnapshot> snapshots = reads.get(keyspace -> keyspace.readSnapshots(id));
+    Optional<StoredSnapshot> kept = latestUsable(snapshots, highest);
+    if (!consent.snapshots().contains(id)) {
+      long deletedTo = KeptDeletions.deletedTo(row.deletedTo(), row.properties());
+      Optional<String> loss = lossOfState(snapshots, kept, deletedTo, highest);
       if (loss.isPresent()) {
         leave(
             findings,
             "not mended, since %s; --give-up-snapshots deletes it all the same"
                 .formatted(loss.get()));
-      } else {
-        mends.add(new DeleteSnapshots(findings, snapshots, kept));
+        return;
       }
     }
+    mends.add(new DeleteSnapshots(findings, snapshots, kept));
   }
 
   /**
@@ -419,7 +441,7 @@ final class Planner {
     return events.get();
   }
 
-  /** Of several snapshots of one event, the first one counts. */
+  /** The list has the latest first. Of several snapshots of one event, only the latest counts. */
   private Optional<StoredSnapshot> latestUsable(List<StoredSnapshot> snapshots, long highest) {
     long previousNr = -1;
     for (StoredSnapshot snapshot : snapshots) {

@@ -31,34 +31,36 @@ abstract class NameCommand extends SubscriptionCommand {
 
   @Override
   final int run(LocalNode node) {
-    return sql.with(named -> confirmAndChange(node, named));
+    return sql.with(rowsAtJdbcUrl -> confirmAndChange(node, rowsAtJdbcUrl));
   }
 
   /**
    * Returns the exit code.
    *
-   * @param named Holdfast's rows in the database at {@code --jdbc-url}; empty without that option
+   * @param rowsAtJdbcUrl Holdfast's rows in SQL; empty without {@code --jdbc-url}
    */
-  private int confirmAndChange(LocalNode node, Optional<LedgerRows> named) {
-    SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(named));
+  private int confirmAndChange(LocalNode node, Optional<LedgerRows> rowsAtJdbcUrl) {
+    SubscriptionNames names = SubscriptionNames.of(node.subscriptions(), ledger(rowsAtJdbcUrl));
     confirmation.require(question(), this::tell);
     try {
       Answers.get(change(names), TIMEOUT);
     } catch (RejectedException refused) {
+      // The tool prints the message of this type, and exits with WRONG_USE.
       throw new IllegalArgumentException(refused.getMessage(), refused);
     } catch (UnknownOutcomeException unfinished) {
       tell(String.valueOf(unfinished.getMessage()));
       return ExitCode.FAILED;
     }
+    String outcome = change();
     print(
-        new ChangeCommand.Changed(name(), change()),
-        out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), change()));
+        new ChangeCommand.Changed(name(), outcome),
+        out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), outcome));
     return ExitCode.FINE;
   }
 
   /** The subscription's progress in SQL, to be changed too; by default at {@code --jdbc-url}. */
-  Optional<LedgerRows> ledger(Optional<LedgerRows> named) {
-    return named;
+  Optional<LedgerRows> ledger(Optional<LedgerRows> rowsAtJdbcUrl) {
+    return rowsAtJdbcUrl;
   }
 
   /** The change and its effect, as a sentence. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.LongFunction;
 
 /**
  * Finds a stream's last batch, its <em>tail</em>, and checks which rows of a batch are stored. A
@@ -46,33 +47,33 @@ public final class BatchReads {
     this.maxBatchBytes = maxBatchBytes;
   }
 
+  /** Searches the partitions for the last batch after the head; {@link Tail#NONE} if none. */
   public CompletionStage<Tail> readTail(String persistenceId, long head, long deletedTo) {
     long settled = Math.max(head, deletedTo);
-    LongAccumulator headerless = new LongAccumulator(Math::max, 0);
-    return new TailSearch(
-            table.partitions(),
-            partitionNr ->
-                readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE, headerless))
+    LongAccumulator maxSkipped = new LongAccumulator(Math::max, 0);
+    LongFunction<CompletionStage<Tail>> lastOfPartition =
+        partitionNr -> readLast(persistenceId, partitionNr, settled, Long.MAX_VALUE, maxSkipped);
+    return new TailSearch(table.partitions(), lastOfPartition)
         .find(head, deletedTo)
         .thenApply(
             tail ->
                 new Tail(
                     tail.batchFirstSequenceNr(),
                     tail.sequenceNr(),
-                    headerless.get(),
+                    maxSkipped.get(),
                     tail.single(),
                     tail.sizes()));
   }
 
   /**
    * The last batch between two sequence numbers in a partition. A row without a header is skipped,
-   * because it names no batch. {@code headerless} keeps the highest such sequence number.
+   * because it names no batch. {@code maxSkipped} keeps the highest such sequence number.
    *
    * @param after excludes deleted rows. If a replica has missed their deletion, Cassandra would
    *     fetch them from it one by one, because the query's limit is 1
    */
   private CompletionStage<Tail> readLast(
-      String persistenceId, long partitionNr, long after, long before, LongAccumulator headerless) {
+      String persistenceId, long partitionNr, long after, long before, LongAccumulator maxSkipped) {
     BoundStatement select =
         statements.get(EventsTable.SELECT_LAST).bind(persistenceId, partitionNr, after, before);
     return readRow("find the end of", persistenceId, select)
@@ -85,13 +86,13 @@ public final class BatchReads {
               if (HeaderColumns.isIn(row)) {
                 return CompletableFuture.completedFuture(tailOf(row, persistenceId));
               }
-              headerless.accumulate(EventRows.sequenceNr(row));
+              maxSkipped.accumulate(EventRows.sequenceNr(row));
               return readLast(
-                  persistenceId, partitionNr, after, EventRows.sequenceNr(row), headerless);
+                  persistenceId, partitionNr, after, EventRows.sequenceNr(row), maxSkipped);
             });
   }
 
-  /** Like {@link #batchOf}. A batch of one row is included, which saves reading it again. */
+  /** Like {@link #batchOf}. A batch of one row becomes {@link Tail#single}, to save a read. */
   private static Tail tailOf(Row last, String persistenceId) {
     Tail tail = batchOf(last, persistenceId);
     long first = tail.batchFirstSequenceNr();
@@ -103,10 +104,7 @@ public final class BatchReads {
     return new Tail(first, first, /* headerlessTo= */ 0, batch.stored().orElse(null), tail.sizes());
   }
 
-  /**
-   * The batch of a row. Before schema version 3, nothing says whether more rows of the batch
-   * follow.
-   */
+  /** The batch of a row. Before schema version 3, no header says whether more rows follow. */
   private static Tail batchOf(Row row, String persistenceId) {
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long sequenceNr = EventRows.sequenceNr(row);
@@ -179,16 +177,17 @@ public final class BatchReads {
   private Optional<StoredBatch> lastBatch(
       Row row, long partitionNr, Map<String, StreamOwnership> streams) {
     String id = requireNonNull(row.getString("persistence_id"), "persistence_id");
-    StreamOwnership owner = requireNonNull(streams.get(id));
+    StreamOwnership stream = requireNonNull(streams.get(id));
     Tail tail = batchOf(row, id);
     BatchRows batch = new BatchRows(id, tail);
     batch.add(row);
     long last = tail.sequenceNr();
-    boolean isCurrent = last >= owner.head() && last > owner.deletedTo();
+    boolean mayBeTail = last >= stream.head() && last > stream.deletedTo();
     boolean endsInPartition = table.partitions().after(last) <= partitionNr;
-    return isCurrent && endsInPartition ? batch.stored() : Optional.empty();
+    return mayBeTail && endsInPartition ? batch.stored() : Optional.empty();
   }
 
+  /** Reads, and so repairs, all undeleted rows; empty if one is missing or incomplete. */
   public CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo) {
     long partitionNr = table.partitions().after(tail.batchFirstSequenceNr() - 1);
@@ -197,6 +196,7 @@ public final class BatchReads {
         .thenApply(batch -> batch.isWhole(first) ? batch.stored() : Optional.empty());
   }
 
+  /** The batch as its headers describe it, even if no row is complete; empty without a header. */
   public CompletionStage<Optional<StoredBatch>> readRemains(String persistenceId, Tail tail) {
     long first = tail.batchFirstSequenceNr();
     return collectRows(persistenceId, table.partitions().after(first - 1), first, tail)
@@ -250,13 +250,14 @@ public final class BatchReads {
   private CompletionStage<List<Row>> selectBatch(
       String persistenceId, long partitionNr, long first, long last) {
     int rows = Math.toIntExact(last - first + 1);
-    long room = Math.min(rows * table.largestRow(), Math.max(maxBatchBytes, table.largestRow()));
+    long memory = Math.min(rows * table.largestRow(), Math.max(maxBatchBytes, table.largestRow()));
     BoundStatement select =
         statements.get(EventsTable.SELECT_BATCH).bind(persistenceId, partitionNr, first, last);
     BoundStatement onePage = select.setPageSize(rows + 1); // A full page would cost another read.
-    return table.read("read a batch of stream '" + persistenceId + "'", room, onePage);
+    return table.read("read a batch of stream '" + persistenceId + "'", memory, onePage);
   }
 
+  /** The epoch of the row that follows the head; 0 if there is none. */
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
     return readRowAfter("read the epoch of", persistenceId, head)
         .thenApply(

@@ -96,7 +96,7 @@ public final class EventsTable {
             PRIMARY KEY ((persistence_id, partition_nr), seq_nr))
           WITH read_repair = 'BLOCKING'"""
               + TableDefinition.COMPACTION,
-          "header blob");
+          "header blob"); // the column that a start adds to the tables of earlier builds
 
   private static final TableStatement INSERT_ACTOR_EVENT =
       DEFINITION.statement(
@@ -186,8 +186,9 @@ public final class EventsTable {
   /**
    * The values that all reads of ranges share.
    *
-   * @param largestRow the assumed size of a row before it is read, unless larger rows were read
-   *     recently
+   * @param lately the size of the largest row that any reader has met recently
+   * @param largestRow the assumed size of a row before it is read, unless {@code lately} is larger
+   * @param duplicates fails a read that meets an event in two partitions
    */
   record Reading(
       Requests requests,
@@ -197,7 +198,7 @@ public final class EventsTable {
       long largestRow,
       DuplicateRows duplicates,
       TagIndex index) {
-    /** Reads rows that are used immediately, when there is room for this number of bytes. */
+    /** Reads rows that are only checked and not kept, once the budget has room for these bytes. */
     CompletionStage<List<Row>> read(String operation, long bytes, BoundStatement statement) {
       return budget.with(
           Use.byCheck(),
@@ -206,8 +207,8 @@ public final class EventsTable {
           room -> requests.readAll(statement, () -> operation));
     }
 
-    PageSize pageSize(long seen, long maxRows) {
-      return PageSize.of(largestRow, lately.bytes(), seen, maxRows);
+    PageSize pageSize(long largestOfReader, long maxRows) {
+      return PageSize.of(largestRow, lately.bytes(), largestOfReader, maxRows);
     }
   }
 
@@ -245,7 +246,7 @@ public final class EventsTable {
         new EventRows(statements.get(INSERT_ACTOR_EVENT), statements.get(INSERT_STREAM_EVENT));
   }
 
-  /** Writes a batch, with a filler for each number from {@code batchFirst} on that has no row. */
+  /** Writes a batch from {@code batchFirst}, the stream's next number. Gaps get fillers. */
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
     long last = batch.lastSequenceNr();
@@ -305,7 +306,7 @@ public final class EventsTable {
    * The lowest sequence number up to {@code deletedTo} that has a row; 0 if none has. A deletion
    * goes from the lowest partition to the highest, and begins with the next one only when the
    * previous one is stored. So the rows that an incomplete deletion has left begin in some
-   * partition and continue in all partitions after it.
+   * partition and continue in all partitions after it. The search therefore goes downwards.
    */
   public CompletionStage<Long> firstUndeleted(String persistenceId, long deletedTo) {
     return firstUndeleted(persistenceId, deletedTo, partitions.highestOf(deletedTo), 0);
@@ -341,10 +342,10 @@ public final class EventsTable {
   }
 
   /**
-   * Deletes events. Each deletion begins at the start of the partition and has a later write time
-   * than the previous one, so it replaces the previous one: reads pass over one tombstone, not over
-   * one for each deletion. It cannot hide rows that must stay, since nothing is ever written in the
-   * deleted range.
+   * Deletes the events up to {@code toSequenceNr}; those up to {@code deletedTo} are gone already.
+   * Each deletion begins at the start of the partition and has a later write time than the previous
+   * one, so it replaces that: reads pass over only one tombstone. It cannot hide rows that must
+   * stay, since nothing is ever written in the deleted range.
    */
   public CompletionStage<Void> deleteRange(
       String persistenceId, long deletedTo, long toSequenceNr, long epoch) {
@@ -363,7 +364,7 @@ public final class EventsTable {
                 persistenceId));
   }
 
-  /** Reads a range of a stream's rows, page by page. */
+  /** Reads rows page by page. At a gap, {@code deletedTo} tells whether a deletion explains it. */
   public EventPages read(
       String persistenceId, EventPages.Range range, Supplier<CompletionStage<Long>> deletedTo) {
     TableStatement select = range.reverse() ? SELECT_BACKWARDS : SELECT;

@@ -72,7 +72,7 @@ public final class LogCache {
   private final Map<UUID, Long> hintedEnds = new ConcurrentHashMap<>();
 
   /** For each log in which a read has met a gap, the position below which rows must exist. */
-  private final Map<UUID, Long> storedTo = new ConcurrentHashMap<>();
+  private final Map<UUID, Long> storedToByLog = new ConcurrentHashMap<>();
 
   private final Listeners listeners;
   private final Map<Runnable, Lanes> wantedLanes = new ConcurrentHashMap<>();
@@ -158,7 +158,7 @@ public final class LogCache {
       tails.remove(writer);
     }
     hintedEnds.remove(writer);
-    storedTo.remove(writer);
+    storedToByLog.remove(writer);
   }
 
   private synchronized void dropTails() {
@@ -198,12 +198,7 @@ public final class LogCache {
             });
   }
 
-  /**
-   * The latest rows of a log from a position on. The list is empty if the position is the end of
-   * the log.
-   *
-   * @return empty if the rows must be {@linkplain #read read}
-   */
+  /** The cached rows from a position on: an empty list at the log's end, no list if uncached. */
   public synchronized Optional<List<LogRow>> latest(UUID writer, long from) {
     CachedLogTail tail = tails.get(writer);
     return tail == null ? Optional.empty() : tail.from(from);
@@ -211,7 +206,8 @@ public final class LogCache {
 
   /**
    * Reads the rows of a log from a position on. The list is empty only if there is no row at that
-   * position. Fails with an {@link ExpiredOffsetException} if there was one.
+   * position. Fails with an {@link ExpiredOffsetException} if there was one. Reads at the end of
+   * the cached tail share one request, which extends the tail. All others are sent alone.
    *
    * @param isKnownStored whether a row is known to be at that position. A read that is in flight
    *     may have begun before the row was stored
@@ -298,24 +294,20 @@ public final class LogCache {
         // A shared read may have begun before this reader's lanes were wanted.
         .thenCompose(rows -> lanes.areIn(rows) ? completedFuture(rows) : readAlone(writer, from))
         .thenCompose(
-            rows ->
-                rows.isEmpty() && isKnownStored
-                    ? readRow(writer, from).thenApply(List::of)
-                    : completedFuture(rows))
-        // The cached row's other lanes have no quorum yet. Without a pause, the reader would spin.
-        .thenCompose(
-            rows ->
-                rows.isEmpty() && isRowCached
-                    ? clocks.pause(settings.pollInterval()).thenApply(passed -> rows)
-                    : completedFuture(rows));
+            rows -> {
+              if (rows.isEmpty() && isKnownStored) {
+                return readRow(writer, from).thenApply(List::of);
+              } else if (rows.isEmpty() && isRowCached) {
+                // Its other lanes have no quorum yet. Without a pause, the reader would spin.
+                return clocks.pause(settings.pollInterval()).thenApply(passed -> rows);
+              }
+              return completedFuture(rows);
+            });
   }
 
-  /**
-   * A position below which all rows of a log were stored, although a read has missed one of them; 0
-   * if that has not happened.
-   */
+  /** If a read has met a gap in a log, the position below which all rows were stored; else 0. */
   public long storedTo(UUID writer) {
-    return storedTo.getOrDefault(writer, 0L);
+    return storedToByLog.getOrDefault(writer, 0L);
   }
 
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
@@ -324,8 +316,10 @@ public final class LogCache {
         .read(writer, from, lanes())
         .thenApply(
             page -> {
-              if (page.storedTo() > Math.max(from + page.rows().size(), storedTo(writer))) {
-                storedTo.merge(writer, page.storedTo(), Math::max);
+              long pageEnd = from + page.rows().size();
+              boolean showsNewGap = page.storedTo() > Math.max(pageEnd, storedTo(writer));
+              if (showsNewGap) {
+                storedToByLog.merge(writer, page.storedTo(), Math::max);
                 listeners.wake();
               }
               return page;
@@ -346,7 +340,7 @@ public final class LogCache {
                 }
               }
               if (isNews) {
-                // One reader alone may have asked for them. Later reads begin after these rows, so
+                // One reader alone may have asked for these rows. Later reads begin after them, so
                 // the other readers would not learn of them.
                 listeners.wake();
               }
@@ -413,15 +407,15 @@ public final class LogCache {
    * reader waits for them, or if the next row is missing: readers then look for it themselves.
    */
   private void followHints(UUID writer) {
-    long hinted = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
-    long end;
+    long hintedEnd = hintedEnds.getOrDefault(writer, LogRow.FIRST_POSITION);
+    long cachedEnd;
     CompletionStage<List<LogRow>> inFlight;
     synchronized (this) {
       CachedLogTail tail = tails.get(writer);
-      if (tail == null || tail.end() >= hinted || tail.end() < storedTo(writer)) {
+      if (tail == null || tail.end() >= hintedEnd || tail.end() < storedTo(writer)) {
         return;
       }
-      end = tail.end();
+      cachedEnd = tail.end();
       inFlight = tail.reading;
       if (inFlight == null && tail.hasMore()) {
         return; // The last page left rows behind, so readers read on by themselves.
@@ -431,7 +425,7 @@ public final class LogCache {
       // The read in flight may have begun before the row was stored.
       inFlight.whenComplete((rows, failure) -> followHints(writer));
     } else {
-      read(writer, end, /* isKnownStored= */ false);
+      read(writer, cachedEnd, /* isKnownStored= */ false);
     }
   }
 

@@ -52,36 +52,34 @@ public record RowSelection(
   public void deliver(List<Awaited> arrived, List<WantedRow> wanted) {
     for (Awaited one : arrived) {
       LogPositions before = positions.current();
-      awaited.remove(one);
+      awaited.remove(one); // The positions list the awaited entries, so this changes them.
       LogEntry entry = one.entry();
       if (filter.wants(entry, entry.firstSequenceNr())) {
         FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
-        wanted.add(
-            new WantedRow(
-                (part, sequenceNr) -> after,
-                after,
-                List.of(new EntryPart(entry, /* index= */ 0, entry.firstSequenceNr()))));
+        WantedRow.Offsets onlyOffset = (part, sequenceNr) -> after;
+        EntryPart event = new EntryPart(entry, /* index= */ 0, entry.firstSequenceNr());
+        wanted.add(new WantedRow(onlyOffset, after, List.of(event)));
       }
     }
   }
 
   /** Whether the reader needs to know the outcome of an entry of the next row. */
-  public boolean needs(long writer, LogRow row, int index) {
+  public boolean needs(long writerNr, LogRow row, int index) {
     UsedPart used = positions.usedPart();
     return filter.selects(row.entries().get(index))
         && (used == null || index >= used.entry())
-        && !isAwaited(writer, row, index);
+        && !isAwaited(writerNr, row, index);
   }
 
-  private boolean isAwaited(long writer, LogRow row, int index) {
-    return !awaited.isEmpty() && awaited.contains(new EntryPlace(writer, row.position(), index));
+  private boolean isAwaited(long writerNr, LogRow row, int index) {
+    return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
   /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. */
   private Optional<WantedRow> selectAndPass(Taken taken, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
-    long writer = logs.numberOf(taken.writer());
-    List<EntryPart> wanted = wantedParts(taken, writer);
+    long writerNr = logs.numberOf(taken.writer());
+    List<EntryPart> wanted = wantedParts(taken, writerNr);
     if (wanted.isEmpty()) {
       logs.pass(taken);
       return Optional.empty();
@@ -94,18 +92,18 @@ public record RowSelection(
     LogPositions before = positions.current();
     logs.pass(taken);
     EntryPart last = wanted.get(wanted.size() - 1);
-    UsedPart lastEvent = new UsedPart(writer, last.index(), last.entry().lastSequenceNr());
-    return Optional.of(
-        new WantedRow(
-            (part, sequenceNr) ->
-                FeedPosition.of(before.at(new UsedPart(writer, part.index(), sequenceNr)))
-                    .in(storeId),
-            FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent)),
-            wanted,
-            countCopies(taken, wanted)));
+    UsedPart lastEvent = new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr());
+    // The offset after the row also names the event to which it belongs.
+    FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent));
+    WantedRow.Offsets withinRow =
+        (part, sequenceNr) -> {
+          UsedPart used = new UsedPart(writerNr, part.index(), sequenceNr);
+          return FeedPosition.of(before.at(used)).in(storeId);
+        };
+    return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));
   }
 
-  private List<EntryPart> wantedParts(Taken taken, long writer) {
+  private List<EntryPart> wantedParts(Taken taken, long writerNr) {
     UsedPart used = positions.usedPart();
     List<EntryPart> wanted = new ArrayList<>();
     taken.forEach(
@@ -115,14 +113,14 @@ public record RowSelection(
             // The reader resumes within this row: skip earlier entries, and the used events.
             from = index < used.entry() ? Long.MAX_VALUE : used.sequenceNr() + 1;
           }
-          if (!isAwaited(writer, taken.row(), index) && filter.wants(entry, from)) {
+          if (!isAwaited(writerNr, taken.row(), index) && filter.wants(entry, from)) {
             wanted.add(new EntryPart(entry, index, from));
           }
         });
     return wanted;
   }
 
-  /** A row's copies are read together, so all of them count if one is wanted. */
+  /** A row's copies (cached events) are read together, so all count in the read-ahead limit. */
   private static int countCopies(Taken taken, List<EntryPart> wanted) {
     int copies = 0;
     if (wanted.stream().anyMatch(part -> part.entry().copy() != null)) {

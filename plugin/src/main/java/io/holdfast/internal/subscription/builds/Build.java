@@ -27,8 +27,7 @@ import java.util.UUID;
  *
  * @param id the same for builds that agree in all other components but the sources
  * @param filter see {@link FeedFilter#conditions}
- * @param types a hash for each version of each known type. Hashes keep the row small, which is read
- *     often
+ * @param types a hash for each version of each known type. Hashes keep the often-read row small
  * @param keepsOrder whether a parked event holds back the later ones of its stream
  * @param sources the stored types that upcasters may convert to those of the filter
  */
@@ -42,7 +41,7 @@ public record Build(
     Set<String> sources) {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-  static final String EXCEPTED = "exceptStream";
+  static final String EXCEPTED = "exceptStream"; // the condition that lists streams to leave out
   private static final int SHORT_HASH_LENGTH = 10;
 
   /** The state of the node that has stored a build. */
@@ -67,7 +66,9 @@ public record Build(
       Build build, String node, Phase phase, UUID token, BuildHistory lineage, boolean hasLedger) {
     /** Whether the other build is a step back, and so must wait until this one has no nodes. */
     public boolean outranks(Build other) {
-      return !other.covers(build) && (build.covers(other) || lineage.cameBefore(other, build));
+      boolean otherLacksSomething = !other.covers(build);
+      // If each has something that the other lacks, the order in which they have run decides.
+      return otherLacksSomething && (build.covers(other) || lineage.cameBefore(other, build));
     }
 
     /** Empty if the subscription's row names no build. */

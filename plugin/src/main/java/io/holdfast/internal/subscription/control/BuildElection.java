@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * gone after an orderly stop, or after three heartbeat intervals without a write.
  */
 public final class BuildElection {
+  /** Another build's token and the report of its instance 0, and since when both are unchanged. */
   private record SignOfLife(UUID token, Optional<Progress> report, Moment since) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(BuildElection.class);
@@ -56,7 +57,7 @@ public final class BuildElection {
   private volatile Moment lastWriteAt;
 
   @GuardedBy("this")
-  private @Nullable SignOfLife sign;
+  private @Nullable SignOfLife lastSign;
 
   /** When instance 0 of another build was last seen to report; null while this one may run. */
   @GuardedBy("this")
@@ -72,12 +73,13 @@ public final class BuildElection {
   }
 
   HostingRule rule() {
-    return new HostingRule(local.build(), !local.settings().service().isEmpty(), members.view());
+    boolean namesService = !local.settings().service().isEmpty();
+    return new HostingRule(local.build(), namesService, members.view());
   }
 
   /**
-   * Completes when the stored build is or outranks that of this node. Fails with a {@link
-   * RejectedException} for good, and with any other exception for now.
+   * Completes when this node's build is stored, or one that outranks it. A {@link
+   * RejectedException} is final; after any other failure, the caller may retry.
    */
   public CompletionStage<Void> start() {
     return local
@@ -108,7 +110,7 @@ public final class BuildElection {
         : decide(row, known -> rule().atPoll(stored.get(), isHeartbeatDue, known), Evidence.NONE);
   }
 
-  /** Records the stop of a build's last node. Members must no longer find the build here. */
+  /** Records the stop of a build's last node. First hide this node's build from the members. */
   public CompletionStage<Boolean> leave() {
     return local.read().thenCompose(this::recordStop);
   }
@@ -144,8 +146,8 @@ public final class BuildElection {
     return switch (fact) {
       case LIFE ->
           local
-              .report(0)
-              .thenApply(report -> Optional.of(life(stored, report)))
+              .report(/* instance= */ 0)
+              .thenApply(report -> Optional.of(observeLife(stored, report)))
               .thenApply(life -> new Evidence(life, known.hasBuild(), known.hasSubscription()));
       case BUILD_IN_CLUSTER ->
           members
@@ -162,28 +164,28 @@ public final class BuildElection {
   /**
    * Whether another build lives. {@code SEEN} if instance 0 has reported since the last call.
    * {@code NONE} after an orderly stop, or if neither that report nor the token has changed for
-   * three heartbeat intervals. Otherwise {@code UNCERTAIN}.
+   * three heartbeat intervals. Otherwise {@code UNCERTAIN}. Remembers what it sees.
    */
-  private synchronized Life life(Stored other, Optional<Progress> report) {
+  private synchronized Life observeLife(Stored other, Optional<Progress> report) {
     if (other.phase() == Build.Phase.STOPPED
         && report.stream().allMatch(last -> last.state().equals(State.STOPPED.name()))) {
       return Life.NONE;
     }
-    SignOfLife last = sign;
+    SignOfLife last = lastSign;
     boolean hasNewReport = last != null && !last.report().equals(report);
     if (otherReportedAt == null || last == null || hasNewReport) {
-      otherReportedAt = clocks.now();
+      otherReportedAt = clocks.now(); // Only unattended() uses this.
     }
     if (last != null && last.token().equals(other.token()) && !hasNewReport) {
       return clocks.remaining(maxSilence, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
     }
-    sign = new SignOfLife(other.token(), report, clocks.now());
+    lastSign = new SignOfLife(other.token(), report, clocks.now());
     return hasNewReport ? Life.SEEN : Life.UNCERTAIN;
   }
 
   /** Cassandra could not be read, so the silence of other nodes says nothing. */
   synchronized void missedPoll() {
-    sign = null;
+    lastSign = null;
   }
 
   /** How long the instances of another build have been overdue with their reports. */

@@ -62,15 +62,15 @@ final class ReplayLease {
     }
     return lease
         .acquire()
-        .thenCompose(held -> lease.hold(replay))
+        .thenCompose(held -> lease.runAndRelease(replay))
         .whenComplete((result, failure) -> local.end(stop));
   }
 
-  private CompletionStage<Boolean> take(@Nullable UUID holder) {
+  private CompletionStage<Boolean> takeOrRenew(@Nullable UUID expectedHolder) {
     Moment sent = clocks.now();
     return local
         .store()
-        .lease(local.name(), holder, id, LIFETIME)
+        .lease(local.name(), expectedHolder, id, LIFETIME)
         .thenApply(
             isHeld -> {
               if (isHeld) {
@@ -82,12 +82,12 @@ final class ReplayLease {
 
   private CompletionStage<Void> acquire() {
     Retrying retrying = new Retrying(clocks, PAUSES);
-    Supplier<CompletionStage<Boolean>> takeIfFree = () -> take(/* holder= */ null);
-    return new Polling(clocks, PAUSES, MAX_WAIT, Runnable::run)
+    Supplier<CompletionStage<Boolean>> takeIfFree = () -> takeOrRenew(/* expectedHolder= */ null);
+    return new Polling(clocks, PAUSES, MAX_WAIT, /* executor= */ Runnable::run)
         .<Boolean>until(
             began,
-            () -> retrying.run(takeIfFree, (failed, last) -> failed <= MAX_FAILURES && !mustStop),
-            isHeld -> isHeld || mustStop)
+            () -> retrying.run(takeIfFree, (count, cause) -> count <= MAX_FAILURES && !mustStop),
+            isHeld -> isHeld || mustStop) // After MAX_WAIT, it gives the last result.
         .exceptionally(
             failure -> {
               Throwable cause = Stages.unwrap(failure);
@@ -105,7 +105,7 @@ final class ReplayLease {
             });
   }
 
-  private <T> CompletionStage<T> hold(Function<ReplayLease, CompletionStage<T>> replay) {
+  private <T> CompletionStage<T> runAndRelease(Function<ReplayLease, CompletionStage<T>> replay) {
     // Never on the caller's thread.
     CompletableFuture<T> result =
         clocks.pause(Duration.ZERO).thenCompose(passed -> replay.apply(this)).toCompletableFuture();
@@ -124,7 +124,7 @@ final class ReplayLease {
         .thenRun(
             () -> {
               if (!replay.isDone() && !local.node().hasEnded().getAsBoolean()) {
-                take(id).whenComplete((isHeld, failure) -> renewUntil(replay));
+                takeOrRenew(id).whenComplete((isHeld, failure) -> renewUntil(replay));
               }
             });
   }

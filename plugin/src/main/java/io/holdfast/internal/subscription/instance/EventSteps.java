@@ -130,11 +130,12 @@ final class EventSteps {
       Supplier<CompletionStage<InstanceInput>> next) {
     return erasureStep
         .orElse(completedFuture(true))
-        .thenCompose(isInPlace -> isInPlace ? next.get() : completedFuture(DISPLACED));
+        .thenCompose(mayGoOn -> mayGoOn ? next.get() : completedFuture(DISPLACED));
   }
 
   /** Notices a restore or a rebuild even without events, passes erasures, and starts replays. */
   CompletionStage<InstanceInput> inspect(Effect.Inspect step) {
+    // Only some looks read the rows of the parked events. Otherwise, "listed" is empty.
     return queues.look().thenCompose(listed -> inspectStore(listed, step));
   }
 
@@ -144,8 +145,7 @@ final class EventSteps {
         .current(step.offset())
         .thenCompose(
             position -> {
-              // A restored store may name a parked event whose row is gone. Only some inspections
-              // list the rows.
+              // A restored store may name a parked event whose row is gone.
               boolean isInPlace =
                   position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
               return isInPlace
@@ -203,12 +203,12 @@ final class EventSteps {
   CompletionStage<InstanceInput> offer(Effect.Offer offer) {
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
-      return completedFuture(DISPLACED);
+      return completedFuture(DISPLACED); // An event was decrypted before its subject was erased.
     }
     int unhindered = 0;
     while (unhindered < all.size()
-        && all.get(unhindered) instanceof Delivery.Given
-        && !queues.concern(all.get(unhindered))) {
+        && all.get(unhindered) instanceof Delivery.Given // this build can handle it
+        && !queues.concern(all.get(unhindered))) { // neither parked nor behind a parked event
       unhindered++;
     }
     if (unhindered > 0) {
@@ -239,8 +239,8 @@ final class EventSteps {
       return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
           .thenCompose(removed -> decide(event, offer, Optional.empty()));
     }
-    // A late transaction may move that offset, so the row stays until our own one is committed. A
-    // receipt in that transaction says that the event is applied; without a part, all its parts.
+    // In this store, a late transaction may move that offset, so the row stays until we commit. A
+    // receipt in our transaction says that the event is applied; without a part, all its parts.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
@@ -250,7 +250,7 @@ final class EventSteps {
       List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
     return queues
-        .ahead(event.get(0))
+        .ahead(event.get(0)) // the first parked event of its stream, if it must wait behind that
         .thenCompose(
             first ->
                 first.isEmpty()
@@ -276,8 +276,8 @@ final class EventSteps {
   }
 
   private WaitRule rule(List<Delivery> event) {
-    return new WaitRule(
-        local.handling().policy(), local.settings(), queues.countBeside(event.get(0)));
+    OptionalInt othersParked = queues.countBeside(event.get(0));
+    return new WaitRule(local.handling().policy(), local.settings(), othersParked);
   }
 
   private CompletionStage<InstanceInput> carryOut(
@@ -319,19 +319,19 @@ final class EventSteps {
                 failure == null
                     ? session.handle(
                         selection.forHandler(parts), Backlog.last(events).offset(), receipt)
-                    : completedFuture(unread(Stages.unwrap(failure))))
+                    : completedFuture(failedRead(Stages.unwrap(failure))))
         .thenCompose(commit -> commit)
         .handle(
-            (commit, failure) ->
-                failure == null ? resultOf(commit, events, offer) : unknown(events, failure));
+            (commit, error) ->
+                error == null ? resultOf(commit, events, offer) : unknownOutcome(events, error));
   }
 
-  private static Commit unread(Throwable failure) {
+  private static Commit failedRead(Throwable failure) {
     return new Commit.Refused(
         failure instanceof RejectedException ? Blame.EVENT : Blame.OUTAGE, failure);
   }
 
-  private static InstanceInput unknown(List<Delivery> events, Throwable failure) {
+  private static InstanceInput unknownOutcome(List<Delivery> events, Throwable failure) {
     return new InstanceInput.Failed(
         Backlog.describe(events) + ": " + FailureText.of(Stages.unwrap(failure)));
   }
@@ -345,12 +345,13 @@ final class EventSteps {
       return again.get();
     }
     List<FeedEvent> known = events.stream().map(given -> ((Delivery.Given) given).event()).toList();
-    return offer.failures() < local.settings().maxAttempts() || !Backlog.isSingle(events)
-        ? completedFuture(known)
-        : again
+    boolean keepsFailing = offer.failures() >= local.settings().maxAttempts();
+    return keepsFailing && Backlog.isSingle(events)
+        ? again
             .get()
             .thenApply(now -> isGoneOrErased(now) ? offeredParts(known, now) : known)
-            .exceptionally(failure -> known);
+            .exceptionally(failure -> known)
+        : completedFuture(known);
   }
 
   /** A deleted event has no parts, and so matches. */
@@ -387,7 +388,7 @@ final class EventSteps {
     return new InstanceInput.Refused(events, isTheirFault, refused.error());
   }
 
-  /** Confirms the build, as a later one might handle the event. Then parks it, and moves on. */
+  /** Parks an event and moves on, unless another build has taken over, which might handle it. */
   CompletionStage<InstanceInput> park(Effect.Park step) {
     List<Delivery> event = step.parking().event();
     Optional<ParkedEvent> newRow = step.parking().row();
@@ -415,7 +416,7 @@ final class EventSteps {
         .handle(
             (commit, failure) -> {
               if (failure != null) {
-                return unknown(event, failure);
+                return unknownOutcome(event, failure);
               } else if (commit instanceof Commit.Refused refused) {
                 return refused(event, refused.error());
               }

@@ -52,7 +52,7 @@ final class HandledQuestions {
   /** The feed normally delivers an event within this time. Younger events are not looked for. */
   private static final Duration DELIVERY_TIME = Duration.ofMillis(200);
 
-  /** The delay between two reads of the events ahead, if the first one has answered a query. */
+  /** The delay between two reads of the events ahead, if the first one has answered a caller. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final class Waiter {
@@ -60,7 +60,7 @@ final class HandledQuestions {
     final Consumer<HandledAnswer> reply;
     EventLoop.Timer timeout = () -> {};
     boolean isDone;
-    boolean isKnownAhead;
+    boolean isKnownAhead; // A read has shown that its events are to come, so it needs no other.
 
     Waiter(AwaitedEvents events, Consumer<HandledAnswer> reply) {
       this.events = events;
@@ -74,7 +74,7 @@ final class HandledQuestions {
   private final ParkedRows rows;
   private final Supplier<InstanceProgress> progress;
   private final Function<FeedOffset, CompletionStage<Optional<EventsAhead>>> eventsAfter;
-  private final PassedVersions passed = new PassedVersions();
+  private final PassedVersions passedVersions = new PassedVersions();
   private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
   /** The last event of which a part was parked. Other parts may follow. */
@@ -107,7 +107,7 @@ final class HandledQuestions {
   void doubt() {
     doubts++;
     knowsOffset = false;
-    passed.clear();
+    passedVersions.clear();
   }
 
   /** The instance knows from which offset it continues, so answers are possible again. */
@@ -129,7 +129,7 @@ final class HandledQuestions {
    *     other answer
    */
   void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
-    if (passed.include(events)) {
+    if (passedVersions.include(events)) {
       answer(events, reply);
       return;
     }
@@ -174,7 +174,8 @@ final class HandledQuestions {
     }
     boolean isPartParked = lastParked != null && event.isPartOf(lastParked);
     // An earlier part may have been parked before the instance started.
-    passed.add(event.streamId(), event.version(), isParked || isPartParked || event.part() > 0);
+    boolean mayBeParked = isParked || isPartParked || event.part() > 0;
+    passedVersions.add(event.streamId(), event.version(), mayBeParked);
     for (Waiter waiter : List.copyOf(waiting.getOrDefault(event.streamId(), List.of()))) {
       if (waiter.events.toVersion() <= event.version()) {
         finish(waiter);
@@ -189,7 +190,7 @@ final class HandledQuestions {
     loop.whenComplete(
         session.current(progress.get().offset()),
         (position, failure) -> {
-          if (position == null) {
+          if (position == null) { // The read has failed.
             String error = FailureText.of(requireNonNull(failure));
             reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
           } else if (position.isEmpty() || doubtsBefore != doubts) { // Empty if others changed it.
@@ -210,7 +211,7 @@ final class HandledQuestions {
    */
   private void answerWhetherParked(
       AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
-    if (!isListed && passed.includeHandled(events)) {
+    if (!isListed && passedVersions.includeHandled(events)) {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
@@ -223,7 +224,7 @@ final class HandledQuestions {
           } else if (!parked.isEmpty()) {
             answerForQueue(parked.get(0), reply);
           } else if (!isListed) {
-            passed.addHandled(events);
+            passedVersions.addHandled(events);
             reply.accept(new HandledAnswer.Handled());
           }
         });
@@ -231,26 +232,27 @@ final class HandledQuestions {
 
   /** Answers "parked" only if the queue needs an operator or a deployment; otherwise "behind". */
   private void answerForQueue(ParkedEvent row, Consumer<HandledAnswer> reply) {
-    boolean mayWaitBehindAnother = row.attempts() == 0 && local.build().keepsOrder();
+    boolean isUntried = row.attempts() == 0;
+    boolean mayWaitBehindAnother = isUntried && local.build().keepsOrder();
     CompletionStage<List<ParkedEvent>> queue =
         mayWaitBehindAnother
             ? rows.ofStream(row.streamId(), 1, row.version())
             : completedFuture(List.of(row));
-    queue.thenAccept(
-        found -> {
-          ParkedEvent first = found.stream().findFirst().orElse(row);
-          loop.whenComplete(
-              WaitReason.ofFirst(first, local.selection(local.definition())),
-              (reason, failure) -> {
-                if (reason != null && !WaitReason.endsByItself(reason)) {
-                  reply.accept(new HandledAnswer.Parked(row.version(), row.error()));
-                } else if (ParkedRows.isRetried(first)) {
-                  String error = local.retries().describe(first);
-                  reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
-                } else {
-                  reply.accept(new HandledAnswer.Behind(progress.get().state(), row.error(), null));
-                }
-              });
+    queue.thenAccept(found -> answerByFirst(found.stream().findFirst().orElse(row), row, reply));
+  }
+
+  private void answerByFirst(ParkedEvent first, ParkedEvent row, Consumer<HandledAnswer> reply) {
+    loop.whenComplete(
+        WaitReason.ofFirst(first, local.selection(local.definition())),
+        (reason, failure) -> {
+          if (reason != null && !WaitReason.endsByItself(reason)) {
+            reply.accept(new HandledAnswer.Parked(row.version(), row.error()));
+          } else if (ParkedRows.isRetried(first)) {
+            String error = local.retries().describe(first);
+            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
+          } else {
+            reply.accept(new HandledAnswer.Behind(progress.get().state(), row.error(), null));
+          }
         });
   }
 
@@ -282,8 +284,8 @@ final class HandledQuestions {
           if (failure != null) {
             LOG.debug("Cannot read the events ahead: {}", failure.toString());
           }
-          answerFromAhead(
-              waiters, found != null && doubtsBefore == doubts ? found.orElse(null) : null);
+          boolean isOutdated = doubtsBefore != doubts;
+          answerFromAhead(waiters, found == null || isOutdated ? null : found.orElse(null));
         });
   }
 
@@ -325,8 +327,8 @@ final class HandledQuestions {
   private static final class PassedVersions {
     private static final int MAX_STREAMS = 10_000;
 
-    /** All versions up to {@code to} are passed. Those from {@code from} on are not parked. */
-    private record Range(long from, long to) {}
+    /** All versions up to {@code to} are passed. None from {@code handledFrom} on is parked. */
+    private record Range(long handledFrom, long to) {}
 
     private final Map<String, Range> ranges = new RecentEntries<>(MAX_STREAMS);
 
@@ -337,10 +339,8 @@ final class HandledQuestions {
      */
     void add(String streamId, long version, boolean mayBeParked) {
       Range before = ranges.get(streamId);
-      if (before == null) {
-        ranges.put(streamId, new Range(mayBeParked ? version + 1 : version, version));
-      } else if (version > before.to) {
-        long from = version == before.to + 1 ? before.from : version;
+      if (before == null || version > before.to) {
+        long from = before != null && version == before.to + 1 ? before.handledFrom : version;
         ranges.put(streamId, new Range(mayBeParked ? version + 1 : from, version));
       }
     }
@@ -358,7 +358,7 @@ final class HandledQuestions {
     /** Whether all events are passed, and none of them is parked. False if that is not known. */
     boolean includeHandled(AwaitedEvents events) {
       Range range = ranges.get(events.streamId());
-      return range != null && range.from <= events.fromVersion() && events.toVersion() <= range.to;
+      return range != null && range.handledFrom <= events.fromVersion() && include(events);
     }
 
     void clear() {

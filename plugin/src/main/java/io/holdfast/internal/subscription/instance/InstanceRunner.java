@@ -60,12 +60,12 @@ public final class InstanceRunner {
   /** One reading of the feed. */
   private final class FeedRun implements FeedReader.Follower {
     Runnable cancel = () -> {};
-    CompletableFuture<Void> demand = new CompletableFuture<>();
+    CompletableFuture<Void> demand = new CompletableFuture<>(); // Completed to get more events.
 
     @Override
     public CompletionStage<?> deliver(List<Delivery> deliveries) {
       CompletableFuture<Void> next = new CompletableFuture<>();
-      whileOpen(
+      ifCurrent(
           () -> {
             demand = next;
             accept(new InstanceInput.Delivered(deliveries));
@@ -75,19 +75,19 @@ public final class InstanceRunner {
 
     @Override
     public void waits(String cause, Duration interval) {
-      whileOpen(() -> accept(new InstanceInput.FeedWaits(FailureText.of(cause), interval)));
+      ifCurrent(() -> accept(new InstanceInput.FeedWaits(FailureText.of(cause), interval)));
     }
 
     @Override
     public void ended(Optional<Throwable> failure) {
       Optional<Throwable> cause = failure.map(Stages::unwrap);
-      whileOpen(() -> accept(new InstanceInput.FeedEnded(cause.map(FailureText::of))));
+      ifCurrent(() -> accept(new InstanceInput.FeedEnded(cause.map(FailureText::of))));
     }
 
-    private void whileOpen(Runnable action) {
+    private void ifCurrent(Runnable action) {
       loop.execute(
           () -> {
-            if (equals(feed)) {
+            if (equals(feed)) { // A cancelled run may still call.
               action.run();
             }
           });
@@ -129,7 +129,7 @@ public final class InstanceRunner {
             steps.session(),
             local.parked(definition),
             () -> state.progress(),
-            this::ahead);
+            this::eventsAfter);
     loop.execute(this::polled);
   }
 
@@ -166,13 +166,13 @@ public final class InstanceRunner {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
       return; // The caller and this instance disagree about the number of instances.
     }
-    Orders known = state.wanted();
+    Orders known = state.wanted(); // the latest orders; null until the instance's row is taken
     if (known == null || events.mayBeIn(known.generation())) {
       questions.ask(events, waitTime, reply);
       return;
     }
     loop.whenComplete(
-        local.read(),
+        local.read(), // Refreshes the definition that Orders.of uses.
         (read, failure) -> {
           if (failure == null) {
             accept(new InstanceInput.Defined(Orders.of(local)));
@@ -204,7 +204,7 @@ public final class InstanceRunner {
     if (effect instanceof Effect.Step step) {
       // In a stage, so that an exception of the step itself is a failure, too.
       loop.whenComplete(
-          completedFuture(step).thenCompose(this::begin),
+          completedFuture(step).thenCompose(this::runStep),
           (result, failure) ->
               accept(
                   failure == null
@@ -240,7 +240,7 @@ public final class InstanceRunner {
     }
   }
 
-  private CompletionStage<InstanceInput> begin(Effect.Step step) {
+  private CompletionStage<InstanceInput> runStep(Effect.Step step) {
     if (step instanceof Effect.Offer offer) {
       watch.offered(offer.events().get(0));
       return steps.offer(offer);
@@ -313,7 +313,7 @@ public final class InstanceRunner {
   }
 
   private void beat(Effect.Beat beat) {
-    if (!local.node().pulse().beat(beat.pulse())) {
+    if (!local.node().pulse().beat(beat.pulse())) { // The node has changed its pulse's id.
       loop.execute(() -> accept(Signal.PULSE_ENDED));
     } else if (beat.checksOwner()) {
       loop.whenComplete(
@@ -340,12 +340,12 @@ public final class InstanceRunner {
   }
 
   private CompletionStage<Optional<FeedOffset>> endIfNoneAhead(FeedOffset from, FeedOffset end) {
-    return ahead(from)
+    return eventsAfter(from)
         .thenApply(found -> found.filter(events -> events.lag().events() == 0).map(none -> end));
   }
 
-  /** The events after an offset that are stored now; empty if another build has to say that. */
-  private CompletionStage<Optional<EventsAhead>> ahead(FeedOffset offset) {
+  /** The events after an offset that are stored now; empty if another build has taken over. */
+  private CompletionStage<Optional<EventsAhead>> eventsAfter(FeedOffset offset) {
     SliceRange slices = InstanceSlices.slicesOf(number, machine.instances());
     RangeReads reads = new RangeReads(local, local.selection(local.definition()), slices);
     return EventsAhead.read(reads, offset)

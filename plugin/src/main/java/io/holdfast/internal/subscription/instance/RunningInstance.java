@@ -30,7 +30,7 @@ public final class RunningInstance {
    * Starts the instance. It ends at once if the subscription has no such instance, or if the node
    * stops.
    *
-   * @param onEnd must lead to {@link #close}
+   * @param onEnd runs when the last runner has ended. The caller must then call {@link #close}
    */
   public RunningInstance(
       LocalSubscription local,
@@ -44,12 +44,13 @@ public final class RunningInstance {
     this.replayParked = replayParked;
     this.onEnd = onEnd;
     this.askToStop = () -> loop.execute(this::stop);
-    startRunnerOrEnd(local.begin(askToStop));
+    boolean isNodeRunning = local.begin(askToStop); // A shutdown runs it, and waits for local.end.
+    startRunnerOrEnd(isNodeRunning);
   }
 
-  /** Each runner calls this at its end: with true if the number of instances has changed. */
-  private void startRunnerOrEnd(boolean isWanted) {
-    if (isWanted && number < local.definition().instances()) {
+  /** Also called by each runner at its end. It needs a successor only after a rescaling. */
+  private void startRunnerOrEnd(boolean needsRunner) {
+    if (needsRunner && number < local.definition().instances()) {
       runner = new InstanceRunner(local, loop, number, replayParked, this::startRunnerOrEnd);
     } else {
       runner = null;

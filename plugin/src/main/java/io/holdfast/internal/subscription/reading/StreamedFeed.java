@@ -42,10 +42,10 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   /** The follower gets as many whole batches as fit into this number, and at least one. */
   private static final int EVENTS_AT_ONCE = 4_000;
 
-  /** The most bytes that are sifted together, and the least that an event counts. */
+  /** The most bytes that are sifted together. */
   private static final long MAX_GROUP_BYTES = 512 << 10;
 
-  private static final long MIN_EVENT_BYTES = 256;
+  private static final long MIN_EVENT_BYTES = 256; // Limits the number of events in a group.
 
   @Override
   public Runnable follow(
@@ -55,19 +55,20 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
         events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from);
     // Without groups, the sieve's read and the message would cost more than many handlers do.
     Source<List<List<Delivery>>, NotUsed> sifted =
-        failingInTurn(
+        failingAfterElements(
             grouped(all, MAX_GROUP_BYTES, event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
                 .mapAsync(1, sieve::sift)
                 .takeWhile(Optional::isPresent) // The sieve may end the reading.
                 .map(Optional::orElseThrow)
                 .filterNot(List::isEmpty));
-    return (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
+    var killSwitch =
+        (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
             .map(events -> events.stream().<Delivery>mapMulti(List::forEach).toList())
             .mapAsync(1, deliveries -> follower.deliver(deliveries).thenApply(done -> true))
             .viaMat(KillSwitches.single(), Keep.right())
             .to(Sink.onComplete(end -> follower.ended(failureOf(end))))
-            .run(system)
-        ::shutdown;
+            .run(system);
+    return killSwitch::shutdown;
   }
 
   private static Optional<Throwable> failureOf(Try<?> end) {
@@ -100,41 +101,43 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
       Function<List<Delivery>, CompletionStage<Boolean>> reader) {
     return Stages.on(
             system.executionContext(),
-            failingInTurn(events(offset -> store.readAll(filter, offset), from))
+            failingAfterElements(events(offset -> store.readAll(filter, offset), from))
                 .mapAsync(1, reader::apply)
                 .takeWhile(goesOn -> goesOn)
                 .runWith(Sink.ignore(), system))
         .thenAccept(done -> {});
   }
 
-  /** Joins the parts of each event. An unreadable one fails the source, which reopens after it. */
+  /** An unreadable event fails the source. It is delivered as such, and the source is reopened. */
   private static Source<List<Delivery>, NotUsed> events(
       Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
-    List<Delivery> parts = new ArrayList<>();
+    var resumeAfterUnreadable =
+        new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
+            .match(
+                UnreadableEventException.class,
+                failure -> failure.offset().isPresent(),
+                failure -> {
+                  FeedOffset after = failure.offset().orElseThrow();
+                  return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
+                      .concatLazy(Source.lazySource(() -> readableParts(read, after)));
+                });
     return readableParts(read, from)
-        .recoverWithRetries(
-            -1, // without a limit
-            new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
-                .match(
-                    UnreadableEventException.class,
-                    failure -> failure.offset().isPresent(),
-                    failure -> {
-                      FeedOffset after = failure.offset().orElseThrow();
-                      return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
-                          .concatLazy(Source.lazySource(() -> readableParts(read, after)));
-                    })
-                .build())
-        .via(
-            new MapConcat<Delivery, List<Delivery>>(
-                part -> {
-                  parts.add(part);
-                  if (!part.last()) {
-                    return List.of();
-                  }
-                  List<Delivery> whole = List.copyOf(parts);
-                  parts.clear();
-                  return List.of(whole);
-                }));
+        .recoverWithRetries(-1, resumeAfterUnreadable.build()) // -1: without a limit
+        .via(joiningParts());
+  }
+
+  private static MapConcat<Delivery, List<Delivery>> joiningParts() {
+    List<Delivery> parts = new ArrayList<>();
+    return new MapConcat<Delivery, List<Delivery>>(
+        part -> {
+          parts.add(part);
+          if (!part.last()) {
+            return List.of();
+          }
+          List<Delivery> whole = List.copyOf(parts);
+          parts.clear();
+          return List.of(whole);
+        });
   }
 
   private static Source<Delivery, NotUsed> readableParts(
@@ -143,7 +146,7 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   }
 
   /** Fails only when the next element is requested. Pekko lets a failure overtake elements. */
-  private static <T> Source<T, NotUsed> failingInTurn(Source<T, NotUsed> source) {
+  private static <T> Source<T, NotUsed> failingAfterElements(Source<T, NotUsed> source) {
     return failureAsElement(source).map(Try::get);
   }
 
