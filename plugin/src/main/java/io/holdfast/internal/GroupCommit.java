@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Group commit. Entries that arrive while the allowed number of rounds is in flight go together in
  * the next round. A round is one request to storage, and serves only entries that joined before it
- * began. A single entry never waits. Entries that join during {@link DeferredActions#runAfter} go
- * together. A round begins beside another one only if it has enough entries to be worth a request.
- * Thread-safe.
+ * began. If none is in flight, a round begins at once; within {@link DeferredActions#runAfter}, it
+ * begins after the last step, so that the steps' entries go together. A round begins beside another
+ * one only if it has enough entries to be worth a request. Thread-safe.
  */
 public final class GroupCommit<E> {
   private static final class Round<E> {

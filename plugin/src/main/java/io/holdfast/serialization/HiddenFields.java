@@ -74,13 +74,7 @@ final class HiddenFields extends BeanSerializerModifier {
       description.findProperties().stream()
           .filter(BeanPropertyDefinition::couldSerialize)
           .forEach(property -> written.add(property.getInternalName()));
-      Set<String> ignored = ignoredNames(config, description);
-      Predicate<Field> isLeftOut =
-          one -> ignored.contains(plainName(one.getName())) || isIgnored(config, description, one);
-      List<Field> wanted =
-          ObjectFields.data(description.getBeanClass()).stream()
-              .filter(field -> written.contains(field.getName()) || !isLeftOut.test(field))
-              .toList();
+      List<Field> wanted = wantedFields(config, description, written);
       // The first field of a name uses its property up, so a namesake in a superclass is hidden.
       List<HiddenField> hidden =
           wanted.stream()
@@ -95,7 +89,18 @@ final class HiddenFields extends BeanSerializerModifier {
     return serializer;
   }
 
-  private static boolean isIgnored(SerializationConfig config, BeanDescription bean, Field field) {
+  private static List<Field> wantedFields(
+      SerializationConfig config, BeanDescription bean, Set<String> written) {
+    Set<String> ignored = ignoredNames(config, bean);
+    Predicate<Field> isIgnored =
+        field -> ignored.contains(plainName(field.getName())) || isExcluded(config, bean, field);
+    return ObjectFields.data(bean.getBeanClass()).stream()
+        .filter(field -> written.contains(field.getName()) || !isIgnored.test(field))
+        .toList();
+  }
+
+  /** Whether the class includes only other properties, or the field's type is never written. */
+  private static boolean isExcluded(SerializationConfig config, BeanDescription bean, Field field) {
     JsonIncludeProperties.Value only =
         config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo());
     AnnotatedClass type = config.introspectClassAnnotations(field.getType()).getClassInfo();
@@ -106,7 +111,7 @@ final class HiddenFields extends BeanSerializerModifier {
         || Boolean.TRUE.equals(config.getConfigOverride(field.getType()).getIsIgnoredType());
   }
 
-  /** All names that a field may have if an annotation keeps its property from being written. */
+  /** The names that annotations keep from being written; "plain" drops case and separators. */
   private static Set<String> ignoredNames(SerializationConfig config, BeanDescription bean) {
     AnnotationIntrospector annotations = config.getAnnotationIntrospector();
     AnnotatedClass type = bean.getClassInfo();
@@ -153,7 +158,7 @@ final class HiddenFields extends BeanSerializerModifier {
   }
 
   boolean hasAccessor(Object owner) {
-    return in(owner).stream().anyMatch(field -> field.accessor() != null);
+    return in(owner).stream().anyMatch(field -> field.accessor() != null); // such as cents()
   }
 
   private Bean bean(Class<?> type) {

@@ -64,10 +64,6 @@ final class Jackson2Rules extends SimpleModule {
     context.addBeanDeserializerModifier(new Reading());
   }
 
-  private void check(MapperConfig<?> config, BeanDescription bean) {
-    foreign.check(bean.getBeanClass(), config.findMixInClassFor(bean.getBeanClass()));
-  }
-
   private final class Names extends NopAnnotationIntrospector {
     private final ObjectMapper mapper;
 
@@ -75,6 +71,7 @@ final class Jackson2Rules extends SimpleModule {
       this.mapper = mapper;
     }
 
+    /** The compiled name of a parameter, unless a mix-in configures the class. */
     @Override
     public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
       return member instanceof AnnotatedParameter parameter
@@ -86,7 +83,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonCreator.@Nullable Mode findCreatorAnnotation(
         MapperConfig<?> config, Annotated creator) {
-      // Yield to the constructor without parameters, which Jackson uses without Kotlin's module.
+      // Without Kotlin's module, Jackson uses the constructor without parameters. Keep it so.
       return hasDetectedKotlin
               && !creator.hasAnnotation(JsonCreator.class)
               && Constructors.yields(creator.getAnnotated())
@@ -105,7 +102,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonSerializer<?> modifySerializer(
         SerializationConfig config, BeanDescription bean, JsonSerializer<?> serializer) {
-      check(config, bean);
+      foreign.check(bean.getBeanClass(), config.findMixInClassFor(bean.getBeanClass()));
       return serializer;
     }
   }
@@ -120,7 +117,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public BeanDeserializerBuilder updateBuilder(
         DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
-      check(config, bean);
+      foreign.check(bean.getBeanClass(), config.findMixInClassFor(bean.getBeanClass()));
       addOtherNames(bean);
       skipComputed(bean.getBeanClass(), bean.findProperties(), builder);
       if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
@@ -145,12 +142,12 @@ final class Jackson2Rules extends SimpleModule {
           bean.findProperties().stream().map(BeanPropertyDefinition::getName).toList();
       for (BeanPropertyDefinition property : bean.findProperties()) {
         if (property.hasGetter()) {
-          otherNames.add(
-              property.getMutator(), formerNames.get(property.getGetter().getName()), ownNames);
+          String nameWithoutKotlin = formerNames.get(property.getGetter().getName());
+          otherNames.add(property.getMutator(), nameWithoutKotlin, /* taken= */ ownNames);
         }
         if (jackson3.isPresent() && !property.isExplicitlyNamed()) {
-          otherNames.add(
-              property.getMutator(), jackson3.get().apply(property.getInternalName()), ownNames);
+          String nameInJackson3 = jackson3.get().apply(property.getInternalName());
+          otherNames.add(property.getMutator(), nameInJackson3, /* taken= */ ownNames);
         }
       }
     }
@@ -183,9 +180,9 @@ final class Jackson2Rules extends SimpleModule {
               .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
+      boolean takesArguments = builder.getValueInstantiator().canCreateFromObjectWith();
       // If the stored properties cover all fields, any other getter computes its value.
-      if ((builder.getValueInstantiator().canCreateFromObjectWith() || Language.KOTLIN.has(type))
-          && Constructors.areAllData(type, stored)) {
+      if ((takesArguments || Language.KOTLIN.has(type)) && Constructors.areAllData(type, stored)) {
         for (BeanPropertyDefinition property : properties) {
           if (!property.couldDeserialize()
               && builder.removeProperty(property.getFullName()) != null) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * example, the offset goes from {@code 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
  *
  * <p>Without the mark, a handler that catches a deadlock and goes on would commit the new offset
- * with only the second half of its changes.
+ * with only the second half of its changes. This mark has nothing to do with that of erasures.
  *
  * <p>{@link Database} creates one object for each attempt, and calls {@link #runWith}. The runner,
  * which may be a framework's, then calls back:
@@ -86,7 +86,7 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable OffsetChange markToFinal;
 
   /** The offset before the mark; the mark itself if the instance had none. */
-  private String unmarked = "";
+  private String offsetToRestore = "";
 
   private boolean hasOffset;
   private boolean hasCalledApplication;
@@ -134,8 +134,9 @@ final class Transaction implements TransactionRunner.Participant {
    */
   void advance(OffsetChange change) throws SQLException {
     // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
+    // So it keeps the former place. An offset without a place stands for the beginning.
     String mark =
-        change.before().map(Transaction::marked).orElseGet(() -> markedPrefix(change.after()));
+        change.before().map(Transaction::marked).orElseGet(() -> markWithoutPlace(change.after()));
     ledger()
         .storeOffsetUnlessRestoring(
             new OffsetChange(change.instance(), change.before(), mark),
@@ -149,21 +150,21 @@ final class Transaction implements TransactionRunner.Participant {
               hasOffset = true;
             });
     markToFinal = new OffsetChange(change.instance(), Optional.of(mark), change.after());
-    unmarked = change.before().orElse(mark);
+    offsetToRestore = change.before().orElse(mark);
   }
 
   /** The change that restores the offset, if the application's code has committed the mark. */
   Optional<OffsetChange> removalOfMark() {
     return Optional.ofNullable(markToFinal)
-        .map(change -> new OffsetChange(change.instance(), change.before(), unmarked));
+        .map(change -> new OffsetChange(change.instance(), change.before(), offsetToRestore));
   }
 
   private static String marked(String offset) {
-    return markedPrefix(offset) + offset.substring(offset.indexOf('/') + 1);
+    return markWithoutPlace(offset) + offset.substring(offset.indexOf('/') + 1);
   }
 
   /** Offsets have the form "instances/place". A comment after the number does not change them. */
-  private static String markedPrefix(String offset) {
+  private static String markWithoutPlace(String offset) {
     return offset.split("[#/]", 2)[0] + "#" + UUID.randomUUID() + "/";
   }
 
@@ -210,17 +211,22 @@ final class Transaction implements TransactionRunner.Participant {
     Dialect dialect = Dialect.of(guarded, facts);
     ledger = new Ledger(dialect, LedgerSchema.key(definition.name()));
     ensureNetworkTimeout(given);
+    ensureIsolation(given, dialect);
+    undo.push(used -> dialect.end());
+    undo.push(used -> cancellation.prevent()); // The connection goes back to its pool.
+    // After the handler's timeout, the offset must be unlocked, or no retry could succeed.
+    JdbcWork abortTransaction = used -> dialect.abort(used, definition.dataSource());
+    LedgerStore.whenGivenUp(() -> cancellation.cancel(abortTransaction));
+    dialect.begin(ledger().name(), limits);
+  }
+
+  /** Switches to "read committed", if the limits ask for that and the dialect leaves it to JDBC. */
+  private void ensureIsolation(Connection given, Dialect dialect) throws SQLException {
     Optional<Integer> formerLevel = dialect.levelToReplace(limits);
     if (formerLevel.isPresent()) {
       given.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
       undo.push(used -> used.setTransactionIsolation(formerLevel.get()));
     }
-    undo.push(used -> dialect.end());
-    undo.push(used -> cancellation.prevent());
-    // After the handler's timeout, the offset must be unlocked, or no retry could succeed.
-    LedgerStore.whenGivenUp(
-        () -> cancellation.cancel(own -> dialect.abort(own, definition.dataSource())));
-    dialect.begin(ledger().name(), limits);
   }
 
   private void ensureNetworkTimeout(Connection given) {
@@ -256,16 +262,21 @@ final class Transaction implements TransactionRunner.Participant {
       step.run(used);
     } catch (Exception e) {
       firstFailure = e;
-      boolean mayBeOfApplication =
-          culprit == Culprit.APPLICATION || (hasCalledApplication && SqlFailures.isAborted(e));
-      // A pool may close a connection after a timeout, although the server has just answered.
-      culprit =
-          mayBeOfApplication && (SqlFailures.isCancelled(e) || isAlive(used))
-              ? Culprit.APPLICATION
-              : Culprit.DATABASE;
+      culprit = isApplicationToBlame(e, used) ? Culprit.APPLICATION : Culprit.DATABASE;
       throw e;
     }
     culprit = hasCalledApplication ? Culprit.APPLICATION : Culprit.DATABASE;
+  }
+
+  /**
+   * The application is to blame if its code has thrown, or has left the transaction aborted. But
+   * that counts only if the server still answers.
+   */
+  private boolean isApplicationToBlame(Exception failure, Connection used) {
+    boolean hasThrown = culprit == Culprit.APPLICATION;
+    boolean isSuspect = hasThrown || (hasCalledApplication && SqlFailures.isAborted(failure));
+    // A pool may close a connection after a timeout, although the server has just answered.
+    return isSuspect && (SqlFailures.isCancelled(failure) || isAlive(used));
   }
 
   private static boolean isAlive(Connection connection) {

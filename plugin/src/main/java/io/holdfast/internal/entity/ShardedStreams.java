@@ -47,14 +47,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of a cluster, on the caller's node. Writes and queries go to their entities, through
- * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra.
+ * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other class
+ * of this package may use Cassandra, so the checks of readiness are here, too.
  */
 public final class ShardedStreams implements Streams {
   /** The attempts of a query that share the read timeout. */
   private static final int QUERY_ATTEMPTS = 3;
 
-  /** See {@link TransactionAccess#maxSilence}. */
-  private static final Duration LEAST_SILENCE = Duration.ofMillis(400);
+  private static final Duration BASE_SILENCE = Duration.ofMillis(400);
 
   private final StreamHost host;
   private final Failover failover;
@@ -68,8 +68,8 @@ public final class ShardedStreams implements Streams {
   private final Duration readTimeout;
 
   /**
-   * @param machineClock tells earlier releases when event ids were generated. The store's clock may
-   *     stand still
+   * @param machineClock gives the time at which event ids were generated, for nodes of earlier
+   *     releases. The store's clock may stand still
    */
   public ShardedStreams(StreamHost host, EventStoreSettings settings, InstantSource machineClock) {
     this.host = host;
@@ -92,6 +92,10 @@ public final class ShardedStreams implements Streams {
       boolean freshIds,
       Call call) {
     OptionalLong idsMadeAt = nowIfFresh(freshIds);
+    AttemptSender.Wanted usableTickets =
+        PendingAppend.createsStream(events, expectedVersion)
+            ? AttemptSender.Wanted.ANY_OR_FIRST // It need not ask a new stream for a ticket.
+            : AttemptSender.Wanted.ANY;
     return requests.attempt(
         streamId,
         StreamReply.ToAppend.class,
@@ -103,9 +107,7 @@ public final class ShardedStreams implements Streams {
             call,
             events.size(),
             /* writes= */ !events.isEmpty(),
-            PendingAppend.createsStream(events, expectedVersion)
-                ? AttemptSender.Wanted.ANY_OR_FIRST
-                : AttemptSender.Wanted.ANY,
+            usableTickets,
             /* mayAct= */ ticket -> call.addUnanswered(streamId, ticket)),
         attemptTimeout);
   }
@@ -126,8 +128,8 @@ public final class ShardedStreams implements Streams {
   }
 
   /**
-   * Waits for tables that are being created. A transaction asks its streams only once, for a third
-   * of its timeout, so it can spend the other two thirds here. Never fails.
+   * Waits for tables that are being created. An attempt has a third of the call's timeout, and a
+   * transaction asks its streams only once. So it can spend two thirds here. Never fails.
    */
   private CompletionStage<Void> afterStart() {
     Duration twoThirds = attemptTimeout.multipliedBy(2);
@@ -140,7 +142,6 @@ public final class ShardedStreams implements Streams {
   /** A prepared stream, and the route by which it was reached. */
   private record Waiting(String streamId, Route route) {}
 
-  /** Reaches the streams of one transaction. */
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong idsMadeAt;
     private final Call call;
@@ -171,7 +172,7 @@ public final class ShardedStreams implements Streams {
               new StreamRequests.Write(
                   call,
                   part.events().size(),
-                  /* writes= */ false,
+                  /* writes= */ false, // Only the commit changes the stream.
                   AttemptSender.Wanted.ANY,
                   /* mayAct= */ ticket -> tickets.put(part.streamId(), ticket),
                   maxSilence(),
@@ -193,7 +194,7 @@ public final class ShardedStreams implements Streams {
      * wait is limited. The limit grows with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration maxSilence() {
-      return prepared.isEmpty() ? null : LEAST_SILENCE.plusNanos(System.nanoTime() - beganNanos);
+      return prepared.isEmpty() ? null : BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos);
     }
 
     /** Frees a stream that was prepared after the transaction had given its part up. */
@@ -257,7 +258,7 @@ public final class ShardedStreams implements Streams {
         streamId,
         StreamReply.ToChange.class,
         replyTo -> new StreamCommand.Change(change, expectedVersion, replyTo),
-        // A change leaves no id: with an old ticket, a retry could take another change for its own.
+        // Changes have no ids. With an old ticket, a retry could mistake another one for its own.
         new StreamRequests.Write(
             call,
             /* events= */ 0,
@@ -289,6 +290,7 @@ public final class ShardedStreams implements Streams {
         });
   }
 
+  /** Returns the stream's version. Without an answer it returns 0: the lock is only advisory. */
   @Override
   public CompletionStage<Long> lock(String streamId, long owner, boolean wanted, Duration timeout) {
     return requests
@@ -346,6 +348,7 @@ public final class ShardedStreams implements Streams {
     return failAtSystemEnd(result);
   }
 
+  /** Requests wait until the access is <em>decided</em>: then they are sent, or refused. */
   @Override
   public CompletionStage<Void> reachable() {
     return access.isOpen() ? CompletableFuture.completedFuture(null) : access.decided();

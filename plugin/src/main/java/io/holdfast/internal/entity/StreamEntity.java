@@ -121,8 +121,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** Stored events were read, and {@code next} continues with them. */
   private record StoredRead(Reading reading, Supplier<StreamPhase> next) {}
 
-  /** The end of a {@link #search}. */
-  private record Searched(EventSearch search, @Nullable Throwable failure) {}
+  private record SearchEnded(EventSearch search, @Nullable Throwable failure) {}
 
   private final Environment environment;
   private final String streamId;
@@ -138,7 +137,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final RequestTimer timer;
   private final Admission admission = new Admission();
 
-  /** {@code null} until somebody asks for it. */
   private @Nullable AdvisoryLock lock;
 
   private StreamPhase phase = new Unloaded(/* isTaken= */ false);
@@ -146,7 +144,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** The stream's state after the request in flight has succeeded. */
   private StreamState stream;
 
-  /** The stream's last acknowledged state. */
   private StreamReply.Info acknowledged;
 
   /** Whether the actor stops once it has no more work. This may begin in any phase. */
@@ -211,7 +208,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Behavior<Object> onMessage(Object message) {
     if (message instanceof Attempt attempt) {
-      if (!attempt.stamp().earlier().isEmpty()) {
+      if (!attempt.stamp().earlier().isEmpty()) { // It names unanswered attempts.
         keepEventsForRetries();
       }
       return onWrite(attempt.command(), attempt.stamp());
@@ -237,8 +234,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return this;
     } else if (message instanceof StoredRead read) {
       return onRead(read);
-    } else if (message instanceof Searched searched) {
-      return onSearched(searched);
+    } else if (message instanceof SearchEnded searched) {
+      return onSearchEnded(searched);
     } else if (message instanceof StreamCommand.Stop) {
       return onStop();
     } else if (message instanceof PreviousStopped) {
@@ -275,6 +272,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return lock;
   }
 
+  /** A retry must see the events of earlier attempts to get a definite answer. */
   private void keepEventsForRetries() {
     retention.postpone(environment.settings().appendTryTimeout());
   }
@@ -351,8 +349,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (phase instanceof Owning owning) {
       return serve(owning.hasLookedAhead());
     }
-    boolean isOnOtherSide = phase.isTaken() && environment.local().isCutOff();
-    if (!isOnOtherSide) {
+    boolean isLostToOtherSide = phase.isTaken() && environment.local().isCutOff();
+    if (!isLostToOtherSide) {
       return pending.isEmpty() ? look() : claim();
     } else if (environment.local().staysCutOff()) {
       // The stream is not taken back, because the other side would lose it again.
@@ -369,14 +367,14 @@ final class StreamEntity extends AbstractBehavior<Object> {
         : TRUE_ANSWERS.violated("commands are decided on the acknowledged state", streamId);
     PendingCommands.Pending first = pending.peek();
     if (first instanceof PendingChange change && change.needsConfirmedTicket() && !hasLookedAhead) {
-      return lookAhead();
+      return lookAhead(); // A change stores no id, so its retry needs the true version.
     }
     Admission.Verdict verdict = first == null ? Admission.Verdict.DECIDE : admit(first);
-    if (verdict == Admission.Verdict.RETURN) {
+    if (verdict == Admission.Verdict.RETURN) { // The sender needs a ticket of the present term.
       requireNonNull(pending.poll())
           .answer(new AttemptReply.Returned(admission.ticket(acknowledged)));
       return new Owning(/* hasLookedAhead= */ false);
-    } else if (verdict == Admission.Verdict.CREATE_STREAM) {
+    } else if (verdict == Admission.Verdict.CREATE_STREAM) { // Only an owner may decide a retry.
       return send(ChangeInFlight.creation(stream));
     } else if (first != null && !hasLookedAhead && environment.local().isCutOff()) {
       // A stand-in may have the stream. A write would find that out too late for a definite answer.
@@ -447,15 +445,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
    */
   private void search(EventSearch search) {
     boolean isFirst = !pending.isDeferring();
-    pending.defer();
+    pending.defer(); // Later commands overtake the append, until resume() puts it first again.
     if (isFirst) {
       getContext()
           .pipeToSelf(
-              storedEvents.search(search), (done, failure) -> new Searched(search, failure));
+              storedEvents.search(search), (done, failure) -> new SearchEnded(search, failure));
     }
   }
 
-  private Behavior<Object> onSearched(Searched searched) {
+  private Behavior<Object> onSearchEnded(SearchEnded searched) {
     pending.resume();
     PendingAppend append = (PendingAppend) requireNonNull(pending.poll());
     if (searched.failure() == null) {
@@ -555,6 +553,13 @@ final class StreamEntity extends AbstractBehavior<Object> {
             && stream.deletedTo() >= acknowledged.deletedTo()
         : TRUE_ANSWERS.violated("a write takes no answer back", streamId);
     request.succeed();
+    updateAdmission(request);
+    pending.endContest(); // The next takeover counts as the first; see afterFailedWrite.
+    acknowledge();
+    return new Owning(writing.looksAhead());
+  }
+
+  private void updateAdmission(InFlight request) {
     if (stream.version() > 0
         || (request instanceof ChangeInFlight change && change.storesProperties())) {
       admission.created();
@@ -563,12 +568,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
         request instanceof ChangeInFlight
             && Admission.deletes(stream.info())
             && !Admission.deletes(acknowledged);
-    if (beginsToDelete) {
-      admission.beginTerm(/* isStreamBlank= */ false); // Callers need brief tickets from now on.
+    if (beginsToDelete) { // Callers need new tickets, which they keep only briefly.
+      admission.beginTerm(/* isStreamBlank= */ false);
     }
-    pending.endContest(); // After the next takeover, commands get a second chance again.
-    acknowledge();
-    return new Owning(writing.looksAhead());
   }
 
   private StreamPhase afterLoading(OwnerAnswer.State found, StreamPhase loaded) {
@@ -630,7 +632,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     StreamReply.ToWrite reply =
         nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
     boolean isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
-    if (isTaken) {
+    if (isTaken) { // Commands are queued again; those without a stamp only once in a row.
       List<PendingCommands.Pending> withoutEffect = request.withdraw(reply, nothingStored);
       pending.decideAnew(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
     } else {
@@ -674,9 +676,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
     }
     environment.local().leave(streamId, getContext().getSelf().narrow());
     if (phase instanceof Writing writing) {
-      writing
-          .request()
-          .fail(new StreamReply.Unknown("the node stopped while the stream was written"));
+      String reason = "the node stopped while the stream was written";
+      writing.request().fail(new StreamReply.Unknown(reason));
     }
     if (lock != null) {
       lock.close();

@@ -58,14 +58,13 @@ public final class StreamHost {
   /** The most streams with unanswered attempts that a node remembers, at some 200 bytes each. */
   private static final int MAX_UNANSWERED_STREAMS = 50_000;
 
-  /** The hosted streams of an actor system, by entity type. */
-  private static final class All implements Extension {
+  private static final class Hosts implements Extension {
     final ActorSystem<?> system;
 
     @GuardedBy("this")
     private final Map<String, StreamHost> byEntityType = new HashMap<>();
 
-    All(ActorSystem<?> system) {
+    Hosts(ActorSystem<?> system) {
       this.system = system;
     }
 
@@ -75,18 +74,18 @@ public final class StreamHost {
         new HostSetup(hosted.settings, hosted.clock).requireSame(settings, clock);
         return hosted;
       }
-      StreamHost begun = host(system, settings, clock == null ? InstantSource.system() : clock);
+      StreamHost begun = create(system, settings, clock == null ? InstantSource.system() : clock);
       byEntityType.put(settings.entityType(), begun);
       return begun;
     }
   }
 
-  private static final class Id extends ExtensionId<All> {
+  private static final class Id extends ExtensionId<Hosts> {
     static final Id INSTANCE = new Id();
 
     @Override
-    public All createExtension(ActorSystem<?> system) {
-      return new All(system);
+    public Hosts createExtension(ActorSystem<?> system) {
+      return new Hosts(system);
     }
   }
 
@@ -100,7 +99,6 @@ public final class StreamHost {
   private final CallQueue calls;
   private final ActorSystem<?> system;
 
-  /** {@code null} until somebody needs it. */
   @GuardedBy("this")
   private org.apache.pekko.actor.typed.@Nullable ActorRef<AppendAll> severalStreams;
 
@@ -170,7 +168,7 @@ public final class StreamHost {
   /** Like {@link #start}, but accepts the settings and the clock of an existing instance. */
   public static StreamHost hostedOrStarted(
       ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
-    All all = Id.INSTANCE.apply(system);
+    Hosts all = Id.INSTANCE.apply(system);
     synchronized (all) {
       StreamHost hosted = all.byEntityType.get(settings.entityType());
       return hosted == null ? start(system, settings, clock) : hosted;
@@ -184,20 +182,24 @@ public final class StreamHost {
 
   private static UnavailableException ending(ActorSystem<?> system, @Nullable Throwable cause) {
     return new UnavailableException(
-        "*",
+        "*", // all streams
         "actor system '%s' shuts down, and hosts no more streams".formatted(system.name()),
         cause);
   }
 
-  private static StreamHost host(
-      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
+  private static void checkSettings(ActorSystem<?> system, EventStoreSettings settings) {
     String provider = system.settings().config().getString("pekko.actor.provider");
     if (!provider.equals("cluster") && !provider.endsWith("ClusterActorRefProvider")) {
       throw new IllegalStateException(
           "pekko.actor.provider is '%s'; streams are sharded over a cluster: set it to 'cluster' (one node is enough)"
               .formatted(provider));
     }
-    settings.contradiction(system.settings().config()).ifPresent(LOG::warn);
+    settings.contradiction(system.settings().config()).ifPresent(LOG::warn); // between timeouts
+  }
+
+  private static StreamHost create(
+      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
+    checkSettings(system, settings);
     StreamReader reader = new StreamReader(system, settings.store());
     ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
     Failover failover = new Failover(system, settings.failover());
@@ -231,7 +233,7 @@ public final class StreamHost {
     access.onSystemEnd(failover.requests()::end); // Fails the requests in flight.
     failover.start(
         region,
-        streamId -> StreamEntity.create(streamId, environment, /* shard= */ null),
+        streamId -> StreamEntity.create(streamId, environment, /* shard= */ null), // a stand-in
         DISPATCHER_PATH,
         () -> ShardedStreams.connect(system, settings));
     return new StreamHost(
@@ -274,7 +276,6 @@ public final class StreamHost {
     return system.executionContext();
   }
 
-  /** For calls that may block. */
   Executor blocking() {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }

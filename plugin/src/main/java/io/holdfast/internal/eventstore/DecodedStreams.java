@@ -36,6 +36,7 @@ import org.apache.pekko.stream.javadsl.Source;
 /**
  * Implements the reads of single streams for {@link EventStore}. A read asks for the stream's
  * version and row sizes, reads the range from storage, loads any encryption keys, and decodes.
+ * {@code checked} turns a rejection into a failed stage; {@code time.answered} adds the timeout.
  */
 record DecodedStreams(
     Streams streams,
@@ -87,7 +88,7 @@ record DecodedStreams(
             page -> {
               StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
               return codec
-                  .toDecode(page.events())
+                  .toDecode(page.events()) // loads their keys
                   .thenApply(withKeys -> readResult(withKeys, types, range, page, info));
             });
   }
@@ -111,8 +112,8 @@ record DecodedStreams(
     for (VersionedEvent event : page.events()) {
       events.addAll(types.decode(withKeys, stream.streamId(), event, /* offset= */ null));
     }
-    long highestCovered =
-        range.reverse() ? range.toVersion() : page.continueFrom().orElse(range.toVersion() + 1) - 1;
+    long nextPageFrom = page.continueFrom().orElse(range.toVersion() + 1);
+    long highestCovered = range.reverse() ? range.toVersion() : nextPageFrom - 1;
     return new ReadStreamResult(events, page.continueFrom(), stream, highestCovered);
   }
 
@@ -146,16 +147,18 @@ record DecodedStreams(
         };
     Source<VersionedEvent, NotUsed> events =
         streams.stored().read(streamId, () -> checked(findRange));
-    if (!types.isWider()) {
-      return decoded(streamId, types, sources.withKeys(events.take(limit), event -> event));
+    return decoded(streamId, types, firstMatching(streamId, events, types, limit));
+  }
+
+  private Source<Ready<VersionedEvent>, NotUsed> firstMatching(
+      String streamId, Source<VersionedEvent, NotUsed> events, TypeSelection types, long limit) {
+    if (!types.isWider()) { // Storage returns only wanted events.
+      return sources.withKeys(events.take(limit), event -> event);
     }
     // Storage also returns types that may be upcast to wanted ones. Only matches count for a limit.
     Function<Ready<VersionedEvent>, List<Ready<VersionedEvent>>> included =
         event -> types.includes(event.codec(), streamId, event.item()) ? List.of(event) : List.of();
-    return decoded(
-        streamId,
-        types,
-        sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit));
+    return sources.withKeys(events, event -> event).via(new MapConcat<>(included)).take(limit);
   }
 
   Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(String streamId, long fromVersion) {

@@ -50,7 +50,7 @@ public final class MetadataJson {
     object.putAll(metadata.entries());
     try {
       String json = JSON.writeValueAsString(object);
-      // The check parses the JSON. Named fields are strings, and need it only for a lone surrogate.
+      // Checks that the JSON can be read. In named fields, only a lone surrogate could fail that.
       if (!metadata.entries().isEmpty() || !Utf8Strings.isEncodable(json)) {
         StoredJson.check(json);
       }
@@ -98,14 +98,14 @@ public final class MetadataJson {
       String prefix = PREFIXES.get(i);
       if (json.startsWith(prefix, at + 1) && json.charAt(at) == (at == 0 ? '{' : ',')) {
         int start = at + 1 + prefix.length();
-        at = start;
-        while (at < json.length() && json.charAt(at) != '"') {
-          if (json.charAt(at) == '\\' || json.charAt(at) < ' ') {
+        int end = start;
+        for (; end < json.length() && json.charAt(end) != '"'; end++) {
+          if (json.charAt(end) == '\\' || json.charAt(end) < ' ') {
             return null;
           }
-          at++;
         }
-        values[i] = json.substring(start, at++);
+        values[i] = json.substring(start, end);
+        at = end + 1; // after the closing quote
       }
     }
     return at > 0 && at == json.length() - 1 && json.charAt(at) == '}'

@@ -70,10 +70,10 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final Map<ActorRef, CompletableFuture<Boolean>> stopping = new HashMap<>();
 
   @GuardedBy("this")
-  private List<String> lastMoved = List.of();
+  private List<String> lastEvacuated = List.of();
 
   @GuardedBy("this")
-  private long balancedNanos;
+  private long rebalancedAtNanos;
 
   /**
    * @param interval between two usual rebalancings. The coordinator asks more often
@@ -93,7 +93,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
 
   @Override
   public synchronized void start(ActorSystem system) {
-    balancedNanos = System.nanoTime();
+    rebalancedAtNanos = System.nanoTime();
     if (usual instanceof ActorSystemDependentAllocationStrategy dependent) {
       dependent.start(system);
     }
@@ -119,18 +119,17 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     Map<ActorRef, IndexedSeq<String>> candidates = mostReady(regions);
     promised.forEach(
         (other, home) ->
-            candidates.computeIfPresent(home, (region, shards) -> with(shards, other)));
+            candidates.computeIfPresent(home, (region, shards) -> plus(shards, other)));
     return usual
         .allocateShard(requester, shard, toScala(candidates))
-        .flatMap(chosen -> acceptOrWait(chosen, () -> choose(requester, shard, regions)), DIRECT);
+        .flatMap(chosen -> onceAnswered(chosen, () -> choose(requester, shard, regions)), DIRECT);
   }
 
-  private synchronized Future<ActorRef> acceptOrWait(
+  private synchronized Future<ActorRef> onceAnswered(
       ActorRef region, Supplier<Future<ActorRef>> chooseAgain) {
     CompletableFuture<Void> request = readinessRequests.get(region);
-    return request != null && !states.containsKey(region)
-        ? after(request, chooseAgain)
-        : Future.successful(region);
+    boolean hasAnswered = states.containsKey(region);
+    return request == null || hasAnswered ? Future.successful(region) : after(request, chooseAgain);
   }
 
   private synchronized Try<ActorRef> noteHome(String shard, Try<ActorRef> home) {
@@ -156,13 +155,13 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     if (!stopping.isEmpty()) {
       return Future.successful(setOf(nextToEvacuate(regions)));
     }
-    lastMoved = List.of();
-    if (regions.size() <= 1 || System.nanoTime() - balancedNanos < intervalNanos) {
+    lastEvacuated = List.of();
+    if (regions.size() <= 1 || System.nanoTime() - rebalancedAtNanos < intervalNanos) {
       return Future.successful(setOf(List.of()));
     }
-    balancedNanos = System.nanoTime();
+    rebalancedAtNanos = System.nanoTime();
     askReadiness(regions);
-    return after(Stages.all(readinessRequests.values()), () -> toMove(regions, inProgress));
+    return after(Stages.all(readinessRequests.values()), () -> shardsToMove(regions, inProgress));
   }
 
   /**
@@ -179,7 +178,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   @GuardedBy("this")
   private List<String> nextToEvacuate(Map<ActorRef, IndexedSeq<String>> regions) {
     List<String> placed = shardsOf(regions, region -> true);
-    if (!placed.containsAll(lastMoved)) {
+    if (!placed.containsAll(lastEvacuated)) {
       return List.of();
     }
     List<ActorRef> hosts =
@@ -188,17 +187,22 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         hosts.isEmpty()
             ? List.of()
             : shardsOf(regions, region -> stateOf(region) == State.STOPPING);
+    answerStopping(/* hasMore= */ !remaining.isEmpty(), hosts, placed);
+    lastEvacuated = remaining.stream().limit(SHARDS_PER_STEP).toList();
+    return lastEvacuated;
+  }
+
+  @GuardedBy("this")
+  private void answerStopping(boolean hasMore, List<ActorRef> hosts, List<String> placed) {
     stopping.forEach(
         (region, goesOn) -> {
-          boolean wasWaiting = goesOn.complete(!remaining.isEmpty());
-          if (wasWaiting && remaining.isEmpty() && region.path().address().hasLocalScope()) {
+          boolean wasWaiting = goesOn.complete(hasMore);
+          if (wasWaiting && !hasMore && region.path().address().hasLocalScope()) {
             // This node's coordinator moves next, and is silent for about a second. Let all
             // regions learn the homes of the shards before that.
             hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
           }
         });
-    lastMoved = remaining.stream().limit(SHARDS_PER_STEP).toList();
-    return lastMoved;
   }
 
   private static List<String> shardsOf(
@@ -209,7 +213,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         .toList();
   }
 
-  private synchronized Future<Set<String>> toMove(
+  private synchronized Future<Set<String>> shardsToMove(
       Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
     List<String> stranded = shardsOf(regions, region -> stateOf(region) == State.UNREADY);
     return !stranded.isEmpty() && states.containsValue(State.READY)
@@ -254,7 +258,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     return answered.future().flatMap(done -> next.get(), DIRECT);
   }
 
-  private static IndexedSeq<String> with(IndexedSeq<String> shards, String shard) {
+  private static IndexedSeq<String> plus(IndexedSeq<String> shards, String shard) {
     List<String> all =
         Stream.concat(CollectionConverters.asJava(shards).stream(), Stream.of(shard))
             .distinct()

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * <p>An actor may delete events that readers of the feed still need. So with {@code
  * feed.keep-deleted-events}, a deletion only stores a <em>mark</em> in the stream's properties,
  * such as "up to event 40, at noon" ({@link KeptDeletions}). The mark hides the events from the
- * actor. Later they are <em>erased</em>: their rows go, and then the mark.
+ * actor. Later they are <em>erased</em>: their rows go, and then the mark. No key is involved.
  *
  * @param own remembers this node's streams that have marks, for their later erasure
  * @param temporaryWriters creates writers that nobody else uses
@@ -46,11 +46,11 @@ public record ActorDeletions(
 
   private CompletionStage<Writer.Change> addMark(RecoveredStream stream, long toSequenceNr) {
     long to = Math.min(toSequenceNr, stream.highestSequenceNr());
-    if (to <= KeptDeletions.applyTo(stream).deletedTo()) {
+    if (to <= KeptDeletions.applyTo(stream).deletedTo()) { // already erased or marked
       return completedFuture(new Writer.Change(ERASE_NOTHING, Optional.empty()));
     }
-    String properties =
-        KeptDeletions.in(stream.properties()).with(to, clocks.wall().millis(), settings.step());
+    KeptDeletions marks = KeptDeletions.in(stream.properties()); // at most one in each time step
+    String properties = marks.with(to, clocks.wall().millis(), settings.step());
     return StorageException.withoutEffect(
             storage.with(tables -> tables.allows(SchemaVersion::keepsDeletions)))
         .thenApply(
@@ -81,8 +81,8 @@ public record ActorDeletions(
   }
 
   private static CompletionStage<Writer.Change> eraseDue(RecoveredStream stream, long millis) {
-    long due = KeptDeletions.in(stream.properties()).madeBy(millis);
-    return completedFuture(new Writer.Change(due, Optional.empty()));
+    long lastDueSequenceNr = KeptDeletions.in(stream.properties()).madeBy(millis);
+    return completedFuture(new Writer.Change(lastDueSequenceNr, Optional.empty()));
   }
 
   private static CompletionStage<Writer.Change> removeMarks(RecoveredStream stream) {
@@ -103,8 +103,8 @@ public record ActorDeletions(
   }
 
   /**
-   * Takes a stream from its owner for a change. The node's own writer must not do that: if an actor
-   * here is at event 5, and another node has written 6, it would then confirm the outdated state.
+   * Claims a stream for a change, with a temporary writer. Suppose that an actor here is at event
+   * 5, and another node has written 6. As the owner, the node's own writer would confirm that 5.
    */
   public CompletionStage<Void> takeOver(
       String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {
@@ -115,8 +115,8 @@ public record ActorDeletions(
   private CompletionStage<Void> claimAndChange(
       String persistenceId, Function<Writer<?>, CompletionStage<Void>> change) {
     Writer<EventRow> writer = temporaryWriters.get();
-    // After a failure, the writer only stops retrying. It is not retired, so that a sweep inspects
-    // its stream.
+    // close() only stops the retries. end() retires the writer; a failure skips that, so that a
+    // sweep inspects the stream.
     return StorageException.withoutEffect(writer.recover(persistenceId))
         .thenCompose(owned -> change.apply(writer))
         .whenComplete((changed, failure) -> writer.close())

@@ -24,7 +24,7 @@ import org.apache.pekko.actor.ActorRef;
 
 /**
  * Executes, for the journal, the {@link OwnerRequest}s of the event store's actors. Thread-safe.
- * {@code writer.change} is like {@code writer.use}, but a shutdown waits for its end.
+ * {@code use} and {@code change} lend the node's present writer; a shutdown waits for a change.
  */
 public final class OwnerRequests {
   private final CassandraStorage storage;
@@ -68,26 +68,15 @@ public final class OwnerRequests {
     String persistenceId = request.persistenceId();
     if (request instanceof OwnerRequest.Append append) {
       return append(append);
-    }
-    if (request instanceof OwnerRequest.TakePart part) { // An old schema version forbids it.
+    } else if (request instanceof OwnerRequest.TakePart part) { // An old schema version forbids it.
       return storage.allowTransactions().thenCompose(allowed -> takePart(part));
-    }
-    if (request instanceof OwnerRequest.Confirm) {
+    } else if (request instanceof OwnerRequest.Confirm) {
       return writer
           .use(w -> w.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
-    }
-    if (request instanceof OwnerRequest.Look) {
-      return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-          .stopAfter(writer.use(w -> w.read(persistenceId)))
-          .thenApply(
-              found -> {
-                OwnerAnswer.State state = stateOf(request, found.state());
-                // Seen tells the actor that the read has not made this node the owner.
-                return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
-              });
-    }
-    if (request instanceof OwnerRequest.Change change) {
+    } else if (request instanceof OwnerRequest.Look) {
+      return look(request);
+    } else if (request instanceof OwnerRequest.Change change) {
       return Stopwatch.start(measurements, TimedOperation.DELETION)
           .stopAfter(
               writer.change(
@@ -98,6 +87,17 @@ public final class OwnerRequests {
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
         .stopAfter(writer.use(w -> w.recover(persistenceId)))
         .thenApply(stream -> stateOf(request, stream));
+  }
+
+  private CompletionStage<OwnerAnswer> look(OwnerRequest request) {
+    return Stopwatch.start(measurements, TimedOperation.RECOVERY)
+        .stopAfter(writer.use(w -> w.read(request.persistenceId())))
+        .thenApply(
+            found -> {
+              OwnerAnswer.State state = stateOf(request, found.state());
+              // Seen tells the actor that the read has not made this node the owner.
+              return found.isRecovered() ? state : new OwnerAnswer.Seen(state);
+            });
   }
 
   /** Deleted events whose rows are kept for the feed count as deleted here. */
@@ -112,7 +112,7 @@ public final class OwnerRequests {
         now.sizes());
   }
 
-  /** Also erases the deleted events that an actor has left for the feed: the store keeps none. */
+  /** Only persistent actors keep deleted events for the feed. So a change removes any such rows. */
   private static CompletionStage<Writer.Change> withKeptDeletions(
       OwnerRequest.Change change, RecoveredStream stream) {
     return CompletableFuture.completedFuture(
@@ -129,7 +129,7 @@ public final class OwnerRequests {
         .guarded(() -> writes.write(range, CompletableFuture.completedFuture(plan)))
         .thenApply(
             written ->
-                written.rejections().isEmpty()
+                written.rejections().isEmpty() // Otherwise it has the reason of the only write.
                     ? appended(request, plan)
                     : new OwnerAnswer.Rejected(
                         request.correlation(), written.rejections().get(0).orElseThrow()));
@@ -158,9 +158,9 @@ public final class OwnerRequests {
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();
     String id = part.persistenceId();
-    Supplier<CompletionStage<Decision>> awaitDecision =
+    Supplier<CompletionStage<Decision>> awaitDecision = // first reports "prepared"
         () -> part.prepared().get().thenApply(commit -> commit ? Decision.COMMIT : Decision.ABORT);
-    if (part.events().isEmpty()) {
+    if (part.events().isEmpty()) { // The stream only keeps its version until the decision.
       return writer
           .change(w -> w.check(id, part.highestSequenceNr(), transaction, awaitDecision))
           .thenApply(decided -> new OwnerAnswer.Confirmed(part.correlation()));

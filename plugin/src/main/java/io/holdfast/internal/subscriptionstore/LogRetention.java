@@ -58,7 +58,7 @@ public final class LogRetention {
   private final Clocks clocks = Clocks.system();
   private final Duration interval;
 
-  /** Empty if nothing is to be deleted. */
+  /** Empty if rows are kept for ever, or the feed is off. */
   private final Optional<Duration> retention;
 
   /** Where each log began after the last run. */
@@ -67,15 +67,14 @@ public final class LogRetention {
   @GuardedBy("this")
   private boolean running;
 
-  /** When the last run ended. */
   @GuardedBy("this")
-  private Moment lastRun;
+  private Moment lastRunEnded;
 
   public LogRetention(CassandraStorage storage, Section sections) {
     FeedSettings settings = FeedSettings.of(sections);
     this.storage = storage;
     this.deletion = new LogDeletion(storage);
-    this.lastRun = clocks.now();
+    this.lastRunEnded = clocks.now();
     this.interval = settings.retentionInterval();
     this.retention = settings.retention().filter(time -> sections.flag("journal.feed"));
   }
@@ -89,7 +88,7 @@ public final class LogRetention {
 
   /** Uses the monotonic clock, because a jump must not shorten the pause between two runs. */
   private synchronized boolean tryBeginRun() {
-    if (running || !clocks.remaining(interval, lastRun).isZero()) {
+    if (running || !clocks.remaining(interval, lastRunEnded).isZero()) {
       return false;
     }
     running = true;
@@ -98,7 +97,7 @@ public final class LogRetention {
 
   private synchronized void ended() {
     running = false;
-    lastRun = clocks.now();
+    lastRunEnded = clocks.now();
   }
 
   private void run(Duration maxAge) {
@@ -185,7 +184,20 @@ public final class LogRetention {
   private CompletionStage<Void> trimLogs(
       List<RegisteredWriter> writers, List<Place> places, Instant cutoff) {
     places.forEach(place -> warnIfAbandoned(place, cutoff));
-    // A writer whose entry was deleted is on the list again, with another number.
+    Map<UUID, Long> needed = firstNeededRows(writers, places);
+    CompletionStage<Void> all = completedFuture(null);
+    for (RegisteredWriter writer : writers) {
+      Long first = needed.remove(writer.id()); // Trims a log once, even if it is listed twice.
+      if (first != null && !writer.isTrimmed()) {
+        all = all.thenCompose(deleted -> trimLog(writer, first, cutoff));
+      }
+    }
+    return all;
+  }
+
+  /** A writer whose entry was deleted is on the list again, so its lowest position counts. */
+  private static Map<UUID, Long> firstNeededRows(
+      List<RegisteredWriter> writers, List<Place> places) {
     Map<UUID, Long> needed = new TreeMap<>();
     for (RegisteredWriter writer : writers) {
       long first =
@@ -195,14 +207,7 @@ public final class LogRetention {
               .orElse(Long.MAX_VALUE);
       needed.merge(writer.id(), first, Math::min);
     }
-    CompletionStage<Void> all = completedFuture(null);
-    for (RegisteredWriter writer : writers) {
-      Long first = needed.remove(writer.id()); // null at the second entry of a writer
-      if (first != null && !writer.isTrimmed()) {
-        all = all.thenCompose(deleted -> trimLog(writer, first, cutoff));
-      }
-    }
-    return all;
+    return needed;
   }
 
   private static void warnIfAbandoned(Place place, Instant cutoff) {
@@ -216,7 +221,7 @@ public final class LogRetention {
     }
   }
 
-  /** Deletes rows before both the last run's beginning and {@code needed}; moves the beginning. */
+  /** Deletes the unneeded rows before the last run's beginning. Then moves the beginning on. */
   private CompletionStage<Void> trimLog(RegisteredWriter writer, long needed, Instant cutoff) {
     UUID id = writer.id();
     Long formerBegin = begins.get(id);
@@ -227,7 +232,7 @@ public final class LogRetention {
               begins.put(id, begin.position());
               boolean isDeletedUpToBegin =
                   formerBegin != null && formerBegin == begin.position() && needed > formerBegin;
-              // The writer has ended, and no more rows can go, so later runs skip its log.
+              // A "last" beginning moves only if the log grows. So later runs skip an ended log.
               if (isDeletedUpToBegin && begin.isLast() && writer.end().isPresent()) {
                 begins.remove(id);
                 return storage

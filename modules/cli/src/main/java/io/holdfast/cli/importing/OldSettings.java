@@ -45,6 +45,11 @@ final class OldSettings {
     Rule(String old, String ours, String action) {
       this(Pattern.compile("(?:" + old + ")(?=\\.|$)"), ours, action);
     }
+
+    /** Our path for an old one that this rule matches, with {@code $1} filled in. */
+    String translate(String oldPath) {
+      return old.matcher(oldPath).replaceFirst(ours);
+    }
   }
 
   private static final String MOVE = "move it to %s";
@@ -135,24 +140,30 @@ final class OldSettings {
    * The advice for the settings of both configurations, sorted by path. Leaves out a setting whose
    * replacement the new configuration has.
    *
-   * @param source the configuration of the source, which may be the new one
+   * @param source the configuration for the old tables; it may be the same as the new one
    */
   List<SettingAdvice> advice(Config source) {
     Map<String, String> actions = new TreeMap<>();
     List<String> sections = Stream.concat(sections(config), sections(source)).distinct().toList();
     Stream.concat(explicitSettings(config), explicitSettings(source))
         .forEach(setting -> adviseOnPath(setting.getKey(), sections, actions));
-    // Matches a value that begins with the old plugin's package or one of its sections. Group 1 is
-    // the next word: "journal" in pekko.persistence.cassandra.journal.
-    Pattern oldNames =
-        Pattern.compile(
-            Stream.concat(Stream.of(PACKAGE), sections.stream())
-                .map(Pattern::quote)
-                .collect(Collectors.joining("|", "(?:", ")(?:\\.|$)([\\w-]*)[\\w.-]*")));
+    Pattern oldNames = oldNames(sections);
     explicitSettings(config).forEach(setting -> adviseOnValue(setting, oldNames, actions));
     return actions.entrySet().stream()
         .map(one -> new SettingAdvice(one.getKey(), one.getValue()))
         .toList();
+  }
+
+  /**
+   * Matches a value that begins with the old plugin's package or one of its sections. Group 1 is
+   * the next word: "journal" in {@code pekko.persistence.cassandra.journal}.
+   */
+  private static Pattern oldNames(List<String> sections) {
+    String anyBeginning =
+        Stream.concat(Stream.of(PACKAGE), sections.stream())
+            .map(Pattern::quote)
+            .collect(Collectors.joining("|"));
+    return Pattern.compile("(?:" + anyBeginning + ")(?:\\.|$)([\\w-]*)[\\w.-]*");
   }
 
   /**
@@ -182,7 +193,7 @@ final class OldSettings {
     values(setting.getValue())
         .map(oldNames::matcher)
         .filter(Matcher::matches)
-        .map(name -> "it names the old plugin; use " + replacement(name.group(1)))
+        .map(name -> "it names the old plugin; use " + successorOf(name.group(1)))
         .forEach(action -> actions.putIfAbsent(setting.getKey(), action));
   }
 
@@ -205,18 +216,20 @@ final class OldSettings {
     for (Rule rule : RULES) {
       Matcher match = rule.old().matcher(path);
       if (match.lookingAt()) {
-        // Fills in $1. Only the matched beginning of the path is translated, without the rest.
-        String ours = store + "." + rule.old().matcher(match.group()).replaceFirst(rule.ours());
-        // A section has moved only if each of its settings has, such as event-adapters.orders.
-        String replacing = rule.action().equals(MOVE) ? ours + path.substring(match.end()) : ours;
-        if (rule.ours().isEmpty() || !isSet(replacing)) {
-          actions.put(section + "." + match.group(), rule.action().replace("%s", ours));
+        String matched = match.group(); // such as "journal.event-adapters"
+        String rest = path.substring(match.end()); // such as ".orders"
+        String ours = store + "." + rule.translate(matched);
+        // A section has moved only if each of its settings has.
+        String pathToSet = rule.action().equals(MOVE) ? ours + rest : ours;
+        boolean isDone = !rule.ours().isEmpty() && isSet(pathToSet);
+        if (!isDone) {
+          actions.put(section + "." + matched, rule.action().replace("%s", ours));
         }
       }
     }
   }
 
-  private String replacement(String part) {
+  private String successorOf(String part) {
     return switch (part) {
       case "healthcheck" -> "io.holdfast.journal.HoldfastHealthCheck";
       case "snapshot" -> store + ".snapshot-store";

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row's <em>epoch</em> identifies the owner that wrote it. Each new owner has a higher one, so
  * epochs never fall along a stream. A row without a header has the epoch 0.
+ *
+ * <p>It also passes the end of each unbroken batch to {@link BatchEnds}.
  */
 final class PartitionRows {
   private static final int MAX_FINDINGS = 100;
@@ -105,24 +107,32 @@ final class PartitionRows {
         sameBatch
             ? Math.min(lastBatchBegins, row.batchFirstSequenceNr())
             : row.batchFirstSequenceNr();
-    if (!row.isComplete()) {
-      unbrokenFrom = BROKEN;
-    } else if (previous == null || row.sequenceNr() == row.batchFirstSequenceNr()) {
-      unbrokenFrom = row.sequenceNr();
-    } else if (!follows || !sameBatch) {
-      unbrokenFrom = BROKEN;
-    }
+    trackUnbroken(row, /* isFirstRow= */ previous == null, /* continues= */ follows && sameBatch);
     if (unbrokenFrom > BROKEN && row.sequenceNr() == row.batchLastSequenceNr()) {
       ends.accept(row, /* whole= */ unbrokenFrom == row.batchFirstSequenceNr());
     }
   }
 
+  /** An incomplete row or a gap breaks a batch. The first row of the next batch begins anew. */
+  private void trackUnbroken(StoredEvent row, boolean isFirstRow, boolean continues) {
+    if (!row.isComplete()) {
+      unbrokenFrom = BROKEN;
+    } else if (isFirstRow || row.sequenceNr() == row.batchFirstSequenceNr()) {
+      unbrokenFrom = row.sequenceNr();
+    } else if (!continues) {
+      unbrokenFrom = BROKEN;
+    }
+  }
+
   /** A row without a header counts to the batch around it. */
   private static boolean isSameBatch(StoredEvent previous, StoredEvent row) {
-    return row.epoch() == 0
-        ? previous.epoch() == 0 || previous.batchLastSequenceNr() >= row.sequenceNr()
-        : row.batchFirstSequenceNr() <= previous.sequenceNr()
-            && (previous.epoch() == 0 || previous.epoch() == row.epoch());
+    boolean previousLacksHeader = previous.epoch() == 0;
+    boolean rowLacksHeader = row.epoch() == 0;
+    if (rowLacksHeader) {
+      return previousLacksHeader || previous.batchLastSequenceNr() >= row.sequenceNr();
+    }
+    boolean batchCoversPrevious = row.batchFirstSequenceNr() <= previous.sequenceNr();
+    return batchCoversPrevious && (previousLacksHeader || previous.epoch() == row.epoch());
   }
 
   private void suspect(Finding finding) {

@@ -34,6 +34,7 @@ public record Lanes(int bits) {
     return new Lanes((int) (upToLast - belowFirst));
   }
 
+  /** The lane of a stream. Its slice is calculated as in Pekko. */
   static int of(String persistenceId) {
     return Math.abs(persistenceId.hashCode() % (COUNT * SLICES_PER_LANE)) / SLICES_PER_LANE;
   }
@@ -56,7 +57,7 @@ public record Lanes(int bits) {
     return ((bits >>> lane) & 1) != 0;
   }
 
-  /** Whether these lanes of the rows were read. An entry of an unread lane is a placeholder. */
+  /** Whether the rows were read with all these lanes. Unread entries are placeholders. */
   public boolean areIn(List<LogRow> rows) {
     for (LogRow row : rows) {
       for (LogEntry entry : row.entries()) {
@@ -75,23 +76,9 @@ public record Lanes(int bits) {
    * lanes 1, 2, 4, 9 in two ranges are 1–4 and 9–9.
    */
   Object[] values(int ranges, Object... others) {
-    // The first lane of each range, and the one after its last: [1, 3, 4, 5, 9, 10] above.
-    List<Integer> edges = new ArrayList<>();
-    for (int lane = 0; lane <= COUNT; lane++) {
-      boolean isRangeOpen = edges.size() % 2 == 1;
-      if ((lane < COUNT && has(lane)) != isRangeOpen) {
-        edges.add(lane);
-      }
-    }
+    List<Integer> edges = edges();
     while (edges.size() > 2 * ranges) {
-      // Join the two ranges around the smallest gap. A gap goes from an odd index to the next one.
-      int smallest = 1;
-      for (int i = 3; i < edges.size() - 1; i += 2) {
-        if (edges.get(i + 1) - edges.get(i) < edges.get(smallest + 1) - edges.get(smallest)) {
-          smallest = i;
-        }
-      }
-      edges.subList(smallest, smallest + 2).clear();
+      closeSmallestGap(edges);
     }
     List<Object> values = new ArrayList<>();
     for (int i = 0; i < 2 * ranges; i += 2) {
@@ -101,5 +88,27 @@ public record Lanes(int bits) {
     }
     Collections.addAll(values, others);
     return values.toArray();
+  }
+
+  /** The first lane of each range, and the one after its last: [1, 3, 4, 5] for lanes 1, 2, 4. */
+  private List<Integer> edges() {
+    List<Integer> edges = new ArrayList<>();
+    for (int lane = 0; lane <= COUNT; lane++) {
+      boolean isRangeOpen = edges.size() % 2 == 1;
+      if ((lane < COUNT && has(lane)) != isRangeOpen) {
+        edges.add(lane);
+      }
+    }
+    return edges;
+  }
+
+  private static void closeSmallestGap(List<Integer> edges) {
+    int smallest = 1; // A gap goes from an odd index to the next one.
+    for (int i = 3; i < edges.size() - 1; i += 2) {
+      if (edges.get(i + 1) - edges.get(i) < edges.get(smallest + 1) - edges.get(smallest)) {
+        smallest = i;
+      }
+    }
+    edges.subList(smallest, smallest + 2).clear();
   }
 }

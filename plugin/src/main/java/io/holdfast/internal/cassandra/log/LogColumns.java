@@ -55,16 +55,16 @@ final class LogColumns {
   final TypeCodec<Map<Long, ByteBuffer>> cellsType =
       TypeCodecs.mapOf(TypeCodecs.BIGINT, TypeCodecs.BLOB);
 
-  /**
-   * Whether the row is complete in all lanes, as it always is if it was stored at quorum. Of other
-   * rows, a replica may have only what a read has repaired: some lanes, or the columns that a build
-   * before schema version 3 selected. A complete row has its entries and its adopted batches, in
-   * the columns of its build, even if they are empty.
-   */
   static boolean isWhole(UUID writer, Row row) {
     return isComplete(writer, row, Lanes.ALL);
   }
 
+  /**
+   * Whether the row lacks nothing in the selected lanes; it is <em>whole</em> if that holds for all
+   * lanes. A row that was stored at quorum always is. Of other rows, a replica may have only what a
+   * read has repaired: some lanes, or the columns that a build before schema version 3 selected.
+   * Entries and adopted batches are stored even if they are empty, so null means missing.
+   */
   static boolean isComplete(UUID writer, Row row, Lanes selected) {
     if (isByLane(row)) {
       return header(writer, row).isComplete(cells(row), selected);
@@ -95,13 +95,13 @@ final class LogColumns {
     return isByLane(row) ? header(writer, row).row().settledTo() : row.getLong(SETTLED_TO);
   }
 
-  /** The bytes of a row. Entries by lane are stored shorter, but take the same memory as others. */
+  /** The memory for a row. It adds the bytes that the form by lane saves only in storage. */
   static int sizeOf(UUID writer, Row row) {
     return isByLane(row) ? sizeOf(row, header(writer, row)) : Columns.sizeOf(row);
   }
 
   static int sizeOf(Row row, LaneHeader header) {
-    int entries = header.order().remaining();
+    int entries = header.order().remaining(); // The order has a byte for each entry.
     return Columns.sizeOf(row) + LaneCell.SAVED_BYTES * entries;
   }
 

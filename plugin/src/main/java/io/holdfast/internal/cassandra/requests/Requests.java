@@ -56,8 +56,6 @@ public final class Requests {
   /** The factor by which the number of rows is reduced after a page was too large. */
   private static final int PAGE_DIVISOR = 8;
 
-  private static final boolean ONE_PARTITION = false; // for the parameter "partitions"
-
   private final CqlSession session;
   private final CassandraSettings settings;
   private final Attempts attempts;
@@ -73,7 +71,7 @@ public final class Requests {
 
   private final BiConsumer<Problem, String> problems;
 
-  /** For a session without a {@code Reconnection}. */
+  /** For a session whose requests need no {@code admission}, and whose hedges nobody counts. */
   public Requests(
       CqlSession session,
       CassandraSettings settings,
@@ -116,15 +114,10 @@ public final class Requests {
     this.waitsForDisk = waitsForDisk;
     this.problems = problems;
     this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
-    this.speculates =
-        !(session.getContext().getSpeculativeExecutionPolicy(settings.driverProfile())
-            instanceof NoSpeculativeExecutionPolicy);
-    this.timeout =
-        session
-            .getContext()
-            .getConfig()
-            .getProfile(settings.driverProfile())
-            .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
+    var speculation = session.getContext().getSpeculativeExecutionPolicy(settings.driverProfile());
+    this.speculates = !(speculation instanceof NoSpeculativeExecutionPolicy);
+    var profile = session.getContext().getConfig().getProfile(settings.driverProfile());
+    this.timeout = profile.getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
     Attempts.Driver driver =
@@ -137,11 +130,8 @@ public final class Requests {
 
           @Override
           public List<Node> plan(Statement<?> statement) {
-            return List.copyOf(
-                session
-                    .getContext()
-                    .getLoadBalancingPolicy(settings.driverProfile())
-                    .newQueryPlan(statement, session));
+            var balancing = session.getContext().getLoadBalancingPolicy(settings.driverProfile());
+            return List.copyOf(balancing.newQueryPlan(statement, session));
           }
 
           @Override
@@ -185,7 +175,9 @@ public final class Requests {
   }
 
   public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
-    return send(statement, isConditional(statement) ? SINGLE : REPEATABLE, ONE_PARTITION, operation)
+    // This caller may not recognize the effect of an earlier attempt of its conditional write.
+    RetryRule rule = isConditional(statement) ? SINGLE : REPEATABLE;
+    return send(statement, rule, /* partitions= */ false, operation)
         .thenApply(answer -> requireCertain(answer, operation));
   }
 
@@ -195,7 +187,7 @@ public final class Requests {
    */
   public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
-    return send(statement, REPEATABLE, ONE_PARTITION, operation);
+    return send(statement, REPEATABLE, /* partitions= */ false, operation);
   }
 
   /**
@@ -204,7 +196,7 @@ public final class Requests {
    */
   public CompletionStage<AsyncResultSet> sendDivisible(
       Statement<?> query, Supplier<String> operation) {
-    return send(query, DIVISIBLE, ONE_PARTITION, operation).thenApply(Answer::result);
+    return send(query, DIVISIBLE, /* partitions= */ false, operation).thenApply(Answer::result);
   }
 
   /**
@@ -264,8 +256,8 @@ public final class Requests {
             failure -> {
               Throwable cause = Stages.unwrap(failure);
               StorageException translated = Failures.translate(operation.get(), cause, sent);
-              // A request with a shorter timeout than usual has not waited long enough to know.
-              if (!(cause instanceof DriverTimeoutException) || statement.getTimeout() == null) {
+              // A request's own timeout is too short to show that Cassandra has a problem.
+              if (!(cause instanceof DriverTimeoutException && statement.getTimeout() != null)) {
                 Failures.problem(cause)
                     .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
               }
@@ -279,28 +271,30 @@ public final class Requests {
    */
   private CompletionStage<Answer> execute(Statement<?> statement, Sent sent, RetryRule rule) {
     try {
-      // All attempts of a write must have one write time. If the session leaves the time to
-      // Cassandra, each attempt would get another one, so the write is not retried.
-      boolean lacksTime =
-          !sent.conditional()
-              && !isQuery(statement)
-              && statement.getQueryTimestamp() == Statement.NO_DEFAULT_TIMESTAMP;
-      long writeTime = lacksTime ? session.getContext().getTimestampGenerator().next() : 0;
-      boolean cassandraSetsTime = writeTime == Statement.NO_DEFAULT_TIMESTAMP;
       boolean hasOwnTimeout = statement.getTimeout() != null; // such as a health check
-      return attempts
-          .send(
-              lacksTime ? statement.setQueryTimestamp(writeTime) : statement,
-              sent,
-              cassandraSetsTime || hasOwnTimeout ? SINGLE : rule)
+      return sendWithOneWriteTime(statement, sent, hasOwnTimeout ? SINGLE : rule)
           .thenCompose(
               answer ->
                   answer.result().remaining() == 0 && answer.result().hasMorePages()
-                      ? execute(after(statement, answer.result()), sent, rule)
+                      ? execute(pageAfter(statement, answer.result()), sent, rule)
                       : CompletableFuture.completedFuture(answer));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  private CompletionStage<Answer> sendWithOneWriteTime(
+      Statement<?> statement, Sent sent, RetryRule rule) {
+    boolean isPlainWrite = !sent.conditional() && !isQuery(statement);
+    if (!isPlainWrite || statement.getQueryTimestamp() != Statement.NO_DEFAULT_TIMESTAMP) {
+      return attempts.send(statement, sent, rule);
+    }
+    // All attempts of a write must have one write time. If the session leaves the time to
+    // Cassandra, each attempt would get another one, so the write is not retried.
+    long time = session.getContext().getTimestampGenerator().next();
+    boolean cassandraSetsTime = time == Statement.NO_DEFAULT_TIMESTAMP;
+    return attempts.send(
+        statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
   }
 
   private static boolean isQuery(Statement<?> statement) {
@@ -322,12 +316,12 @@ public final class Requests {
       AsyncResultSet page, Supplier<String> operation, List<Row> rows) {
     page.currentPage().forEach(rows::add);
     return page.hasMorePages()
-        ? send(after((Statement<?>) page.getExecutionInfo().getRequest(), page), operation)
+        ? send(pageAfter((Statement<?>) page.getExecutionInfo().getRequest(), page), operation)
             .thenCompose(next -> readRest(next, operation, rows))
         : CompletableFuture.completedFuture(rows);
   }
 
-  private static Statement<?> after(Statement<?> query, AsyncResultSet page) {
+  private static Statement<?> pageAfter(Statement<?> query, AsyncResultSet page) {
     return query.setPagingState(page.getExecutionInfo().getPagingState());
   }
 

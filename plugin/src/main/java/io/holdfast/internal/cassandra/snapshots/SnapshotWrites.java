@@ -40,7 +40,7 @@ public final class SnapshotWrites {
   /** The write time of a row that is saved again, because a range has hidden it. */
   private static final long SECOND_WRITE_TIME = 1_000_000_000_000_001L;
 
-  private static final long LOWEST_OF_RANGES = FIRST_WRITE_TIME + 2;
+  private static final long LOWEST_OF_RANGES = FIRST_WRITE_TIME + 2; // above a deletion by id
 
   private final SnapshotsTable rows;
   private final SnapshotChunksTable chunks;
@@ -64,27 +64,29 @@ public final class SnapshotWrites {
   private CompletionStage<Void> saveAsLatest(SnapshotRow snapshot, int chunkSize) {
     int checksum = snapshot.checksum();
     SnapshotCriteria sameNumber = SnapshotCriteria.at(snapshot.sequenceNr());
-    UUID id = ChecksumIds.snapshotId(Uuids.timeBased(), checksum);
+    UUID id = ChecksumIds.snapshotId(Uuids.timeBased(), checksum); // The id stores the checksum.
     return insert(snapshot, id, chunkSize, FIRST_WRITE_TIME)
         .thenCompose(done -> rows.find(snapshot.persistenceId(), sameNumber, Integer.MAX_VALUE))
         .thenCompose(
-            found -> {
-              boolean isVisible = found.stream().anyMatch(one -> one.key().id().equals(id));
-              if (isVisible && found.get(0).key().id().equals(id)) {
-                return deleteBefore(snapshot.persistenceId(), id, found);
-              }
-              // The row is hidden by the deletion of a range. Or it is behind another row, which
-              // was saved earlier by a clock that is ahead, or is being saved now.
-              UUID later = found.isEmpty() ? Uuids.timeBased() : idAfter(found.get(0).key().id());
-              UUID next = ChecksumIds.snapshotId(later, checksum);
-              List<Found> former = new ArrayList<>(found);
-              if (!isVisible) {
-                former.add(new Found(key(snapshot, id, chunkSize), FIRST_WRITE_TIME));
-              }
-              long writeTime = isVisible ? FIRST_WRITE_TIME : SECOND_WRITE_TIME;
-              return insert(snapshot, next, chunkSize, writeTime)
-                  .thenCompose(done -> deleteBefore(snapshot.persistenceId(), next, former));
-            });
+            found ->
+                !found.isEmpty() && found.get(0).key().id().equals(id)
+                    ? deleteBefore(snapshot.persistenceId(), id, found)
+                    : saveAgain(snapshot, checksum, chunkSize, id, found));
+  }
+
+  private CompletionStage<Void> saveAgain(
+      SnapshotRow snapshot, int checksum, int chunkSize, UUID firstId, List<Found> found) {
+    // The first row is hidden by the deletion of a range. Or it is behind another row, which was
+    // saved earlier by a clock that is ahead, or is being saved now.
+    boolean isVisible = found.stream().anyMatch(one -> one.key().id().equals(firstId));
+    UUID laterTime = found.isEmpty() ? Uuids.timeBased() : idAfter(found.get(0).key().id());
+    UUID secondId = ChecksumIds.snapshotId(laterTime, checksum);
+    List<Found> replaced = new ArrayList<>(found);
+    if (!isVisible) { // Its chunks must go, too.
+      replaced.add(new Found(key(snapshot, firstId, chunkSize), FIRST_WRITE_TIME));
+    }
+    return insert(snapshot, secondId, chunkSize, isVisible ? FIRST_WRITE_TIME : SECOND_WRITE_TIME)
+        .thenCompose(done -> deleteBefore(snapshot.persistenceId(), secondId, replaced));
   }
 
   private static UUID idAfter(UUID other) {
@@ -201,7 +203,7 @@ public final class SnapshotWrites {
           long writeTime = all.get(i).writeTime();
           boolean isInRange = after < key.sequenceNr() && key.sequenceNr() < before;
           CompletionStage<Void> deleted =
-              isInRange && writeTime <= FIRST_WRITE_TIME
+              isInRange && writeTime <= FIRST_WRITE_TIME // The range has deleted the row.
                   ? completedFuture(null)
                   : rows.delete(persistenceId, key, Math.max(FIRST_WRITE_TIME, writeTime) + 1);
           return deleted.thenCompose(

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The table {@code parked_events}, with a partition for each instance that a subscription had at
- * its first start. A removed row does not come back.
+ * its first start. Here, {@code instance} always means that partition, also after a rescaling.
  */
 public final class ParkedEventsTable {
   public static final TableDefinition DEFINITION =
@@ -44,8 +44,7 @@ public final class ParkedEventsTable {
           WITH read_repair = 'BLOCKING'""",
           "part_offset text");
 
-  // The timestamps are fixed, so that neither a clock nor a retried request can bring back a
-  // removed event.
+  // The timestamps are fixed, so that neither a clock nor a retry can bring back a removed row.
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.parked_events (name, instance, stream_id, version, generation,"
@@ -55,15 +54,13 @@ public final class ParkedEventsTable {
       DEFINITION.statement(
           "DELETE FROM %s.parked_events USING TIMESTAMP 2 WHERE name = ? AND instance = ?"
               + " AND stream_id = ? AND version = ? AND generation = ?");
-  private static final TableStatement SELECT =
-      DEFINITION.statement(
-          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at, part_offset"
-              + " FROM %s.parked_events WHERE name = ? AND instance = ?");
+  private static final String SELECT_ROWS =
+      "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at, part_offset"
+          + " FROM %s.parked_events WHERE name = ? AND instance = ?";
+  private static final TableStatement SELECT = DEFINITION.statement(SELECT_ROWS);
   private static final TableStatement SELECT_RANGE =
-      DEFINITION.statement(
-          "SELECT stream_id, version, generation, feed_offset, attempts, error, parked_at, part_offset"
-              + " FROM %s.parked_events WHERE name = ? AND instance = ? AND stream_id = ?"
-              + " AND version >= ? AND version <= ?");
+      DEFINITION.statement(SELECT_ROWS + " AND stream_id = ? AND version >= ? AND version <= ?");
+  private static final String READING = "read the parked events of";
 
   private final Requests requests;
   private final Statements statements;
@@ -75,7 +72,7 @@ public final class ParkedEventsTable {
 
   /**
    * Stores {@code commonOffset}, which all nodes can parse, as {@code feed_offset}. Below schema
-   * version 8, it cannot name a part of a split event; {@code part_offset} then has the exact one.
+   * version 8, that form cannot name a part of a split event; {@code part_offset} then does.
    */
   public CompletionStage<Void> insert(String name, ParkedRow event, String commonOffset) {
     return send(
@@ -97,18 +94,19 @@ public final class ParkedEventsTable {
 
   /** All parked events, in the order of streams and versions. */
   public CompletionStage<List<ParkedRow>> read(String name, int instance) {
-    return read(name, instance, SELECT, name, instance);
+    return allPages(name, instance, send(READING, SELECT, name, instance));
   }
 
   /** The parked events of one stream in a range of versions, both inclusive. */
   public CompletionStage<List<ParkedRow>> read(
       String name, int instance, String streamId, long fromVersion, long toVersion) {
-    return read(name, instance, SELECT_RANGE, name, instance, streamId, fromVersion, toVersion);
+    var firstPage = send(READING, SELECT_RANGE, name, instance, streamId, fromVersion, toVersion);
+    return allPages(name, instance, firstPage);
   }
 
-  private CompletionStage<List<ParkedRow>> read(
-      String name, int instance, TableStatement statement, Object... values) {
-    return send("read the parked events of", statement, values)
+  private CompletionStage<List<ParkedRow>> allPages(
+      String name, int instance, CompletionStage<AsyncResultSet> firstPage) {
+    return firstPage
         .thenCompose(page -> readOn(name, instance, page, new ArrayList<>()))
         .exceptionallyCompose(
             failure ->
@@ -164,15 +162,8 @@ public final class ParkedEventsTable {
   }
 
   public CompletionStage<Void> delete(String name, ParkedRow event) {
-    return send(
-            "remove a parked event of",
-            DELETE,
-            name,
-            event.instance(),
-            event.streamId(),
-            event.version(),
-            event.generation())
-        .thenApply(deleted -> null);
+    Object[] key = {name, event.instance(), event.streamId(), event.version(), event.generation()};
+    return send("remove a parked event of", DELETE, key).thenApply(deleted -> null);
   }
 
   private CompletionStage<AsyncResultSet> send(
@@ -185,7 +176,7 @@ public final class ParkedEventsTable {
   /**
    * An event that a durable subscription could not handle and has parked.
    *
-   * @param generation distinguishes the rows of an event that was parked several times
+   * @param generation a new id each time that the event is parked; not the subscription's
    * @param offset the offset after the event, as a string
    * @param attempts how often the event was passed to the handler
    */

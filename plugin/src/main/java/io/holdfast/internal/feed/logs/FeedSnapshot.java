@@ -10,7 +10,6 @@ import io.holdfast.internal.writerlog.LogReads;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -67,26 +66,27 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
     return firstEnds
         .thenCompose(read -> logs.readWriters())
         .thenCompose(
-            now -> {
-              boolean isListReplaced = now != writers; // New writers join the same object.
-              if (isListReplaced || now.last() > lastWriter) {
-                return atPresent(storage, logs, now);
+            reread -> {
+              boolean isListReplaced = reread != writers; // New writers join the same object.
+              if (isListReplaced || reread.last() > lastWriter) {
+                return atPresent(storage, logs, reread);
               }
+              CompletionStage<Map<UUID, Long>> secondEnds = readEnds(logs, living);
               return firstEnds
                   .thenCombine(
-                      readEnds(logs, living),
+                      secondEnds,
                       (first, second) -> new MovingEnds(writers, lastWriter, first, second))
                   .thenCompose(ends -> addDependencies(storage, ends))
-                  .thenCompose(complete -> finishOrRetry(storage, logs, complete));
+                  .thenCompose(moved -> finishOrRetry(storage, logs, moved));
             });
   }
 
   /** Before a retry, {@link LogCache#find} makes sure that the list has the missed writer. */
   private static CompletionStage<FeedSnapshot> finishOrRetry(
-      LogReads storage, LogCache logs, MovingEnds complete) {
-    UUID retryCause = complete.retryBecauseOf;
+      LogReads storage, LogCache logs, MovingEnds moved) {
+    UUID retryCause = moved.retryBecauseOf;
     return retryCause == null
-        ? completedFuture(new FeedSnapshot(complete.writers, complete.lastWriter, complete.ends))
+        ? completedFuture(new FeedSnapshot(moved.writers, moved.lastWriter, moved.ends))
         : logs.find(retryCause).thenCompose(writers -> atPresent(storage, logs, writers));
   }
 
@@ -135,7 +135,7 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
           });
     }
 
-    /** A row depends on all rows of that writer before the position. */
+    /** Covers one dependency ({@link LogRow#after}): the writer's rows before the position. */
     private void include(UUID writer, long position) {
       Long end = ends.get(writer);
       if (end != null && position > end) {
@@ -160,13 +160,13 @@ public record FeedSnapshot(KnownWriters writers, long lastWriter, Map<UUID, Long
         .readLog(next.writer(), next.from())
         .thenCompose(
             rows -> {
-              List<LogRow> wanted = new ArrayList<>(rows);
-              wanted.removeIf(row -> row.position() >= next.to());
-              wanted.forEach(row -> row.after().forEach(ends::include));
-              long reached = next.from() + wanted.size();
               if (rows.isEmpty()) {
                 return passMissing(storage, ends, next);
               }
+              List<LogRow> wanted =
+                  rows.stream().filter(row -> row.position() < next.to()).toList();
+              wanted.forEach(row -> row.after().forEach(ends::include));
+              long reached = next.from() + wanted.size();
               if (reached < next.to()) {
                 ends.unread.add(new Unread(next.writer(), reached, next.to()));
               }

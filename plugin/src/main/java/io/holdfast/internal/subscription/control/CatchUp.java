@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * One call of {@code awaitCaughtUp}. For each instance, it reads the events after the stored
  * offset, and waits for them like {@code awaitHandled}. Then it waits for the parked events that
  * the instance replays by itself, and for the callbacks of earlier erasures. If it cannot tell yet,
- * it looks again later: each step returns the delay until then, or empty if the instance has caught
- * up. Thread-safe.
+ * it checks again later: a step notes the {@link #obstacle}, and returns the delay until then. No
+ * delay means that the instance has caught up. Thread-safe.
  */
 public final class CatchUp {
   /** The most streams of an instance whose events are waited for at the same time. */
@@ -55,7 +55,7 @@ public final class CatchUp {
   private final Moment began;
   private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-  /** Why the call had to look again, in case the time ends. */
+  /** Why the last check was not enough. The call fails with it at the timeout. */
   private volatile @Nullable NotHandledException obstacle;
 
   /** The last erasure before the call; 0 if there is none, or no callback. */
@@ -83,43 +83,37 @@ public final class CatchUp {
   }
 
   private CompletionStage<Void> begin(LocalSubscription local) {
-    return local
-        .handling()
-        .erasures()
-        .map(erasures -> erasures.log().last())
-        .orElse(completedFuture(0L))
-        .thenAccept(
-            last -> {
-              lastErasure = last;
-              checkInstances(local);
-            });
+    Optional<ErasureLog> log = local.handling().erasures().map(erasures -> erasures.log());
+    CompletionStage<Long> last = log.map(ErasureLog::last).orElse(completedFuture(0L));
+    return last.thenAccept(
+        number -> {
+          lastErasure = number;
+          checkInstances(local);
+        });
   }
 
-  /** Each look is complete by itself, because the number of instances may have changed. */
+  /** Each check begins anew, because the number of instances may have changed. */
   private void checkInstances(LocalSubscription local) {
     local
         .read() // the stored definition
         .thenCompose(
             stored -> Stages.results(stored.instances(), index -> catchUp(local, stored, index)))
         .thenAccept(
-            pauses -> {
-              Optional<Duration> pause =
-                  pauses.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
-              if (pause.isEmpty()) {
-                result.complete(null);
-              } else {
-                lookAgain(local, pause.get());
-              }
+            delays -> {
+              Optional<Duration> longest =
+                  delays.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
+              longest.ifPresentOrElse(
+                  delay -> checkAgain(local, delay), () -> result.complete(null));
             })
         .exceptionally(this::fail);
   }
 
-  private void lookAgain(LocalSubscription local, Duration pause) {
+  private void checkAgain(LocalSubscription local, Duration delay) {
     Duration left = clocks.remaining(timeout, began);
     if (left.isZero() || local.isClosed()) {
       giveUp();
     } else if (!result.isDone()) {
-      clocks.pause(pause.compareTo(left) < 0 ? pause : left).thenRun(() -> checkInstances(local));
+      clocks.pause(delay.compareTo(left) < 0 ? delay : left).thenRun(() -> checkInstances(local));
     }
   }
 
@@ -133,29 +127,28 @@ public final class CatchUp {
   private CompletionStage<Optional<Duration>> catchUpFromStore(
       LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
     CompletionStage<Optional<Position>> read = local.progress().read(stored, instance, reported);
-    // That read may wait for the handler. If time ends, fail with the lag of the reported offset.
-    clocks.onTimeout(
-        read,
-        clocks.remaining(timeout, began),
+    // That read may wait for a busy handler. Then only the reported offset can tell the lag.
+    Runnable giveUpWithLag =
         () -> {
           if (local.handling().calls().isHandling(instance)) {
             EventsAhead.read(local.reads(stored, instance), stored.offsetOf(instance, reported))
-                .thenCompose(ahead -> retryForLag(local, instance, reported, ahead.lag()))
+                .thenCompose(ahead -> delayForLag(local, instance, reported, ahead.lag()))
                 .thenRun(this::giveUp);
           }
-        });
+        };
+    clocks.onTimeout(read, clocks.remaining(timeout, began), giveUpWithLag);
     return read.handle(
             (position, failure) -> {
               if (failure != null) {
                 String cause = FailureText.of(Stages.unwrap(failure));
-                return retrySoon(local, State.RETRYING, "its database fails: " + cause);
+                return shortDelay(local, State.RETRYING, "its database fails: " + cause);
+              } else if (position.isEmpty()) {
+                return shortDelay(local, State.STOPPED, "its number of instances is changing");
               }
-              return position.isEmpty()
-                  ? retrySoon(local, State.STOPPED, "its number of instances is changing")
-                  : EventsAhead.read(local.reads(stored, instance), position.get().offset())
-                      .thenCompose(
-                          list ->
-                              awaitEvents(local, stored, instance, reported, position.get(), list));
+              Position from = position.get();
+              return EventsAhead.read(local.reads(stored, instance), from.offset())
+                  .thenCompose(
+                      ahead -> awaitEvents(local, stored, instance, reported, from, ahead));
             })
         .thenCompose(stage -> stage);
   }
@@ -169,10 +162,19 @@ public final class CatchUp {
       EventsAhead ahead) {
     boolean isListIncomplete = ahead.lag().atLeast(); // too many events, or an unreadable one
     if (isListIncomplete) {
-      return retryForLag(local, instance, reported, ahead.lag());
+      return delayForLag(local, instance, reported, ahead.lag());
     }
     State state = state(local, reported);
-    List<AwaitedEvents> events = List.copyOf(ahead.events().values());
+    return awaitAllPassed(List.copyOf(ahead.events().values()), stored)
+        .thenCompose(passed -> awaitReplays(local, stored, instance, state, from))
+        .thenCompose(
+            delay ->
+                delay.isPresent() || lastErasure == 0
+                    ? completedFuture(delay)
+                    : awaitErasures(local, stored, instance, reported));
+  }
+
+  private CompletionStage<?> awaitAllPassed(List<AwaitedEvents> events, Subscription stored) {
     // The chains run in parallel. Of 100, the first awaits the streams 0, 100, 200, … in turn.
     int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / stored.instances()));
     Function<Integer, CompletionStage<Void>> awaitChain =
@@ -180,19 +182,17 @@ public final class CatchUp {
             Stages.oneByOne(
                 IntStream.iterate(chain, i -> i < events.size(), i -> i + chains).boxed().toList(),
                 i -> awaitPassed(events.get(i).in(stored.generation())));
-    return Stages.results(Math.min(chains, events.size()), awaitChain)
-        .thenCompose(handled -> awaitReplays(local, stored, instance, state, from))
-        .thenCompose(
-            pause ->
-                pause.isPresent() || lastErasure == 0
-                    ? completedFuture(pause)
-                    : awaitErasures(local, stored, instance, reported));
+    return Stages.results(Math.min(chains, events.size()), awaitChain);
   }
 
   private CompletionStage<Optional<Duration>> awaitErasures(
       LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
     ErasureLog log = local.handling().erasures().orElseThrow().log();
     String error = reported.map(Progress::error).map(text -> ": " + text).orElse("");
+    Function<ErasureLog.Entry, String> describeUnfinished =
+        due ->
+            "instance %s has not finished the erasure of subject '%s'%s"
+                .formatted(instance, due.subject(), error);
     return local
         .progress()
         .erased(stored, instance)
@@ -202,22 +202,19 @@ public final class CatchUp {
             (next, failure) ->
                 failure != null
                     ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
-                    : next.map(
-                        due ->
-                            "instance %s has not finished the erasure of subject '%s'%s"
-                                .formatted(instance, due.subject(), error)))
+                    : next.map(describeUnfinished))
         .thenCompose(
             details ->
                 details.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : retrySoon(local, state(local, reported), details.get()));
+                    : shortDelay(local, state(local, reported), details.get()));
   }
 
   private static State state(LocalSubscription local, Optional<Progress> reported) {
     return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
   }
 
-  private CompletionStage<Optional<Duration>> retryForLag(
+  private CompletionStage<Optional<Duration>> delayForLag(
       LocalSubscription local, int instance, Optional<Progress> reported, Lag lag) {
     State state = state(local, reported);
     HandledAnswer.Behind behind =
@@ -250,9 +247,10 @@ public final class CatchUp {
                   .thenApply(due -> due.isEmpty() && noRowIsMissing);
             })
         .thenCompose(
-            done -> done ? completedFuture(Optional.empty()) : retrySoon(local, state, details));
+            done -> done ? completedFuture(Optional.empty()) : shortDelay(local, state, details));
   }
 
+  /** For {@code awaitCaughtUp}, a parked event counts as handled. */
   private CompletionStage<Void> awaitPassed(AwaitedEvents events) {
     return calls
         .await(events, clocks.remaining(timeout, began))
@@ -264,7 +262,7 @@ public final class CatchUp {
                     : failedFuture(failure));
   }
 
-  private CompletionStage<Optional<Duration>> retrySoon(
+  private CompletionStage<Optional<Duration>> shortDelay(
       LocalSubscription local, State state, String details) {
     obstacle = timedOut(state, /* lag= */ null, details);
     return completedFuture(Optional.of(local.settings().pollInterval()));

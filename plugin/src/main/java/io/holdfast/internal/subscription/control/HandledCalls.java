@@ -44,11 +44,11 @@ final class HandledCalls {
   private final EventConsumer consumer;
 
   /** The filter for appended events, with the types that upcasters may turn into wanted ones. */
-  private final FeedFilter storedTypes;
+  private final FeedFilter storedFilter;
 
   private final CompletionStage<Consumer<WaitingCalls.Call>> actor;
 
-  /** From this node's last reset, if any. An instance that has missed it must not answer yet. */
+  /** The generation that this node's last reset began. Instances of earlier ones cannot answer. */
   private volatile @Nullable UUID generation;
 
   /** For each call that waits, an action that fails it because the subscription has stopped. */
@@ -67,7 +67,7 @@ final class HandledCalls {
     this.ended = ended;
     this.consumer = consumer;
     FeedFilter filter = consumer.filter();
-    this.storedTypes = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
+    this.storedFilter = TypeSelection.of(consumer.store().typeChanges(), filter).stored(filter);
     this.actor = actor;
     var unused = ended.thenRun(() -> waiting.forEach(Runnable::run));
   }
@@ -80,7 +80,7 @@ final class HandledCalls {
   /** Waits for those events of an append that match the filter. */
   CompletionStage<Void> await(List<? extends StreamDomainEvent<?>> appended, Duration timeout) {
     check(timeout);
-    Optional<AwaitedEvents> events = AwaitedEvents.of(appended, storedTypes);
+    Optional<AwaitedEvents> events = AwaitedEvents.of(appended, storedFilter);
     return events.isEmpty() ? completedFuture(null) : await(events.get().in(generation), timeout);
   }
 
@@ -122,7 +122,7 @@ final class HandledCalls {
     }
   }
 
-  /** Events that are not wanted, because the filter excludes their stream, need only be stored. */
+  /** Counts the call against the limit, and fails it at a stop or if the actor never gets it. */
   private CompletionStage<Void> submit(
       AwaitedEvents events,
       Duration timeout,
@@ -144,24 +144,7 @@ final class HandledCalls {
     if (ended.isDone()) {
       failAsStopped.run();
     }
-    CompletionStage<Consumer<WaitingCalls.Call>> actorOrSkip =
-        isWanted ? actor : completedFuture(call -> call.result().complete(null));
-    streamVersion
-        .get()
-        .thenAcceptBoth(
-            actorOrSkip,
-            (version, receiver) -> {
-              if (version >= events.toVersion()) {
-                receiver.accept(new WaitingCalls.Call(events, timeout, result));
-              } else {
-                result.completeExceptionally(notStored(events, version));
-              }
-            })
-        .exceptionally(
-            failure -> {
-              result.completeExceptionally(unavailable(events, Stages.unwrap(failure)));
-              return null;
-            });
+    passOnIfStored(new WaitingCalls.Call(events, timeout, result), isWanted, streamVersion.get());
     clocks.onTimeout(
         result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
     // The caller learns the result only when its call no longer counts against the limit.
@@ -175,12 +158,35 @@ final class HandledCalls {
     return afterRemoval;
   }
 
+  /** Events that are not wanted, because the filter excludes their stream, need only be stored. */
+  private void passOnIfStored(
+      WaitingCalls.Call call, boolean isWanted, CompletionStage<Long> streamVersion) {
+    CompletionStage<Consumer<WaitingCalls.Call>> actorOrSkip =
+        isWanted ? actor : completedFuture(skipped -> skipped.result().complete(null));
+    AwaitedEvents events = call.events();
+    streamVersion
+        .thenAcceptBoth(
+            actorOrSkip,
+            (version, receiver) -> {
+              if (version >= events.toVersion()) {
+                receiver.accept(call);
+              } else {
+                call.result().completeExceptionally(notStored(events, version));
+              }
+            })
+        .exceptionally(
+            failure -> {
+              call.result().completeExceptionally(unavailable(events, Stages.unwrap(failure)));
+              return null;
+            });
+  }
+
   private NotHandledException notStored(AwaitedEvents events, long streamVersion) {
     String details =
         "the stream is at version %s; pass the version that an append or a command has returned"
             .formatted(streamVersion);
     if (streamVersion == 0 && FeedFilter.entityTypeOf(events.streamId()).isEmpty()) {
-      Set<String> types = storedTypes.conditions().getOrDefault("entityType", Set.of("Type"));
+      Set<String> types = storedFilter.conditions().getOrDefault("entityType", Set.of("Type"));
       details =
           "the stream never had an event; if this is the id of an entity, pass the whole stream id, such as '%s|%s', or the result of the append or command"
               .formatted(types.iterator().next(), events.streamId());

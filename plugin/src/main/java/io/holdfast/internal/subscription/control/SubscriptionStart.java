@@ -202,12 +202,11 @@ final class SubscriptionStart {
         || FailureKind.of(failure) == FailureKind.INVALID_INPUT) {
       return false;
     }
-    warn(failure);
+    warnOncePerKind(failure);
     return true;
   }
 
-  /** Logs each kind of failure once. The classes of a failure and its causes are its kind. */
-  private void warn(Throwable failure) {
+  private void warnOncePerKind(Throwable failure) {
     List<Class<?>> kind = new ArrayList<>();
     for (Throwable next = failure;
         next != null && kind.size() < MAX_CAUSES;
@@ -225,16 +224,11 @@ final class SubscriptionStart {
   private CompletionStage<Started> electAndHost(Subscription stored) {
     requireSameInstances(stored);
     LocalSubscription local = registry.local(system, consumer, stored);
-    String process = registry.processName(consumer.name());
-    // In this phase, the application has answered its requests, and handlers can still use streams.
-    Cancellable atShutdown =
-        CoordinatedShutdown.get(system)
-            .addCancellableTask(CoordinatedShutdown.PhaseServiceStop(), process, local::close);
-    endWork = () -> closeThenInterrupt(local).thenRun(atShutdown::cancel);
-    local.retired().thenAccept(stopAsked::complete);
+    String prefix = registry.processName(consumer.name()); // of the actors' names
+    prepareStop(local, prefix);
     boolean inMemory = consumer.store().config().isEmpty();
     ClusterMembers members =
-        new ClusterMembers(system, actors, process, inMemory, registry.settings().pollInterval());
+        new ClusterMembers(system, actors, prefix, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);
     Optional<ActorRef<LoopActor.Message>> marker =
         members.view().isHost()
@@ -247,17 +241,26 @@ final class SubscriptionStart {
             done -> {
               local.meters(); // Registers them, so that a node without instances shows zeros.
               local.progress().meet(members); // A ledger asks them whether they have seen offsets.
-              marker.ifPresent(actor -> offer(local, members, election, actor));
+              marker.ifPresent(actor -> publishMarker(local, members, election, actor));
               return new Started(
                   local, InstanceKeeper.start(actors, local, registry, members, election));
             });
+  }
+
+  private void prepareStop(LocalSubscription local, String taskName) {
+    // In this phase, the application has answered its requests, and handlers can still use streams.
+    Cancellable atShutdown =
+        CoordinatedShutdown.get(system)
+            .addCancellableTask(CoordinatedShutdown.PhaseServiceStop(), taskName, local::close);
+    endWork = () -> closeThenInterrupt(local).thenRun(atShutdown::cancel);
+    local.retired().thenAccept(stopAsked::complete); // Somebody has deleted or renamed it.
   }
 
   /**
    * Publishes the marker, so that other nodes leave a share of the instances to this one. {@link
    * LocalSubscription#close} runs {@code leave}, which withdraws the marker, and waits for that.
    */
-  private void offer(
+  private void publishMarker(
       LocalSubscription local,
       ClusterMembers members,
       BuildElection election,
@@ -270,13 +273,12 @@ final class SubscriptionStart {
                 actors.stop(marker).thenCompose(gone -> election.leave()).toCompletableFuture();
             CompletionStage<Boolean> left =
                 Stages.limited(LEAVING_TIME, leaving, SharedThreads.workers());
-            left.whenComplete((done, failure) -> local.end(this));
+            left.whenComplete((done, failure) -> local.end(this)); // Lets close() complete.
           }
         };
-    if (local.begin(leave)) {
-      system
-          .receptionist()
-          .tell(Receptionist.register(InstanceKeeper.keyOf(local, members), marker));
+    if (local.begin(leave)) { // Registers it for close(); false if that has run already.
+      var key = InstanceKeeper.keyOf(local, members);
+      system.receptionist().tell(Receptionist.register(key, marker));
     }
   }
 

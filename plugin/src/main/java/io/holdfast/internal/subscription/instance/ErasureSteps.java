@@ -110,7 +110,7 @@ final class ErasureSteps {
             });
   }
 
-  /** Whether one of these events was decrypted before an erasure that the mark has passed. */
+  /** Whether an event was decrypted before its erasure. Handling it would write the data back. */
   boolean hasOvertaken(List<Delivery> events) {
     return !erasedSubjects.isEmpty()
         && events.stream()
@@ -121,7 +121,7 @@ final class ErasureSteps {
                         && erasedSubjects.contains(given.event().event().subject()));
   }
 
-  /** Takes the report back while the handler's database is away, because it may be restored. */
+  /** Reports "no mark" while the handler's database is away: a restore may undo the callbacks. */
   CompletionStage<Boolean> retract(UUID generation) {
     setMark(Mark.NONE);
     return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
@@ -150,17 +150,19 @@ final class ErasureSteps {
 
   private CompletionStage<Boolean> runUntried(
       FeedOffset offset, long last, int left, Moment began) {
-    Supplier<CompletionStage<Boolean>> rest =
-        () ->
-            left == 1 || isOver(local.settings().pollInterval(), began)
-                ? completedFuture(true)
-                : runUntried(offset, last, left - 1, began);
     CompletionStage<Optional<Entry>> untried = erasures.log().next(lastTriedNr, last);
     return untried.thenCompose(
-        next ->
-            next.isEmpty()
-                ? completedFuture(true)
-                : ifTrue(runCallback(next.get(), /* movesMark= */ obstacle == null, offset), rest));
+        next -> {
+          if (next.isEmpty()) {
+            return completedFuture(true);
+          }
+          return ifTrue(
+              runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
+              () ->
+                  left == 1 || isOver(local.settings().pollInterval(), began)
+                      ? completedFuture(true)
+                      : runUntried(offset, last, left - 1, began));
+        });
   }
 
   private CompletionStage<Boolean> retryObstacle(FeedOffset offset) {
@@ -180,10 +182,7 @@ final class ErasureSteps {
     return local.clocks().remaining(time, since).isZero();
   }
 
-  /**
-   * Only the erasure that is next after the mark may move the mark. The session may store an
-   * entry's mark, so any later erasure is passed to it with the present one.
-   */
+  /** The session may store an entry's mark. So erasures after the obstacle get the present one. */
   private CompletionStage<Boolean> runCallback(
       Entry erasure, boolean movesMark, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
@@ -233,7 +232,7 @@ final class ErasureSteps {
     if (reported.equals(Optional.of(mark))) {
       return completedFuture(true);
     }
-    reported = Optional.empty();
+    reported = Optional.empty(); // If the write fails, the row's content is unknown.
     return reportRow
         .write(generation, owner, mark, local.clocks().wall().instant())
         .thenApply(

@@ -21,19 +21,20 @@ import org.slf4j.LoggerFactory;
  * The part of one instance in a change of the number of instances. It handles no event meanwhile.
  *
  * <ol>
- *   <li>Each instance freezes its offset, and reports it in the state {@link Progress#HANDED_OVER}.
+ *   <li>Each instance <em>freezes</em> its offset, so that no late transaction can change it, and
+ *       reports it in the state {@link Progress#HANDED_OVER}.
  *   <li>Instance 0 waits for all these offsets, and divides them among the new instances.
  *   <li>Instance 0 begins the next generation, with the new number.
  * </ol>
  *
- * <p>Once the handler allows the change, it cannot be undone, and each part can be retried. So
- * after a crash the next owner of the instance continues it. No new instance begins before all old
- * ones have ended.
+ * <p>Unless the handler's store refuses the new number, the change cannot be undone. Each step can
+ * be retried, so after a crash the next owner of the instance continues. No new instance begins
+ * before all old ones have ended.
  */
 record Handover(LocalSubscription local, int instance, UUID owner) {
   private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
 
-  /** Goes as far as it can without waiting. */
+  /** Goes on until it must wait. In this class, {@code old} is the generation that ends. */
   CompletionStage<InstanceInput> next(Subscription old, FeedOffset reported) {
     return local.read().thenCompose(now -> now.isHandoverOf(old) ? goOn(now, reported) : end());
   }
@@ -47,11 +48,8 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
     // The command-line tool cannot ask the handler, so it may ask for any number.
     Optional<String> obstacle = local.progress().obstacle(old.instances(), old.nextInstances());
     if (obstacle.isPresent()) {
-      LOG.warn(
-          "Subscription '{}' keeps its {} instances: {}",
-          local.name(),
-          old.instances(),
-          obstacle.get());
+      int kept = old.instances();
+      LOG.warn("Subscription '{}' keeps its {} instances: {}", local.name(), kept, obstacle.get());
       // The number 0 withdraws the request.
       return local.store().setNextInstances(local.name(), old, 0).thenCompose(done -> end());
     }
@@ -79,11 +77,12 @@ record Handover(LocalSubscription local, int instance, UUID owner) {
 
   private CompletionStage<InstanceInput> reportFinal(Subscription old, FeedOffset offset) {
     Instant now = local.clocks().wall().instant();
+    String state = Progress.HANDED_OVER;
     Progress last =
-        new Progress(old.generation(), offset, Progress.HANDED_OVER, 0, /* error= */ null, now);
+        new Progress(old.generation(), offset, state, /* attempts= */ 0, /* error= */ null, now);
     return local
         .store()
-        .checkpoint(local.name(), instance, owner, last)
+        .checkpoint(local.name(), instance, owner, last) // stores the report
         .thenCompose(
             isOwner -> isOwner ? finishIfAllReady(old) : completedFuture(Signal.SUPERSEDED));
   }

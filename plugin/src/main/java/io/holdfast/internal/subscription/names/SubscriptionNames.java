@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * Deletes and renames subscriptions. Thread-safe.
  *
  * <p>A subscription has rows in several tables, which cannot change together. So the work begins
- * with a <em>mark</em>, a {@link Retirement} in the subscription's row, at which all nodes stop it.
+ * with a <em>mark</em>, a {@link Retirement} in place of the stored build. All nodes then stop it.
  * Each call reads the marks, and continues from there. So a repeated call finishes the work after a
  * crash, and several callers may work at once. Before a change, each {@linkplain
  * RetiredName#confirm confirms} the mark; if that has changed, another has <em>overtaken</em> it.
@@ -85,7 +85,7 @@ public record SubscriptionNames(
   private CompletionStage<Void> deleteIfRenamed(RetiredName old, Optional<RetiredName> partner) {
     if (old.mark().stage() == Stage.LEAVING) {
       throw rejected(old.name(), old.mark().explanation());
-    } else if (partner.isPresent()) {
+    } else if (partner.isPresent()) { // The other name still has its mark.
       throw rejected(old.name(), "its renaming is unfinished; repeat that first");
     }
     return beginDeletion(old.name(), Optional.of(old.row()), /* build= */ Optional.empty());
@@ -158,14 +158,14 @@ public record SubscriptionNames(
     Retirement mark = Retirement.first(Stage.LEAVING, ids.get(), to, row.build());
     return obstacle(from, row, to)
         .thenCompose(
-            obstacle ->
-                obstacle.isEmpty()
+            reason ->
+                reason.isEmpty()
                     ? store.setBuild(from, row.build(), mark.text()).thenAccept(isMarked -> {})
-                    : store.find(from).thenAccept(now -> requireMarked(from, now, obstacle.get())));
+                    : store.find(from).thenAccept(now -> rejectUnmarked(from, now, reason.get())));
   }
 
-  /** Another caller may have begun this renaming since the first read, and taken the new name. */
-  private void requireMarked(String from, Optional<Subscription> now, String obstacle) {
+  /** A mark overrules the obstacle: another caller of this renaming may have taken the new name. */
+  private void rejectUnmarked(String from, Optional<Subscription> now, String obstacle) {
     if (now.flatMap(row -> ifMarked(from, row)).isEmpty()) {
       throw rejected(from, obstacle);
     }
@@ -210,8 +210,9 @@ public record SubscriptionNames(
   }
 
   private CompletionStage<Void> transfer(RetiredName old, RetiredName next) {
+    UUID copy = next.mark().copy();
     Retirement renamed =
-        new Retirement(Stage.RENAMED, old.mark().token(), next.mark().copy(), next.name(), null);
+        new Retirement(Stage.RENAMED, old.mark().token(), copy, next.name(), /* build= */ null);
     return copyOffsets(old, next)
         .thenCompose(copied -> copyParked(old, next))
         .thenCompose(copied -> changeLedger(sql -> sql.rename(old.held(), next.name())))
@@ -241,14 +242,14 @@ public record SubscriptionNames(
         /* guard= */ next, row -> store.park(next.name(), withNewId(row, old.mark())));
   }
 
-  /** Takes the old row, so that its instance cannot change it. {@code owner} is the new row's. */
+  /** First becomes the owner of the old row, so that its instance cannot change it any more. */
   private CompletionStage<?> fenceAndCopy(
-      RetiredName old, RetiredName next, int rowNr, @Nullable UUID owner) {
+      RetiredName old, RetiredName next, int nr, @Nullable UUID nextOwner) {
     return store
-        .take(old.name(), rowNr, ids.get())
+        .take(old.name(), nr, ids.get())
         .thenCompose(
-            last ->
-                last.isEmpty() ? completedFuture(null) : storeCopy(next, rowNr, owner, last.get()));
+            row ->
+                row.isEmpty() ? completedFuture(null) : storeCopy(next, nr, nextOwner, row.get()));
   }
 
   /** Writes only if the new row still has this owner. If not, another caller has made the copy. */
@@ -271,7 +272,7 @@ public record SubscriptionNames(
   private static ParkedEvent withNewId(ParkedEvent row, Retirement mark) {
     long salt = mark.token().getMostSignificantBits() ^ mark.token().getLeastSignificantBits();
     long saltBelowVariant = salt >>> 2; // The two highest bits are the UUID's variant.
-    UUID id = row.generation();
+    UUID id = row.generation(); // It identifies the row, and is not the subscription's generation.
     return new ParkedEvent(
         row.instance(),
         row.streamId(),

@@ -67,7 +67,7 @@ public interface ProgressStore {
 
   /** The outcome of an attempt to pass events. */
   sealed interface Commit {
-    /** The outcome after a failure of the handler; see {@link HandlerException#blameOr}. */
+    /** The handler has failed. {@code ifGivenUp} is blamed for a timeout or an interrupt. */
     static Commit refusedBy(HandlerException failure, Blame ifGivenUp) {
       return new Refused(failure.blameOr(ifGivenUp), failure);
     }
@@ -105,7 +105,7 @@ public interface ProgressStore {
     /** Gives events, perhaps none, to the handler, and moves on to the offset. */
     CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
 
-    /** The same for an event that still has rows. The receipt notes its handling in the offset. */
+    /** The same for a parked event that comes again. A receipt in the offset says "handled". */
     default CompletionStage<Commit> handle(
         List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
       return handle(events, offset);
@@ -121,10 +121,10 @@ public interface ProgressStore {
     Optional<Mark> erased();
   }
 
-  /** Lets the store ask if other nodes have seen offsets. Called once, before any instance runs. */
+  /** Witnesses tell lost offsets from a new database. Called once, before any instance runs. */
   default void meet(OffsetWitnesses witnesses) {}
 
-  /** Reads the database, as {@code resume()} confirms only a restore that was seen. Never fails. */
+  /** Looks for a restore, because {@code resume()} accepts only one that is known. Never fails. */
   default CompletionStage<Void> beforeResume() {
     return CompletableFuture.completedFuture(null);
   }
@@ -132,7 +132,7 @@ public interface ProgressStore {
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
-  /** Whether it lists parked events itself, so that {@link Discards} must record each discard. */
+  /** Whether its database lists parked events, too. {@link Discards} must then leave a record. */
   default boolean listsParked() {
     return false;
   }

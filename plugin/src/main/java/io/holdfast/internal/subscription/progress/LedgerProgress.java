@@ -140,17 +140,18 @@ final class LedgerProgress implements ProgressStore {
 
   @Override
   public Session session(Subscription definition, int instance) {
-    OffsetChain chain =
+    OffsetChain chain = // Makes each transaction expect the offset of the one before.
         new OffsetChain(
             instance, () -> reads.get().thenApply(contents -> text(contents, instance)));
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
+        // Also makes Cassandra's rows equal to the ledger's list of parked events.
         return copies.reconcile(definition, instance, this::openLedger);
       }
 
       private CompletionStage<Optional<Position>> openLedger() {
-        return chain
+        return chain // discreet() withholds personal data from a failure.
             .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
             .thenCompose(
                 contents -> {
@@ -165,7 +166,7 @@ final class LedgerProgress implements ProgressStore {
         // Only the session's last offset is valid, and those that it tries during the read.
         OffsetChain.Link before = chain.last();
         return chain
-            .discreet(reads.get()) // withholds personal data from a failure
+            .discreet(reads.get())
             .thenApply(
                 contents ->
                     before.leadsTo(text(contents, instance))
@@ -224,7 +225,7 @@ final class LedgerProgress implements ProgressStore {
         isRetry
             ? () -> ledger.retry(instances, stream, version, parts)
             : () -> ledger.replay(stream, version, parts);
-    // A success removes any old mark that the event was discarded; see Discards#unmark.
+    // A success removes any old record of a discard, which would count again after a restore.
     return write(transaction)
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
@@ -257,8 +258,9 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
-    // A restored offset of other slices is replaced: frozen (NONE) at the beginning (empty).
-    return offsets.freeze(old, instance, () -> new OffsetText(OffsetText.NONE, Optional.empty()));
+    // It takes the place of an offset of other slices, which a restore has brought back.
+    OffsetText frozenAtBeginning = new OffsetText(OffsetText.NONE, Optional.empty());
+    return offsets.freeze(old, instance, () -> frozenAtBeginning);
   }
 
   @Override
@@ -292,21 +294,19 @@ final class LedgerProgress implements ProgressStore {
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
     IntStream.range(0, divided.size()).forEach(i -> firsts.put(i, divided.get(i).text()));
-    IntPredicate isFrozenAtFinal =
-        instance -> {
-          OffsetText found = OffsetText.parse(text(contents, instance));
-          boolean isFrozen = found.instances() == OffsetText.NONE;
-          if (!isFrozen) {
-            return false;
-          }
-          FeedOffset offset = found.offset().orElseGet(() -> old.beginningOf(instance));
-          return offset.equals(finals.get(instance));
-        };
+    IntPredicate isFrozenAtFinal = i -> isFrozenAt(finals.get(i), contents, old, i);
     boolean isDivided = contents.offsets().entrySet().containsAll(firsts.entrySet());
     if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
       String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();
       firsts.replaceAll((instance, first) -> atBeginning);
     }
     return firsts;
+  }
+
+  private static boolean isFrozenAt(
+      FeedOffset offset, Contents contents, Subscription old, int instance) {
+    OffsetText found = OffsetText.parse(text(contents, instance));
+    boolean isFrozen = found.instances() == OffsetText.NONE;
+    return isFrozen && found.offset().orElseGet(() -> old.beginningOf(instance)).equals(offset);
   }
 }
