@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of a cluster, on the caller's node. Writes and queries go to their entities, through
- * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other class
- * of this package may use Cassandra, so the checks of readiness are here, too.
+ * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other
+ * class of this package may use Cassandra, so the checks of readiness are here, too.
  */
 public final class ShardedStreams implements Streams {
   /** The attempts of a query that share the read timeout. */
