@@ -27,15 +27,13 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * A single log with the events of all streams, in the order of their appends. An offset has the
- * <em>position</em> of the next event to read. A <em>merged</em> offset has one for each range of
- * slices: a read begins at the lowest, and skips the events that their own range has passed.
- * Thread-safe.
+ * The feed of {@link InMemoryStreams}: a single log with the events of all streams, in the order of
+ * their appends. An offset has the <em>position</em> of the next event to read. Thread-safe.
  *
- * <p>It is the feed of {@link InMemoryStreams}. A <em>slice</em> is one of 1,024 shares of all
- * streams. For example, a merged offset has position 5 for the slices 0–511, and 9 for the others.
- * The read begins at 5, and of the events 5–8 it delivers only those of the first range. After
- * event 6, the offset is (7, 9); after event 9, it is (10, 10).
+ * <p>A <em>merged</em> offset has a position for each range of slices (shares of all streams). A
+ * read begins at the lowest, and skips the events that their own range has passed. For example, the
+ * slices 0–511 are at 5, and the others at 9. Of the events 5–8, the read delivers only those of
+ * the first range. After event 6, the offset is (7, 9); after event 9, it is (10, 10).
  */
 final class InMemoryFeed {
   private static final long FIRST = 1;
@@ -73,7 +71,8 @@ final class InMemoryFeed {
       return from.merged().get().map(this::find);
     }
     long position = position(from); // Also refuses a fixed offset of another store.
-    return from.isKnown() ? from : FeedPosition.inSingleLog(position).in(storeId);
+    boolean isFixed = from.isKnown();
+    return isFixed ? from : FeedPosition.inSingleLog(position).in(storeId);
   }
 
   /**
@@ -107,9 +106,8 @@ final class InMemoryFeed {
   /** The later of the two offsets. The item's wins a tie, because only it names its event. */
   private FeedPosition laterOffset(FeedItem item, FeedPosition rangeOffset) {
     FeedPosition itemOffset = FeedPosition.of(item.offset());
-    return isPassed(item, rangeOffset) && !rangeOffset.equals(itemOffset)
-        ? rangeOffset
-        : itemOffset;
+    boolean isRangeAhead = isPassed(item, rangeOffset) && !rangeOffset.equals(itemOffset);
+    return isRangeAhead ? rangeOffset : itemOffset;
   }
 
   private boolean isPassed(FeedItem item, FeedPosition rangeOffset) {
@@ -119,23 +117,31 @@ final class InMemoryFeed {
   /** The position of the next event, for an offset that is a position, "now" or a time. */
   private synchronized long position(FeedPosition from) {
     long end = FIRST + items.size();
-    OptionalLong known = from.positionInSingleLog();
-    if (known.isPresent()) {
-      from.checkedFor(storeId); // Throws if it names another store.
-      if (known.getAsLong() > end) {
-        throw new ForeignOffsetException(
-            from,
-            String.format(
-                Locale.ROOT,
-                "goes on after event %,d, but this feed has only %,d",
-                known.getAsLong() - 1,
-                items.size()));
-      }
-      return known.getAsLong();
-    } else if (from.time().isEmpty()) {
-      return end; // "now"
+    OptionalLong fixed = from.positionInSingleLog();
+    if (fixed.isPresent()) {
+      requireOfThisFeed(from, fixed.getAsLong(), end);
+      return fixed.getAsLong();
     }
-    Instant since = from.time().get();
+    boolean isNow = from.time().isEmpty();
+    return isNow ? end : firstPositionSince(from.time().orElseThrow(), end);
+  }
+
+  @GuardedBy("this")
+  private void requireOfThisFeed(FeedPosition from, long position, long end) {
+    from.checkedFor(storeId); // Throws if it names another store.
+    if (position > end) {
+      throw new ForeignOffsetException(
+          from,
+          String.format(
+              Locale.ROOT,
+              "goes on after event %,d, but this feed has only %,d",
+              position - 1,
+              items.size()));
+    }
+  }
+
+  @GuardedBy("this")
+  private long firstPositionSince(Instant since, long end) {
     long position = FIRST;
     while (position < end
         && Instant.ofEpochMilli(item(position).event().event().timestampMillis()).isBefore(since)) {
@@ -144,7 +150,11 @@ final class InMemoryFeed {
     return position;
   }
 
-  /** Counts {@code events} wanted events back from a time, and returns the time of the last one. */
+  /**
+   * The time at which the latest wanted events before a time begin.
+   *
+   * @param events how many of them; the result is empty if there are fewer
+   */
   Optional<Instant> findLatest(Predicate<FeedItem> isWanted, Instant before, int events) {
     // A copy: the predicate locks a stream, and an append locks its stream before the feed.
     List<FeedItem> all = all(FIRST);
@@ -165,6 +175,7 @@ final class InMemoryFeed {
         : added.thenCompose(none -> from(position));
   }
 
+  /** The present events from a position on. */
   synchronized List<FeedItem> all(long position) {
     int begin = (int) Math.min(items.size(), position - FIRST);
     return List.copyOf(items.subList(begin, items.size()));

@@ -71,8 +71,8 @@ public abstract class DecisionModel<S> {
     requireNonNull(initialState, "initialState");
     requireNonNull(evolve, "evolve");
     requireNonNull(policy, "policy");
-    HeldState<S> held =
-        HeldState.of(initialState, policy, () -> initialState, evolve.getClass(), payloadType);
+    Class<?> decider = evolve.getClass(); // Tells reflection which classes are the application's.
+    var held = HeldState.of(initialState, policy, () -> initialState, decider, payloadType);
     return holding(query, payloadType, held, evolve, evolveErased);
   }
 
@@ -192,12 +192,13 @@ public abstract class DecisionModel<S> {
       if (steps.isEmpty()) {
         return this;
       }
+      // The steps run only now, under the state's guard. A refused one adds to the refusals.
       HeldState<S> next = state.after(steps, (before, step) -> step.apply(before));
-      return new Single<>(
-          query, payloadType, next, evolve, evolveErased, refusals.stream().findFirst());
+      Optional<CommandRefusedException> firstRefusal = refusals.stream().findFirst();
+      return new Single<>(query, payloadType, next, evolve, evolveErased, firstRefusal);
     }
 
-    /** If {@code evolveErased} refuses when the step runs, the step adds to {@code refusals}. */
+    /** The event's effect. A refusal by {@code evolveErased} is noted, and the fold goes on. */
     private UnaryOperator<S> step(
         StreamDomainEvent<?> event, List<CommandRefusedException> refusals) {
       if (!(event.payload() instanceof ErasedPayload)) {

@@ -58,8 +58,7 @@ final class Folding<S, E> {
   private final Supplier<DecisionModel<S>> initial;
   private EventQuery query;
   private FoldedState<S> folded;
-
-  private FoldedState<S> beforeRead;
+  private FoldedState<S> beforeRead; // for hasChanged()
 
   /** The state's number of events when it was last cached. Only further ones cause a snapshot. */
   private long eventsWhenCached;
@@ -117,7 +116,7 @@ final class Folding<S, E> {
   }
 
   private DecisionModel<S> initialModel() {
-    return isFresh ? folded.model() : initial.get();
+    return isFresh ? folded.model() : initial.get(); // Events may have changed a used one in place.
   }
 
   long version() {
@@ -174,18 +173,18 @@ final class Folding<S, E> {
     dropDecisions();
     beforeRead = folded;
     cachesOnRelease = false;
-    // Start again if events may have expired, or if dropped decisions cannot be undone.
+    // Start again if events may have expired, or if takeBack fails to undo the dropped decisions.
     if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
       folded = FoldedState.unread(initial.get());
       isFresh = true;
       // A state that is lost to dropped decisions may start from the snapshot again.
       hasSoughtSnapshot = hasSoughtSnapshot && beforeRead.isExpiring();
     }
-    return folded.isReusable() ? readPage() : readFromSnapshot();
+    return folded.isReusable() ? readPage() : seekSnapshotAndRead();
   }
 
   /** Reads on, but first looks once for a snapshot, which may save most of the events. */
-  private CompletionStage<Void> readFromSnapshot() {
+  private CompletionStage<Void> seekSnapshotAndRead() {
     SnapshotKeeper<S> snapshots = service.snapshots;
     if (snapshots == null || hasSoughtSnapshot) {
       return readPage();
@@ -211,13 +210,10 @@ final class Folding<S, E> {
     StreamInfo stream = read.stream();
     if (!folded.isPartOf(stream)) {
       // This is the first read, or events of the state were deleted.
-      service.states.remove(streamId);
       boolean pageHasFirstEvent = stream.firstVersion() > folded.version();
-      folded = FoldedState.begin(initialModel(), stream);
-      isFresh = true;
-      eventsWhenCached = 0;
+      beginBeforeFirstEvent(stream);
       if (!pageHasFirstEvent) {
-        return readFromSnapshot();
+        return seekSnapshotAndRead();
       }
     }
     isFresh = false;
@@ -228,10 +224,17 @@ final class Folding<S, E> {
       throw new CompletionException(thrown);
     }
     if (read.continueFrom().isPresent()) {
-      return readFromSnapshot();
+      return seekSnapshotAndRead(); // A cached state may be far behind the latest snapshot.
     }
     cacheNowOrOnRelease();
     return CompletableFuture.completedFuture(null);
+  }
+
+  private void beginBeforeFirstEvent(StreamInfo stream) {
+    service.states.remove(streamId);
+    folded = FoldedState.begin(initialModel(), stream);
+    isFresh = true;
+    eventsWhenCached = 0;
   }
 
   private void cacheNowOrOnRelease() {
@@ -298,7 +301,7 @@ final class Folding<S, E> {
         tags = new HashSet<>(tags);
         tags.addAll(commandTags);
       }
-      batch.add(new NewEvent<>(null, null, event, metadata, tags));
+      batch.add(new NewEvent<>(/* id= */ null, /* type= */ null, event, metadata, tags));
     }
     if (service.decider instanceof WholeStream<?, ?, ?>) {
       evolved = model().afterNew(events); // An event that cannot be folded is not stored.

@@ -30,24 +30,23 @@ public final class PartAnswers {
     Map<String, StreamReply.ToAppend> stored = new LinkedHashMap<>();
     Map<String, StreamReply.ToAppend> storedAsConflicts = new LinkedHashMap<>();
     Map<String, StreamReply.ToAppend> refused = new LinkedHashMap<>();
-    boolean allStored = true;
-    boolean isAnyCertainlyMissing = false;
     for (Part part : parts) {
       StreamReply.ToPrepare answer = requireNonNull(answers.get(part.streamId()));
       if (answer instanceof StreamReply.AlreadyAppended already) {
         stored.put(part.streamId(), already);
         storedAsConflicts.put(part.streamId(), asConflict(part, already));
-        continue;
-      }
-      if (!part.events().isEmpty()) {
-        allStored = false;
-        isAnyCertainlyMissing |= !isTransient(answer);
-      }
-      if (answer instanceof StreamReply.ToAppend refusal) { // A part that fits answers Prepared.
+      } else if (answer instanceof StreamReply.ToAppend refusal) { // Otherwise the part fits.
         refused.put(part.streamId(), refusal);
       }
     }
-    if (!allStored && !isAnyCertainlyMissing) {
+    List<StreamReply.ToPrepare> notFound =
+        parts.stream()
+            .filter(part -> !part.events().isEmpty()) // A part without events only checks.
+            .map(part -> requireNonNull(answers.get(part.streamId())))
+            .filter(answer -> !(answer instanceof StreamReply.AlreadyAppended))
+            .toList();
+    boolean allStored = notFound.isEmpty();
+    if (!allStored && notFound.stream().allMatch(PartAnswers::isTransient)) {
       // No stream has said that its events are missing, so an earlier attempt may have stored them
       // all. Then the answer must not be a conflict.
       refused.values().removeIf(refusal -> !isTransient(refusal));

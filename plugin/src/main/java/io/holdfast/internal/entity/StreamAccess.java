@@ -102,21 +102,22 @@ final class StreamAccess {
             context ->
                 Behaviors.withTimers(timers -> access.new RegionWatch(context, timers, region)));
     system.systemActorOf(watch, name, Props.empty());
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
-            name,
-            () -> {
-              access.leave();
-              return CompletableFuture.completedFuture(Done.getInstance());
-            });
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseClusterExiting(),
-            name,
-            () -> access.endWhenQuiet(calls, System.nanoTime()));
-    access.systemEnd.await(system, access::end); // only registers the callback
+    access.endWithShutdown(system, name, calls);
     return access;
+  }
+
+  private void endWithShutdown(ActorSystem<?> system, String task, CallQueue calls) {
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+        task,
+        () -> {
+          leaveOrEnd();
+          return CompletableFuture.completedFuture(Done.getInstance());
+        });
+    String exiting = CoordinatedShutdown.PhaseClusterExiting();
+    shutdown.addTask(exiting, task, () -> endWhenQuiet(calls, System.nanoTime()));
+    systemEnd.await(system, this::end); // only registers the callback
   }
 
   private boolean hasJoined() {
@@ -183,7 +184,7 @@ final class StreamAccess {
   }
 
   /** Begins the shutdown. Without another host, access ends now: sharding would drop messages. */
-  private synchronized void leave() {
+  private synchronized void leaveOrEnd() {
     reason = SHUTS_DOWN;
     isLeaving = true;
     if (state != State.OPEN || !hasJoined() || handoffs.otherRegion() == null) {
@@ -207,10 +208,10 @@ final class StreamAccess {
     decided.complete(null);
   }
 
-  /** Whether requests can be sent. */
+  /** Whether requests can be sent. In a shutdown, it ends the access if no other host is left. */
   boolean isOpen() {
     if (isLeaving) {
-      leave(); // The other hosts may have left meanwhile.
+      leaveOrEnd(); // The other hosts may have left meanwhile.
     }
     return state == State.OPEN;
   }
@@ -302,7 +303,7 @@ final class StreamAccess {
     }
 
     private Behavior<Object> onRegionEnd() {
-      leave();
+      leaveOrEnd();
       return hasEnded() ? Behaviors.stopped() : this;
     }
 

@@ -168,14 +168,8 @@ public final class StreamState {
     boolean mayBeStored = !events.isEmpty() && exists();
     if (!isAsExpected(expected)) {
       // A retry fails its own expectation: it expects 4, but its first attempt has stored 5.
-      StreamReply.ToAppend refusal = refusal(events, expected);
-      OptionalLong compareFrom =
-          mayBeStored && !freshIds
-              ? firstVersionIfStored(events.size(), expected)
-              : OptionalLong.empty();
-      return compareFrom.isPresent()
-          ? new Compare(compareFrom.getAsLong(), refusal)
-          : new Refuse(refusal);
+      Refuse refuse = new Refuse(refusal(events, expected));
+      return mayBeStored && !freshIds ? compareIfKept(events.size(), expected, refuse) : refuse;
     }
     Optional<Decision> duplicate = mayBeStored ? findDuplicate(events, expected) : Optional.empty();
     if (duplicate.isPresent()) {
@@ -210,14 +204,14 @@ public final class StreamState {
       return conflict(condition, searched.last());
     }
     EventIndex known = index();
-    long checkedTo = Math.max(ignoredTo, searched.to());
+    long checkedTo = Math.max(ignoredTo, searched.to()); // No event up to here conflicts.
     known.askedAbove(checkedTo); // The index keeps old types and tags once they are needed.
-    long lastCandidate = known.lastPossible(condition.query());
+    long lastCandidate = known.lastPossible(condition.query()); // No later event matches.
     Optional<EventIndex.Entry> match = known.find(condition.query(), checkedTo, lastCandidate);
     if (match.isPresent()) {
       return conflict(condition, match.get());
     }
-    // The index has only the recent events. Candidates before them must be read from storage.
+    // The index has only the events above eventsAbove(). Storage must supply earlier candidates.
     long unknownTo = Math.min(lastCandidate, known.eventsAbove());
     return unknownTo > checkedTo
         ? new Search(
@@ -249,41 +243,40 @@ public final class StreamState {
     }
   }
 
-  /** The first kept version of the append's events, had they been stored as expected. */
-  private OptionalLong firstVersionIfStored(int count, ExpectedVersion expected) {
-    long first = firstKept();
+  /** Compares if the expectation tells where the events would be, and one of those is kept. */
+  private Decision compareIfKept(int count, ExpectedVersion expected, Refuse otherwise) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
-      long last = exactly.version() + count;
-      if (last < first) {
-        return OptionalLong.empty();
-      }
-      first = Math.max(first, exactly.version() + 1);
-    } else if (!(expected instanceof ExpectedVersion.NoStream)) {
-      return OptionalLong.empty();
+      long from = Math.max(firstKept(), exactly.version() + 1);
+      boolean isAnyKept = exactly.version() + count >= firstKept() && from <= version;
+      return isAnyKept ? new Compare(from, otherwise.reply()) : otherwise;
     }
-    return first <= version ? OptionalLong.of(first) : OptionalLong.empty();
+    return expected instanceof ExpectedVersion.NoStream && firstKept() <= version
+        ? new Compare(firstKept(), otherwise.reply())
+        : otherwise;
   }
 
-  /** Decides an append of which an id is among the recent ones: it is a retry or a conflict. */
+  /** Decides an append of which an id is among the recent ones; empty if none is. */
   private Optional<Decision> findDuplicate(List<EventData> events, ExpectedVersion expected) {
     for (int i = 0; i < events.size(); i++) {
       String id = events.get(i).id();
       OptionalLong stored = recentIds == null ? OptionalLong.empty() : recentIds.versionOf(id);
       if (stored.isPresent() && stored.getAsLong() >= firstKept()) {
-        StreamReply.ToAppend refusal =
-            properties.closed()
-                ? new StreamReply.Closed()
-                : Duplicates.standsAt(id, stored.getAsLong(), expected, version);
-        long first = stored.getAsLong() - i; // where an earlier attempt would have begun
-        // With an exact version that is still met, the append cannot have been stored before.
-        boolean mayBeRetry = !(expected instanceof ExpectedVersion.Exactly);
-        return Optional.of(
-            mayBeRetry && first >= 1
-                ? new Compare(Math.max(first, firstKept()), refusal)
-                : new Refuse(refusal));
+        return Optional.of(decideDuplicate(id, i, stored.getAsLong(), expected));
       }
     }
     return Optional.empty();
+  }
+
+  private Decision decideDuplicate(
+      String id, int indexInAppend, long storedAt, ExpectedVersion expected) {
+    StreamReply.ToAppend refusal =
+        properties.closed()
+            ? new StreamReply.Closed()
+            : Duplicates.standsAt(id, storedAt, expected, version);
+    long first = storedAt - indexInAppend; // where an earlier attempt would have begun
+    // With an exact version that is still met, the append cannot have been stored before.
+    boolean mayBeRetry = first >= 1 && !(expected instanceof ExpectedVersion.Exactly);
+    return mayBeRetry ? new Compare(Math.max(first, firstKept()), refusal) : new Refuse(refusal);
   }
 
   /** Applies an append that {@link #decide} has allowed, with the same {@code freshIds}. */
@@ -330,7 +323,7 @@ public final class StreamState {
       // Events that the old metadata did not keep must not reappear with the new metadata.
       return new Effect(firstKept() - 1, Optional.of(properties.with(set.metadata())));
     }
-    return new Effect(deletedTo, Optional.of(properties.close()));
+    return new Effect(deletedTo, Optional.of(properties.close())); // StreamChange.Close
   }
 
   /** Applies an effect that has been stored. */

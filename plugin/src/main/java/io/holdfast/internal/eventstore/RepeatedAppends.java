@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>It sends the append again with the stored bytes, and the stream recognizes the retry.
  * </ol>
  *
- * <p><em>Fresh</em> ids were generated just now, so they cannot be stored, and need no comparison.
+ * <p>If the comparison replaces no payload, the conflict is real, and the first answer stands.
+ * <em>Fresh</em> ids were generated just now, so they cannot be stored, and need no comparison.
  */
 record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   /** The most that one comparison reads. The rest conflicts again, and is compared next. */
@@ -97,20 +98,21 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
   private static Map<String, StreamReply.ToAppend> partsNotCompared(
       List<Part> parts, Throwable failure) {
     Optional<String> damaged = DamageException.in(failure).flatMap(DamageException::persistenceId);
-    return Map.of(damaged.orElse(parts.get(0).streamId()), notCompared(failure));
+    String blamed = damaged.orElse(parts.get(0).streamId()); // A refusal must name some stream.
+    return Map.of(blamed, notCompared(failure));
   }
 
   /** A comparison that fails must not end in a conflict, because the events may be stored. */
   private static <T, R> CompletionStage<R> afterComparison(
       CompletionStage<T> compared,
       Function<T, CompletionStage<R>> resendIfChanged,
-      Function<Throwable, R> failed) {
+      Function<Throwable, R> asUnavailable) {
     return compared
         .handle(
             (next, failure) ->
                 failure == null
                     ? resendIfChanged.apply(next)
-                    : completedFuture(failed.apply(Stages.unwrap(failure))))
+                    : completedFuture(asUnavailable.apply(Stages.unwrap(failure))))
         .thenCompose(Function.identity());
   }
 
@@ -205,7 +207,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
           ? StoredJson.sameMeaning(
               StoredJson.ordered(StoredJson.tree(one.bytes())),
               StoredJson.ordered(StoredJson.tree(other.bytes())))
-          : Arrays.equals(sortedBytes(one), sortedBytes(other));
+          : Arrays.equals(sortedBytes(one), sortedBytes(other)); // Reordering only moves bytes.
     }
 
     private static boolean isEncryptedOrZipped(SerializedPayload payload) {
@@ -229,7 +231,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
       return one.type().equals(other.type())
           && !(one.payload() instanceof ErasedPayload)
           && ((ScalaValues.isCaseClass(one.payload()) && one.payload().equals(other.payload()))
-              || SameValues.certainly(one.payload(), other.payload()));
+              || SameValues.certainly(one.payload(), other.payload())); // equals may see only ids
     }
   }
 }

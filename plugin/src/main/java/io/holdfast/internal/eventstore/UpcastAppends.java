@@ -35,6 +35,7 @@ import java.util.function.Function;
  * If none does, the next round's condition leaves the checked events out. After too many rounds,
  * the append is refused as unavailable. Thread-safe.
  *
+ * @param changes the conversions of event types that upcasters may make
  * @param timeout for all rounds of an append together
  */
 record UpcastAppends(
@@ -72,7 +73,7 @@ record UpcastAppends(
     return rounds.run(
         left -> send.apply(rounds.toSend(streamId, expected), left),
         outcome -> outcome instanceof AppendOutcome.Refused refused ? List.of(refused) : List.of(),
-        refused -> refused.get(0));
+        /* outcomeOf= */ refusals -> refusals.get(0));
   }
 
   /** The same for a transaction. */
@@ -134,10 +135,10 @@ record UpcastAppends(
                 }
                 return finalRefusals(reported)
                     .thenCompose(
-                        real ->
-                            real.isEmpty()
+                        refusals ->
+                            refusals.isEmpty()
                                 ? run(send, refusalsIn, outcomeOf)
-                                : completedFuture(outcomeOf.apply(real)));
+                                : completedFuture(outcomeOf.apply(refusals)));
               });
     }
 
@@ -171,7 +172,7 @@ record UpcastAppends(
       }
       CompletableFuture<Optional<EventStoreException>> checked =
           condition
-              .check(conflict)
+              .check(conflict) // Also leaves the checked events out of the next round.
               .thenApply(real -> real.or(() -> refusalIfLastRound(streamId)))
               .exceptionally(failure -> Optional.of(Refusals.readFailure(streamId, failure)))
               .toCompletableFuture();
@@ -179,7 +180,7 @@ record UpcastAppends(
       return checked;
     }
 
-    /** Rounds stop after half of the time, because a late one could have an unknown outcome. */
+    /** Beyond the minimum, rounds stop at half time: a late one could have an unknown outcome. */
     private Optional<EventStoreException> refusalIfLastRound(String streamId) {
       boolean hasTime = timeLeft().compareTo(timeout.dividedBy(2)) > 0;
       if (round < (hasTime ? MAX_ROUNDS : MIN_ROUNDS)) {

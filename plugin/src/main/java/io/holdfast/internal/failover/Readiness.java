@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorIdentity;
@@ -30,12 +31,12 @@ import org.apache.pekko.pattern.Patterns;
 
 /**
  * Tells {@link ReadyAllocation} whether a node can use the keyspace, so that no shard goes to one
- * that cannot. Each node runs an actor that answers this, with or without failover. Through the
- * same actor, a stopping node asks the allocation to move its shards away. Thread-safe.
+ * that cannot. Each node runs an actor that answers this, with or without failover. A stopping node
+ * sends its region to the same actor, so that the allocation moves its shards away. Thread-safe.
  *
- * <p>A node of an earlier build lacks that actor. It is unready if the keyspace's schema version is
- * above 8. Otherwise its failover actor is asked. A node with neither actor counts as ready if the
- * keyspace's version is below 8, and as unknown if it is 8.
+ * <p>A node of an earlier build lacks that actor, and cannot use a schema version above 8. Up to
+ * that version, its failover actor is asked. A node with neither actor may be too old for version
+ * 8, and so is unknown there. Below that version, it counts as ready.
  */
 public final class Readiness {
   /** From the best host to the worst. */
@@ -83,16 +84,15 @@ public final class Readiness {
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     Map<String, String> probeIds = settings.probeIds();
     ActorRef nobody = readiness.system.provider().ignoreRef();
-    ReadyAllocation allocation =
-        new ReadyAllocation(
-            ClusterSharding.get(system).defaultShardAllocationStrategy(sharding),
-            Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos()),
-            readiness::stateOf,
-            // Makes the region look up the shard's home, by a message whose answer is ignored.
-            (region, shard) ->
-                region.tell(
-                    new ShardingEnvelope<>(probeIds.getOrDefault(shard, shard), new Identify(0)),
-                    nobody));
+    // A message to a probe id, which is no stream's, makes the region look up the shard's home.
+    BiConsumer<ActorRef, String> locate =
+        (region, shard) -> {
+          String probeId = probeIds.getOrDefault(shard, shard);
+          region.tell(new ShardingEnvelope<>(probeId, new Identify(0)), nobody);
+        };
+    var usual = ClusterSharding.get(system).defaultShardAllocationStrategy(sharding);
+    Duration interval = Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos());
+    ReadyAllocation allocation = new ReadyAllocation(usual, interval, readiness::stateOf, locate);
     try {
       readiness.system.systemActorOf(
           Props.create(Answers.class, () -> new Answers(connect, allocation)), readiness.name);

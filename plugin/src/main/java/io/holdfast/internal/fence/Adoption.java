@@ -49,7 +49,7 @@ public final class Adoption {
   private final FenceStorage<?> storage;
   private final Clocks clocks;
   private final Supplier<Writer<?>> temporaryWriter;
-  private final Predicate<UUID> hasLeft;
+  private final Predicate<UUID> isDeparted;
   private final UnloggedTails tails;
 
   /** The streams whose last batch seemed unlogged, with its last sequence number. */
@@ -71,7 +71,7 @@ public final class Adoption {
     this.storage = storage;
     this.clocks = clocks;
     this.temporaryWriter = temporaryWriter;
-    this.hasLeft = hasLeft;
+    this.isDeparted = hasLeft;
     this.tails = new UnloggedTails(storage);
   }
 
@@ -88,7 +88,7 @@ public final class Adoption {
   }
 
   private boolean hasDepartedOwner(StreamOwnership row) {
-    return row.owners().stream().map(Owner::writer).anyMatch(hasLeft);
+    return row.owners().stream().map(Owner::writer).anyMatch(isDeparted);
   }
 
   /**
@@ -108,12 +108,12 @@ public final class Adoption {
   private CompletionStage<Void> inspectLost(UUID writer, List<String> group) {
     Map<String, StreamOwnership> rows = new ConcurrentHashMap<>();
     return forEachRow(group, (id, row) -> completedFuture(rows.put(id, row)))
-        .thenCompose(read -> forEachUnlessLogged(rows, (id, row) -> noteToLog(id, row, writer)));
+        .thenCompose(read -> forEachUnlessLogged(rows, (id, row) -> noteUnproved(id, row, writer)));
   }
 
-  private CompletionStage<?> noteToLog(String id, StreamOwnership row, UUID formerOwner) {
+  private CompletionStage<?> noteUnproved(String id, StreamOwnership row, UUID formerOwner) {
     return tails
-        .proveHead(id, row, formerOwner)
+        .proveHead(id, row, formerOwner) // Looks in the logs for its batches up to the head.
         .thenAccept(
             proof -> {
               if (!proof.unproved().isEmpty()) {
@@ -130,8 +130,8 @@ public final class Adoption {
     return forEachRow(
         persistenceIds,
         (id, row) -> {
-          boolean hasNoRivalBid = row.isOwnedBy(row.owner());
-          return hasNoRivalBid && hasLeft.test(row.owner())
+          boolean hasNoRivalBid = row.isOwnedBy(row.owner()); // Several bids leave the owner open.
+          return hasNoRivalBid && isDeparted.test(row.owner())
               ? completedFuture(toClaim.add(id))
               : suspect(id, row);
         });
@@ -199,8 +199,8 @@ public final class Adoption {
       return completedFuture(null);
     }
     Writer<?> writer = temporaryWriter.get();
-    return forEach(toClaim, writer::recover)
-        .thenCompose(claimed -> forEach(toLog, writer::logAgain))
+    return tryEach(toClaim, writer::recover) // A recovery claims the stream.
+        .thenCompose(claimed -> tryEach(toLog, writer::logAgain))
         .thenRun(writer::close)
         .thenCompose(
             done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : failIfAny()));
@@ -214,7 +214,7 @@ public final class Adoption {
   private CompletionStage<Void> forEachRow(
       Collection<String> persistenceIds,
       BiFunction<String, StreamOwnership, CompletionStage<?>> step) {
-    return forEach(
+    return tryEach(
         persistenceIds,
         id ->
             storage
@@ -226,7 +226,8 @@ public final class Adoption {
                             : step.apply(id, row.get()).thenAccept(done -> {})));
   }
 
-  private <T> CompletionStage<Void> forEach(
+  /** Never fails, but keeps a failure for {@link #failIfAny}. */
+  private <T> CompletionStage<Void> tryEach(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     return Stages.tryEach(items, step)
         .exceptionally(
@@ -253,6 +254,6 @@ public final class Adoption {
     return tails
         .withoutLogged(group)
         .thenCompose(
-            rest -> forEach(rest.entrySet(), one -> step.apply(one.getKey(), one.getValue())));
+            rest -> tryEach(rest.entrySet(), one -> step.apply(one.getKey(), one.getValue())));
   }
 }

@@ -75,7 +75,7 @@ final class BatchWrite<R> {
   }
 
   CompletionStage<Void> run(CachedStream stream, Batch<R> batch) {
-    return run(
+    return placeAndWrite(
         stream,
         batch,
         (entry, copy, stored, passFence) ->
@@ -91,7 +91,7 @@ final class BatchWrite<R> {
    */
   CompletionStage<Void> prepare(
       CachedStream stream, Batch<R> part, Supplier<CompletionStage<Decision>> decision) {
-    return run(
+    return placeAndWrite(
         stream,
         part,
         (entry, copy, stored, passFence) ->
@@ -101,7 +101,7 @@ final class BatchWrite<R> {
                 .thenCompose(
                     decided ->
                         decided == Decision.COMMIT
-                            ? log.append(entry, copy, completedFuture(null))
+                            ? log.append(entry, copy, /* fenced= */ completedFuture(null))
                             : failedFuture(aborted(part))));
   }
 
@@ -112,7 +112,7 @@ final class BatchWrite<R> {
         Effect.NONE);
   }
 
-  private CompletionStage<Void> run(
+  private CompletionStage<Void> placeAndWrite(
       CachedStream stream, Batch<R> batch, Acknowledgement acknowledgement) {
     long next = stream.highestSequenceNr() + 1;
     if (batch.firstSequenceNr() < next) {
@@ -124,7 +124,7 @@ final class BatchWrite<R> {
       CompletionStage<Void> deletedRowsRemoved = change.purge(stream);
       return StorageException.withoutEffect(
               deletedRowsRemoved.thenCompose(done -> change.skipTo(stream, next + gap - 1)))
-          .thenCompose(skipped -> run(skipped, batch, acknowledgement));
+          .thenCompose(skipped -> placeAndWrite(skipped, batch, acknowledgement));
     }
     if (gap > MAX_GAP) {
       String why =
@@ -140,7 +140,7 @@ final class BatchWrite<R> {
   private CompletionStage<Void> write(
       CachedStream stream, Batch<R> batch, long next, Acknowledgement acknowledgement) {
     stream.beginWrite(); // in doubt until endWrite
-    SizeBound sizes = stream.sizes().then(storage.sizesOf(batch));
+    SizeBound sizes = stream.sizes().then(storage.sizesOf(batch)); // lets readers reserve less
     return StorageException.withoutEffect(bidding.createIfNew(stream))
         .thenCompose(
             tenure -> {
@@ -198,19 +198,23 @@ final class BatchWrite<R> {
     }
     long lastFiller = hasEvents ? batch.firstSequenceNr() - 1 : batch.lastSequenceNr();
     long fillTo = Math.min(lastFiller, next + maxBatchSize - 1);
-    LogEntry fillers = new LogEntry(stream.persistenceId, next, fillTo, epoch, Set.of(), Set.of());
-    CompletionStage<Void> filled =
-        log.issue(
-            fillers,
-            position ->
-                storage
-                    .fill(stream.persistenceId, next, fillTo, epoch, writer, position)
-                    .thenCompose(stored -> log.append(fillers, fence.pass(stream, epoch, issued))));
+    CompletionStage<Void> filled = insertFillers(stream, next, fillTo, epoch, issued);
     return StorageException.withoutEffect(filled) // No event has been sent yet.
         .thenCompose(
             done ->
                 fillTo == batch.lastSequenceNr()
                     ? completedFuture(null)
                     : insert(stream, batch, fillTo + 1, epoch, acknowledgement));
+  }
+
+  private CompletionStage<Void> insertFillers(
+      CachedStream stream, long from, long to, long epoch, Moment issued) {
+    LogEntry fillers = new LogEntry(stream.persistenceId, from, to, epoch, Set.of(), Set.of());
+    return log.issue(
+        fillers,
+        position ->
+            storage
+                .fill(stream.persistenceId, from, to, epoch, writer, position)
+                .thenCompose(stored -> log.append(fillers, fence.pass(stream, epoch, issued))));
   }
 }

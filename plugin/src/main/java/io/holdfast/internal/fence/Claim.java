@@ -33,14 +33,13 @@ import java.util.concurrent.CompletionStage;
  *       to clear.
  *   <li>If no row of the previous epoch follows that epoch's head, repeat that epoch's own
  *       clearing, because its owner may have died before it.
- *   <li>Read the tail, and every row of its batch. If some of these rows cannot be read, the claim
- *       fails if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few
- *       replicas and was never acknowledged; step 5 clears it with everything else that follows the
- *       head. If the batch is a part of a transaction, the transaction is aborted unless it is
- *       decided; the part of an aborted transaction is cleared as well. Then the {@link LogProof}
- *       finds the log rows that have the stream so far, and the <em>unproved</em> batches, which
- *       may be in no log. The feed must take those rows before this writer's next one, so they are
- *       noted as dependencies before step 4, whatever its outcome is.
+ *   <li>Find the new head: read the tail, and every row of its batch. Missing rows fail the claim
+ *       if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few replicas,
+ *       was never acknowledged, and the head lies before it. So it does if the batch's transaction
+ *       is aborted; the claim aborts an undecided one. Step 5 clears all that follows the head.
+ *       <p>Then the {@link LogProof} finds the log rows that have the stream so far, and the
+ *       <em>unproved</em> batches, which may be in no log. The feed must take those rows before
+ *       this writer's next one, so they become dependencies before step 4, whatever its outcome is.
  *   <li>Store the new owner, epoch and head, if the stream's row is unchanged and the revocation is
  *       not old; otherwise begin again. The whole row must be unchanged: events that the previous
  *       owner has deleted since the row was read are not in the tail, and only the row says up to
@@ -99,7 +98,7 @@ final class Claim {
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {
     Moment began = clocks.now();
-    stream.forget();
+    stream.forget(); // Its cached state no longer counts. A doubt stays.
     boolean mayBid =
         storage.hasBids()
             && !stream.isInDoubt()
@@ -216,9 +215,9 @@ final class Claim {
                     .thenCompose(
                         lost -> lost.isPresent() ? refuse(lost.get().batch()) : decided(batch)))
         .thenCompose(
-            batch ->
-                batch.isPresent()
-                    ? completedFuture(new End(tail.sequenceNr(), batch))
+            kept ->
+                kept.isPresent()
+                    ? completedFuture(new End(tail.sequenceNr(), kept))
                     : endAt(persistenceId, previous, headWithoutTail));
   }
 
@@ -239,6 +238,7 @@ final class Claim {
             .thenApply(decision -> decision == Decision.COMMIT ? batch : Optional.empty());
   }
 
+  /** Ends the stream without its tail. Only the {@link LogProof} needs the batch there. */
   private CompletionStage<End> endAt(String persistenceId, StreamOwnership previous, long head) {
     return hasFeed && head > previous.deletedTo()
         ? storage.readBatch(persistenceId, head).thenApply(batch -> new End(head, batch))
@@ -259,7 +259,7 @@ final class Claim {
   private CompletionStage<LogProof.Result> requireNoLostSuccessor(
       StreamOwnership previous, End end, LogProof.Result proved) {
     if (proved.last().isEmpty() || end.head() == previous.head()) {
-      return completedFuture(proved);
+      return completedFuture(proved); // No entry of the owner's epoch tells where to search.
     }
     return logSearch
         .findSuccessor(end.last().orElseThrow().writer(), proved.last().get())
@@ -325,7 +325,7 @@ final class Claim {
             .firstUndeleted(persistenceId, deletedTo)
             .thenCompose(
                 first ->
-                    first == 0
+                    first == 0 // No deleted row is left.
                         ? completedFuture(null)
                         : storage.deleteEvents(persistenceId, first - 1, deletedTo, epoch));
   }

@@ -81,7 +81,8 @@ final class RowChange {
 
   /**
    * The feed reads {@code event_copies} without looking at the stream's row, so the copies go
-   * before the first deletion is recorded. If that fails, the stream is unchanged.
+   * before the first deletion is recorded: all of them, and the stream gets no new ones. If that
+   * fails, the stream is unchanged.
    */
   private CompletionStage<Void> removeCopies(CachedStream stream, long deleteTo) {
     return stream.deletedTo() == 0 && deleteTo > 0
@@ -125,7 +126,7 @@ final class RowChange {
    */
   CompletionStage<Void> check(
       CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> decision) {
-    return claimIfWonByBid(stream)
+    return storeOwnerIfWonByBid(stream)
         .thenCompose(
             own -> {
               stream.beginWrite();
@@ -143,7 +144,7 @@ final class RowChange {
   }
 
   /** Conditions cannot see bids, so an empty change first stores the winner as the owner. */
-  private CompletionStage<CachedStream> claimIfWonByBid(CachedStream stream) {
+  private CompletionStage<CachedStream> storeOwnerIfWonByBid(CachedStream stream) {
     return stream.tenure().isClaimed()
         ? completedFuture(stream)
         : record(
@@ -171,9 +172,10 @@ final class RowChange {
                     : refused(stream, update));
   }
 
-  /** Another writer has the stream. After a retry, an earlier attempt may have been applied. */
+  /** Fails: another writer has the stream. After a retry, the effect is unknown. */
   private CompletionStage<CachedStream> refused(CachedStream stream, RowUpdate update) {
     CompletionStage<CachedStream> lost = StreamLoader.lost(stream, listener);
+    // An earlier attempt may have been applied.
     return update.wasRepeated() ? StorageException.ofUnknownEffect(lost) : lost;
   }
 
@@ -181,9 +183,10 @@ final class RowChange {
   private CompletionStage<CachedStream> endWrite(
       CachedStream stream, Tenure tenure, StreamContent written, RowUpdate update) {
     stream.endWrite(tenure, written);
-    if (!update.wasRepeated()) {
-      return completedFuture(stream);
-    }
+    return update.wasRepeated() ? claimAgain(stream) : completedFuture(stream);
+  }
+
+  private CompletionStage<CachedStream> claimAgain(CachedStream stream) {
     stream.putInDoubt(); // Another attempt of the write may still arrive.
     RecoveredStream known = stream.recovered();
     return StorageException.ofUnknownEffect(
@@ -194,7 +197,7 @@ final class RowChange {
                 row ->
                     row.claimedEpoch() == known.epoch()
                         ? claim.run(stream, row)
-                        : StreamLoader.lost(stream, listener))
+                        : StreamLoader.lost(stream, listener)) // fails
             // Fails if the claim began again, and took a stream that another writer has changed.
             .thenCompose(claimed -> StreamLoader.unchanged(claimed, known, listener)));
   }

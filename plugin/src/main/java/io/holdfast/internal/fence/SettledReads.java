@@ -72,7 +72,7 @@ public final class SettledReads {
 
   /**
    * Every claim keeps an acknowledged batch, so the log can answer for a claim that was cut off.
-   * Otherwise another claim must decide.
+   * Otherwise another claim must decide. The log is asked only about an epoch of the row's owners.
    */
   private CompletionStage<SettledStream> resolveDoubtByLog(
       StreamOwnership row, SettledStream settled, boolean continuesInLogs) {
@@ -106,13 +106,13 @@ public final class SettledReads {
     CompletionStage<Optional<LogSearch.Found>> entry =
         searchesAll
             ? logs.find(batch.writer(), batch.logPosition(), Long.MAX_VALUE, batch.entry()::isSame)
-            : logs.find(batch);
+            : logs.find(batch); // only near the position that the batch names
     return entry
         .thenApply(found -> found.map(LogSearch.Found::outcome).orElse(Outcome.VOID))
         .thenCompose(
-            found ->
-                found != Outcome.VOID
-                    ? completedFuture(found)
+            outcome ->
+                outcome != Outcome.VOID
+                    ? completedFuture(outcome)
                     : logs.wasInDeletedRows(batch)
                         .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
@@ -122,16 +122,17 @@ public final class SettledReads {
         row.deletedTo() > row.head()
             ? completedFuture(row.epoch()) // The event after the head is deleted: skip its check.
             : storage.epochAfter(id, row.head());
-    // Epoch 0 means that no row follows the head. Rows of other epochs there will be cleared.
     return epochAfterHead.thenCompose(
-        epoch ->
-            epoch != 0 && !row.hasEpoch(epoch)
-                ? endAtHead(id, row)
-                : storage
-                    .readTail(id, row.head(), row.deletedTo())
-                    .thenCompose(
-                        tail ->
-                            epoch == 0 ? checkAfterGap(id, row, tail) : checkTail(id, row, tail)));
+        epoch -> {
+          boolean hasGap = epoch == 0; // No row directly follows the head.
+          if (!hasGap && !row.hasEpoch(epoch)) {
+            return endAtHead(id, row); // A row of another epoch follows, which will be cleared.
+          }
+          return storage
+              .readTail(id, row.head(), row.deletedTo())
+              .thenCompose(
+                  tail -> hasGap ? checkAfterGap(id, row, tail) : checkTail(id, row, tail));
+        });
   }
 
   /**

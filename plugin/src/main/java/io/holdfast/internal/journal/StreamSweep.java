@@ -118,16 +118,14 @@ public final class StreamSweep {
   /** Begins one sweep for all new silences. If there are none, it retries a failed sweep. */
   private synchronized void sweepIfDue(Set<Silence> silent) {
     swept.retainAll(silent);
-    Set<Silence> due = new HashSet<>(silent);
-    due.removeAll(swept);
     failed.keySet().retainAll(silent);
+    Set<Silence> untried = new HashSet<>(silent);
+    untried.removeAll(swept);
+    untried.removeAll(failed.keySet());
     // A sweep that keeps failing must not hold up writers that fall silent later.
-    due.removeAll(failed.keySet());
-    FailedSweep retry = due.isEmpty() ? nextRetry() : null;
-    if (retry != null) {
-      due.addAll(retry.due());
-      due.retainAll(silent);
-    }
+    FailedSweep retry = untried.isEmpty() ? nextRetry() : null;
+    Set<Silence> due = retry == null ? untried : new HashSet<>(retry.due());
+    due.retainAll(silent);
     if (sweeping || due.isEmpty()) {
       return;
     }
@@ -170,7 +168,7 @@ public final class StreamSweep {
     for (Silence silence : due) {
       RegisteredWriter entry = writers.entryOf(silence).orElse(null);
       if (mayCloseLogs
-          && silence.isLong()
+          && silence.isLong() // stage 2 or 3
           && entry != null
           && entry.closing() == Closing.POSSIBLE) { // Its build would notice a closing.
         toClose.add(entry);
@@ -179,12 +177,12 @@ public final class StreamSweep {
         toSweep.add(silence);
       }
     }
-    // Streams that others have taken from these writers need no claim, so it selects no owner.
+    // For the streams that others have taken from these writers: it logs, and claims from nobody.
     Adoption ofLostStreams = newAdoption.apply(writer -> false);
     return new LogClosing(storage, clocks).run(toClose, () -> sweep(toSweep), ofLostStreams);
   }
 
-  /** Records the last sweep of closed logs, and rereads their entries, which polling skips. */
+  /** Records stage 3 of closed logs, and rereads their writers' entries, which polling skips. */
   private CompletionStage<Void> recordLastSweeps(Set<Silence> due) {
     List<RegisteredWriter> last =
         due.stream()
@@ -211,7 +209,7 @@ public final class StreamSweep {
     CompletableFuture<?>[] outcomes = new CompletableFuture<?>[PARTS];
     CompletableFuture<?> previous = completedFuture(null);
     for (int part : parts) {
-      CompletableFuture<Integer> turn = previous.handle((done, ignoredFailure) -> part);
+      CompletableFuture<?> turn = previous.handle((done, ignoredFailure) -> null);
       outcomes[part] =
           turn.thenCompose(begun -> needingPart(due, part))
               .thenCompose(
@@ -234,7 +232,12 @@ public final class StreamSweep {
                   pending.isEmpty() && !closed
                       ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
                       : completedFuture(false);
-              return isSwept.thenApply(wasSwept -> wasSwept || pending.add(silence));
+              return isSwept.thenAccept(
+                  wasSwept -> {
+                    if (!wasSwept) {
+                      pending.add(silence);
+                    }
+                  });
             })
         .thenApply(done -> pending);
   }

@@ -43,7 +43,7 @@ record CollectedRead(
               if (!pages.hasNext()) {
                 return CompletableFuture.supplyAsync(() -> builders.get().build(), executor);
               }
-              PageCursor.Request<EventRow> unsent = pages.next();
+              PageCursor.Request<EventRow> unsent = pages.next(); // Does not move the cursor.
               return budget.with(
                   Use.byNode(),
                   unsent.operation(),
@@ -60,22 +60,24 @@ record CollectedRead(
             page -> {
               // Adds rows until the result is full.
               boolean wantsMore = page.rows().stream().allMatch(row -> result.add(events.of(row)));
-              if (!wantsMore || !pages.hasNext()) {
-                long deletedTo = pages.goneTo();
-                return completedFuture(result.build(deletedTo));
-              }
-              long held = heldBefore + page.heldBytes();
-              long rowBytes = pages.size().rowBytes();
-              long wanted = Math.max(room.bytes(), held + pages.next().need().most());
-              if (room.resize(new Need(held + rowBytes, wanted))) {
-                return readOn(pages, result, room, held);
-              }
-              // Release all and wait for more: up to a full result, but at least 1.5 times as much.
-              long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
-              return room.reserve(Need.of(rowBytes + grown))
-                  .thenCompose(admitted -> open.get())
-                  .thenCompose(again -> readOn(again, builders.get(), room, /* heldBefore= */ 0));
+              return wantsMore && pages.hasNext()
+                  ? growOrRestart(pages, result, room, heldBefore + page.heldBytes())
+                  : completedFuture(result.build(pages.goneTo())); // the last deleted event
             },
             executor);
+  }
+
+  private CompletionStage<Page> growOrRestart(
+      EventPages pages, PageBuilder result, Reservation room, long held) {
+    long forOneRow = pages.size().rowBytes();
+    long wanted = Math.max(room.bytes(), held + pages.next().need().most());
+    if (room.resize(new Need(held + forOneRow, wanted))) {
+      return readOn(pages, result, room, held);
+    }
+    // Release all and wait for more: up to a full result, but at least 1.5 times as much.
+    long grown = Math.max(held + held / 2, Math.min(GROWTH * held, fullBytes));
+    return room.reserve(Need.of(forOneRow + grown))
+        .thenCompose(admitted -> open.get())
+        .thenCompose(again -> readOn(again, builders.get(), room, /* heldBefore= */ 0));
   }
 }

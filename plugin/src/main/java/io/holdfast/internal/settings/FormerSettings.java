@@ -34,7 +34,7 @@ public final class FormerSettings {
     }
   }
 
-  /** Warns of all former names in a store, also in sections that this node never reads. */
+  /** Refuses {@code fencing = off}. Warns of former names, also in sections that are never read. */
   static void check(Section store) {
     if (store.has("journal.fencing") && !store.flag("journal.fencing")) {
       throw store.refused(
@@ -62,17 +62,17 @@ public final class FormerSettings {
   public static Section advanced(Section store, String part, Section section) {
     Section advanced = store.section("advanced");
     Section merged = advanced;
-    for (Map.Entry<String, ConfigValue> name : NAMES.getConfig(part).entrySet()) {
-      if (!section.has(name.getKey())) {
+    for (Map.Entry<String, ConfigValue> renaming : NAMES.getConfig(part).entrySet()) {
+      if (!section.has(renaming.getKey())) {
         continue;
       }
-      String former = section.pathOf(name.getKey());
-      String successor = name.getValue().unwrapped().toString();
-      if (successor.isEmpty()) {
+      String former = section.pathOf(renaming.getKey());
+      String successor = renaming.getValue().unwrapped().toString();
+      if (successor.isEmpty()) { // Only journal.fencing has none.
         warn(former + " is deprecated, because the fence is always on; remove it");
       } else if (advanced.text(successor).equals(DEFAULTS.getString(successor))) {
         warn("%s is deprecated; set %s instead".formatted(former, advanced.pathOf(successor)));
-        merged = merged.redirect(successor, section, name.getKey());
+        merged = merged.redirect(successor, section, renaming.getKey());
       } else {
         warn(
             "%s is deprecated, and has no effect because %s is set; remove it"

@@ -114,10 +114,12 @@ public final class MemorySubscriptions implements SubscriptionStore {
                         : failure));
   }
 
+  /** Throws if the subscription is missing, or is marked as deleted or renamed. */
   private synchronized Subscription requireInService(String name) {
     return Retirement.requireInService(stored(name));
   }
 
+  /** The whole row. Three columns have maps of their own, so they outlast a new generation. */
   private synchronized Optional<Subscription> stored(String name) {
     Subscription row = subscriptions.get(name);
     return row == null
@@ -213,7 +215,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public synchronized CompletionStage<Void> interrupt(String name) {
-    interruptions.put(name, SubscriptionStore.newOwner());
+    interruptions.put(name, SubscriptionStore.newOwner()); // Any new id signals a request.
     return completedFuture(null);
   }
 
@@ -235,7 +237,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
     Subscription old = stored(name).orElseGet(() -> requireInService(name)); // Throws if missing.
     pauseStamps.merge(name, 1L, Long::sum);
-    subscriptions.put(name, changed(old, paused, old.nextInstances()));
+    subscriptions.put(name, withOrders(old, paused, old.nextInstances()));
     return completedFuture(null);
   }
 
@@ -247,12 +249,12 @@ public final class MemorySubscriptions implements SubscriptionStore {
         old.generation().equals(before.generation())
             && old.nextInstances() == before.nextInstances();
     if (isSame) {
-      subscriptions.put(name, changed(old, old.paused(), next));
+      subscriptions.put(name, withOrders(old, old.paused(), next));
     }
     return completedFuture(isSame);
   }
 
-  private static Subscription changed(Subscription old, boolean paused, int next) {
+  private static Subscription withOrders(Subscription old, boolean paused, int next) {
     return new Subscription(
         old.instances(), old.generation(), old.beginning(), paused, old.firstInstances(), next);
   }
@@ -262,7 +264,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
       String name, Subscription before, FeedOffset beginning) {
     Subscription old = stored(name).orElseThrow();
     if (old.generation().equals(before.generation())) {
-      int firstInstances = old.partitions();
+      int firstInstances = old.partitions(); // The first number of instances, for parked events.
       subscriptions.put(
           name, newGeneration(before.nextInstances(), beginning, old.paused(), firstInstances));
     }

@@ -111,7 +111,7 @@ public final class CommitLog {
   @GuardedBy("this")
   private long markerPosition;
 
-  /** Whether a stream has been taken since the last row was made. */
+  /** Whether the writer has bid for a stream since the last row, so that a batch may follow. */
   private volatile boolean expectsBatch;
 
   /** Set when the log accepts no more batches; completes when the accepted ones are logged. */
@@ -208,7 +208,7 @@ public final class CommitLog {
     if (!enabled) {
       return fenced;
     }
-    return answer(enter(entry, copy, /* isEarly= */ false), fenced);
+    return answerAfter(enter(entry, copy, /* isEarly= */ false), fenced);
   }
 
   /**
@@ -239,7 +239,7 @@ public final class CommitLog {
         .thenCompose(
             rows ->
                 keepEarlyEntry(batch)
-                    ? answer(batch, fence.get())
+                    ? answerAfter(batch, fence.get())
                     : append(entry, copy, fence.get()));
   }
 
@@ -260,7 +260,7 @@ public final class CommitLog {
     return batch;
   }
 
-  private CompletionStage<Void> answer(Pending batch, CompletionStage<Void> fenced) {
+  private CompletionStage<Void> answerAfter(Pending batch, CompletionStage<Void> fenced) {
     fenced.whenComplete((passed, failure) -> onFenceRead(batch, failure));
     return batch.answer;
   }
@@ -401,7 +401,7 @@ public final class CommitLog {
   private void insert(OpenRow row) {
     sendCopies();
     registration
-        .number()
+        .number() // The first call puts the writer on the list, where readers find its log.
         .thenCompose(registered -> insertUnlessExpired(row))
         .whenComplete(
             (stored, failure) -> {
@@ -494,11 +494,7 @@ public final class CommitLog {
     return end(() -> completedFuture(null));
   }
 
-  /**
-   * Like {@link #end()}.
-   *
-   * @param beforeRetirement runs when the log is complete. The writer is not retired if it fails
-   */
+  /** The same, but runs a step when the log is complete. If it fails, the writer is not retired. */
   public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement) {
     CompletableFuture<Void> logEnd;
     synchronized (this) {
@@ -566,33 +562,40 @@ public final class CommitLog {
   }
 
   private void onStored(OpenRow stored) {
-    List<Pending> acknowledged = new ArrayList<>();
     long twiceNanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
     writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), twiceNanos));
-    boolean awaitsRows;
+    List<Pending> acknowledged;
+    boolean earlyEntriesWait;
     synchronized (this) {
       stored.stored = true;
-      awaitsRows = !stored.awaitingRows().isEmpty();
-      for (OpenRow row : open) {
-        if (!row.stored) {
-          break;
-        }
-        if (!row.stands) {
-          row.stands = true; // It and all earlier rows are stored, so readers can reach it.
-          for (Pending batch : row.waiting) {
-            if (batch.acknowledge()) {
-              acknowledged.add(batch);
-            }
-          }
-        }
-      }
+      earlyEntriesWait = !stored.awaitingRows().isEmpty();
+      acknowledged = acknowledgeInStoredRows();
     }
-    if (awaitsRows) {
+    if (earlyEntriesWait) {
       Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), twiceNanos));
       clocks.pause(delay).thenAccept(paused -> voidOverdueEntries(stored));
     }
     passDecidedRows();
     acknowledged.forEach(batch -> batch.answer.complete(null));
+  }
+
+  @GuardedBy("this")
+  private List<Pending> acknowledgeInStoredRows() {
+    List<Pending> acknowledged = new ArrayList<>();
+    for (OpenRow row : open) {
+      if (!row.stored) {
+        break;
+      }
+      if (!row.stands) {
+        row.stands = true; // It and all earlier rows are stored, so readers can reach it.
+        for (Pending batch : row.waiting) {
+          if (batch.acknowledge()) { // False if it has failed, or awaits its fence read.
+            acknowledged.add(batch);
+          }
+        }
+      }
+    }
+    return acknowledged;
   }
 
   /** Passes the outcomes of the decided rows to the next row, and sends that if it is due. */
@@ -609,11 +612,11 @@ public final class CommitLog {
       }
     }
     send();
-    awaitMarker();
+    scheduleMarker();
     endIfQuiet();
   }
 
-  private void awaitMarker() {
+  private void scheduleMarker() {
     synchronized (this) {
       if (!next.hasOutcomes() || markerPosition > 0 || open.size() >= maxOpenRows) {
         return;
@@ -633,15 +636,15 @@ public final class CommitLog {
 
   /** Delays the marker for a coming batch, whose row publishes the outcomes and saves a sync. */
   private CompletionStage<?> yieldToBatches() {
-    // An expected batch is one write further away.
-    Duration more = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
+    // A batch in flight has had MARKER_DELAY already. An expected one still needs a whole write.
+    Duration untilBatch = expectsBatch ? writeTime : writeTime.minus(MARKER_DELAY);
     boolean yields;
     synchronized (this) {
       boolean writesOutlastDelay = !writeTime.equals(MARKER_DELAY);
       boolean hasNoNewRow = next.position() == markerPosition;
       yields = writesOutlastDelay && hasNoNewRow && (issued.isAnyInFlight() || expectsBatch);
     }
-    return yields ? clocks.pause(more) : completedFuture(null);
+    return yields ? clocks.pause(untilBatch) : completedFuture(null);
   }
 
   private void sendMarker() {
@@ -655,7 +658,7 @@ public final class CommitLog {
     if (marker != null) {
       insert(marker);
     } else {
-      awaitMarker();
+      scheduleMarker();
     }
   }
 

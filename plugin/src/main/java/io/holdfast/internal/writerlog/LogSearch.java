@@ -64,11 +64,7 @@ public final class LogSearch {
     }
   }
 
-  /**
-   * One search.
-   *
-   * @param issuedAt the log position of the wanted batch; {@code Long.MAX_VALUE} if unknown
-   */
+  /** {@code issuedAt} is the position that the batch names; {@code Long.MAX_VALUE} if unknown. */
   private record Query(UUID writer, long from, long to, long issuedAt, Predicate<LogEntry> wanted) {
     int pageRows(long position) {
       return position == from
@@ -76,13 +72,13 @@ public final class LogSearch {
           : (int) Math.min(MAX_ROWS, Math.max(1, (position - from) / 2));
     }
 
-    /** A log is deletable beyond {@code issuedAt} only when no entry of the batch can follow. */
+    /** Whether to stop after a page: at the limit, at a success, or if no entry can follow. */
     boolean endsWith(LogRow last, @Nullable Found found) {
       if (last.position() + 1 >= to) {
         return true;
       }
       if (found == null || found.outcome() == Outcome.VOID) {
-        return last.deletableTo() > issuedAt;
+        return last.deletableTo() > issuedAt; // A batch in flight keeps its position undeletable.
       }
       return found.isAcknowledged();
     }
@@ -99,7 +95,8 @@ public final class LogSearch {
     if (from == StoredBatch.UNLOGGED) {
       return completedFuture(Optional.empty());
     }
-    Query query = new Query(batch.writer(), from, from + MAX_ROWS, from, batch.entry()::isSame);
+    long to = from + MAX_ROWS;
+    Query query = new Query(batch.writer(), from, to, /* issuedAt= */ from, batch.entry()::isSame);
     return readOn(query, from, /* soFar= */ null);
   }
 
@@ -174,6 +171,7 @@ public final class LogSearch {
       }
       for (int i = 0; i < row.entries().size(); i++) {
         LogEntry entry = row.entries().get(i);
+        // After the first match, only a further entry of the same batch counts.
         if (found == null ? wanted.test(entry) : found.entry().isSame(entry)) {
           found = new Found(entry, row.position(), i, Outcome.OPEN, rows);
         }

@@ -93,10 +93,7 @@ final class PekkoImportCommand extends HoldfastCommand {
 
   @Override
   public Integer call() {
-    if (dryRun && verify) {
-      throw new IllegalArgumentException("Give --dry-run or --verify, not both.");
-    }
-    Mode mode = dryRun ? Mode.DRY_RUN : verify ? Mode.VERIFY : Mode.IMPORT;
+    Mode mode = mode();
     Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
     Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
     // A dry run advises how to replace the old plugin's settings in the application.
@@ -104,21 +101,18 @@ final class PekkoImportCommand extends HoldfastCommand {
     List<SettingAdvice> advice =
         dryRun ? oldSettings.advice(source.config(connection())) : List.of();
     Pace pace = new Pace(rate);
-    long began = System.nanoTime();
+    long sourceBegan = System.nanoTime();
     try (SourceSession session = connect(pace, advice)) {
       SourceTables tables = source.tables(session);
-      long sourceNanos = System.nanoTime() - began;
+      long sourceConnectNanos = System.nanoTime() - sourceBegan;
       boolean hasTarget = prepareTarget(mode, tables.name());
-      long confirmed = System.nanoTime();
+      long targetBegan = System.nanoTime();
       try (KeyspaceReader keyspace = hasTarget ? connection().open() : null;
-          Target target =
-              keyspace == null
-                  ? null
-                  : Target.start(new Reads(keyspace, rate), tables.name(), mode);
+          Target target = startTarget(keyspace, tables.name(), mode);
           Results results = new Results(mode, tables.name(), reportFile)) {
         // The time to connect, for the estimate of the next run. It leaves out the wait for the
         // operator's answer, and the setup of the keyspace.
-        long connectNanos = sourceNanos + System.nanoTime() - confirmed;
+        long connectNanos = sourceConnectNanos + System.nanoTime() - targetBegan;
         if (target != null && mode == Mode.IMPORT) {
           // Warns if the table of fingerprints is missing: each run then compares all events.
           target.fingerprints().advice().ifPresent(this::tell);
@@ -129,6 +123,21 @@ final class PekkoImportCommand extends HoldfastCommand {
             pace::stop, () -> runAndReport(run, pace, connectNanos, results, oldSettings, advice));
       }
     }
+  }
+
+  private Mode mode() {
+    if (dryRun && verify) {
+      throw new IllegalArgumentException("Give --dry-run or --verify, not both.");
+    }
+    if (dryRun) {
+      return Mode.DRY_RUN;
+    }
+    return verify ? Mode.VERIFY : Mode.IMPORT;
+  }
+
+  /** Null for a dry run without a keyspace. */
+  private @Nullable Target startTarget(@Nullable KeyspaceReader keyspace, String from, Mode mode) {
+    return keyspace == null ? null : Target.start(new Reads(keyspace, rate), from, mode);
   }
 
   /** Returns the exit code. */
@@ -146,7 +155,7 @@ final class PekkoImportCommand extends HoldfastCommand {
       // the run shows whether this matters to the application.
       oldSettings
           .forDeletedTags()
-          .filter(one -> run.hasTagsAndDeletions())
+          .filter(unused -> run.hasTagsAndDeletions())
           .ifPresent(allAdvice::add);
     } finally {
       // The results so far, even if the run has ended early.
@@ -174,18 +183,7 @@ final class PekkoImportCommand extends HoldfastCommand {
   private boolean prepareTarget(Mode mode, String from) {
     TargetKeyspace keyspace = TargetKeyspace.inspect(connection());
     if (mode == Mode.IMPORT) {
-      confirmation.require(
-          "The events and snapshots of %s are imported into keyspace '%s'%s."
-              .formatted(
-                  from,
-                  keyspace.name(),
-                  keyspace.isSetUp()
-                      ? ""
-                      : ", which is set up with the settings of --config, or else the defaults"),
-          this::tell);
-      if (!keyspace.isSetUp()) {
-        LocalNode.setUp(connection().config(), connection().store());
-      }
+      confirmAndSetUp(keyspace, from);
     } else if (!keyspace.isSetUp()) {
       if (mode == Mode.DRY_RUN) {
         tell(
@@ -197,5 +195,19 @@ final class PekkoImportCommand extends HoldfastCommand {
               .formatted(keyspace.name()));
     }
     return true;
+  }
+
+  private void confirmAndSetUp(TargetKeyspace keyspace, String from) {
+    String aboutSetup =
+        keyspace.isSetUp()
+            ? ""
+            : ", which is set up with the settings of --config, or else the defaults";
+    confirmation.require(
+        "The events and snapshots of %s are imported into keyspace '%s'%s."
+            .formatted(from, keyspace.name(), aboutSetup),
+        this::tell);
+    if (!keyspace.isSetUp()) {
+      LocalNode.setUp(connection().config(), connection().store());
+    }
   }
 }

@@ -75,6 +75,7 @@ import org.jspecify.annotations.Nullable;
  * fail with a {@link StorageException}. Thread-safe.
  *
  * <p>It also tells the keyspace's settings, and remembers whether the command holds the store lock.
+ * Data is called <em>changed</em> if it is damaged so that it does not match its checksum.
  */
 public final class KeyspaceReader implements AutoCloseable {
   /** The number of positions of a log in one partition of {@code commit_log}. */
@@ -82,10 +83,13 @@ public final class KeyspaceReader implements AutoCloseable {
 
   private final KeyspaceSession connection;
   private final Requests requests;
-  private final ReadBudget reads;
+  private final ReadBudget budget;
   private final Tables tables;
   private final SnapshotsTable snapshots;
-  private final LargestLately eventPages = new LargestLately();
+
+  /** Sizes the pages of all scans of events. Each other scan learns the size of its own rows. */
+  private final LargestLately largestEventRow = new LargestLately();
+
   private volatile @Nullable UUID heldLock;
 
   private KeyspaceReader(KeyspaceSession connection) {
@@ -102,10 +106,10 @@ public final class KeyspaceReader implements AutoCloseable {
             InLimits.of(servers),
             new ReplicationWatch(settings)::check,
             /* isShared= */ false,
-            (problem, text) -> {});
-    this.reads = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
+            /* problems= */ (problem, text) -> {});
+    this.budget = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
     this.tables =
-        Tables.of(requests, statements, settings, reads, connection.stored(), /* address= */ "");
+        Tables.of(requests, statements, settings, budget, connection.stored(), /* address= */ "");
     this.snapshots = new SnapshotsTable(requests, statements);
   }
 
@@ -164,9 +168,11 @@ public final class KeyspaceReader implements AutoCloseable {
   }
 
   /**
-   * Whether the keyspace has all settings that the first node to connect would store. Only {@code
-   * local-quorum} has such a setting: the nodes' data centre. The store's id does not count: it is
-   * random, and operators delete it to get a new one.
+   * Whether the keyspace has all settings that the first node to connect would store. Until then,
+   * the tool must start no node, which would store its own settings for all others.
+   *
+   * <p>Only {@code local-quorum} has such a setting: the nodes' data centre. The store's id does
+   * not count: it is random, and operators delete it to get a new one.
    */
   public boolean isInUse() {
     return connection.settings().consistency() == Consistency.QUORUM
@@ -199,12 +205,12 @@ public final class KeyspaceReader implements AutoCloseable {
 
   private <T> TableScan<T> scan(
       TableStatement select,
-      LargestLately pages,
+      LargestLately largestRow,
       String operation,
       Function<Row, T> reader,
       Object... values) {
     return new TableScan<>(
-        requests, pages, connection.statements().get(select).bind(values), operation, reader);
+        requests, largestRow, connection.statements().get(select).bind(values), operation, reader);
   }
 
   private <T> TableScan<T> scanRange(
@@ -216,7 +222,7 @@ public final class KeyspaceReader implements AutoCloseable {
   public TableScan<StoredEvent> scanEvents(TokenRange range) {
     return scan(
         EventsTable.SCAN_RANGE,
-        eventPages,
+        largestEventRow,
         "scan events",
         StoredEvent::of,
         range.after(),
@@ -245,7 +251,7 @@ public final class KeyspaceReader implements AutoCloseable {
       String persistenceId, long partitionNr, long from, long to) {
     return scan(
         EventsTable.SCAN_PARTITION,
-        eventPages,
+        largestEventRow,
         "read events of '" + persistenceId + "'",
         StoredEvent::of,
         persistenceId,
@@ -270,7 +276,7 @@ public final class KeyspaceReader implements AutoCloseable {
    * belongs to a transaction counts only if the transaction is committed.
    */
   public CompletionStage<Long> readHighestSequenceNr(String persistenceId, StreamOwnership owner) {
-    long settledTo = owner.settledTo();
+    long settledTo = owner.settledTo(); // the head, or the last deleted event if that is later
     return tables
         .events()
         .batches()
@@ -347,7 +353,7 @@ public final class KeyspaceReader implements AutoCloseable {
         .thenApply(
             found ->
                 found.values().stream()
-                    .map(place -> place.find(batch))
+                    .map(copiesAtPlace -> copiesAtPlace.find(batch))
                     .anyMatch(copy -> copy != null && CopyFormat.decode(copy, batch) != null));
   }
 
@@ -507,7 +513,7 @@ public final class KeyspaceReader implements AutoCloseable {
   /** Does not wait for the driver, which takes two seconds to end its threads. */
   @Override
   public void close() {
-    reads.close();
+    budget.close();
     connection.session().closeAsync();
   }
 

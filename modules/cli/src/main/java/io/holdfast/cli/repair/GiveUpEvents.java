@@ -52,8 +52,9 @@ record GiveUpEvents(
       Set.of(FindingKind.MISSING_EVENTS, FindingKind.PARTIAL_BATCH, FindingKind.INCOMPLETE_EVENTS);
 
   /**
-   * Plans the change, if each loss is at the stream's end, or is <em>replaced</em>: a later batch
-   * has taken the lost versions, so only the log's entry is wrong. Empty if a gap would remain.
+   * Plans the change; empty if a gap would remain. A loss leaves no gap if it is at the stream's
+   * end. Nor does it if a later batch has taken the lost versions (has <em>replaced</em> it): then
+   * only the log's entry is wrong.
    */
   static Optional<GiveUpEvents> plan(
       Reads reads, Report report, List<Finding> findings, StreamOwnership row) {
@@ -83,6 +84,7 @@ record GiveUpEvents(
     return isLast || hasBatchFrom(reads, id, loss.first());
   }
 
+  /** Whether a stored batch begins exactly at this sequence number. */
   private static boolean hasBatchFrom(Reads reads, String id, long sequenceNr) {
     long partitionNr = reads.keyspace().partitions().after(sequenceNr - 1);
     return reads
@@ -122,31 +124,42 @@ record GiveUpEvents(
     if (!node.reads().owner(id).equals(Optional.of(found))) {
       return Optional.of("the stream was used meanwhile");
     }
-    CassandraStorage storage = node.storage();
     long tornTo = torn.map(lost -> lost.batch().lastSequenceNr()).orElse(end);
     long lostTo = findings.stream().mapToLong(Finding::last).reduce(tornTo, Math::max);
-    node.change(() -> storage.with(tables -> tables.streamSnapshots().deleteEndingBy(id, lostTo)));
-    new RemoveCopies(findings).apply(node);
+    deleteDerivedData(node, id, lostTo);
     if (!logged.isEmpty()) {
       new VoidBatches(findings, logged).apply(node);
     }
     if (torn.isPresent()) {
-      // A claim clears the rows after the head that are older than the stream's epoch. So raise the
-      // epoch, put the head before the torn batch, and then claim the stream.
-      StreamOwnership ended =
-          new StreamOwnership(
-              found.owner(),
-              found.epoch() + EPOCH_STEP,
-              /* head= */ end,
-              found.deletedTo(),
-              found.properties());
-      node.change(() -> storage.takeOwnership(id, ended, found));
-      // Cassandra also acknowledges a write that has no effect. ReadBack throws in that case.
-      ReadBack.takenOver(node.reads(), findings, found);
-      node.change(() -> node.writer().recover(id)); // the claim
-      Finding tornRows = new Finding(FindingKind.UNCLEARED_EVENTS, id, end + 1, lostTo, "");
-      ReadBack.eventsGone(node.reads(), tornRows, ended.epoch());
+      removeTornRows(node, id, lostTo);
     }
     return Optional.empty();
+  }
+
+  /** Step 1. It deletes each snapshot that ends at the last lost event or before it. */
+  private void deleteDerivedData(WritingNode node, String id, long lostTo) {
+    CassandraStorage storage = node.storage();
+    node.change(() -> storage.with(tables -> tables.streamSnapshots().deleteEndingBy(id, lostTo)));
+    new RemoveCopies(findings).apply(node);
+  }
+
+  /**
+   * Step 3. A claim clears the rows after the head that are older than the stream's epoch. So this
+   * raises the epoch, puts the head before the torn batch, and then claims the stream.
+   */
+  private void removeTornRows(WritingNode node, String id, long lostTo) {
+    StreamOwnership ended =
+        new StreamOwnership(
+            found.owner(),
+            found.epoch() + EPOCH_STEP,
+            /* head= */ end,
+            found.deletedTo(),
+            found.properties());
+    node.change(() -> node.storage().takeOwnership(id, ended, found));
+    // Cassandra also acknowledges a write that has no effect. ReadBack throws in that case.
+    ReadBack.takenOver(node.reads(), findings, found);
+    node.change(() -> node.writer().recover(id)); // the claim
+    Finding tornRows = new Finding(FindingKind.UNCLEARED_EVENTS, id, end + 1, lostTo, "");
+    ReadBack.eventsGone(node.reads(), tornRows, ended.epoch());
   }
 }

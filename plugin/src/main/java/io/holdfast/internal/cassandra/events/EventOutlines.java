@@ -63,12 +63,8 @@ public final class EventOutlines {
    *     from there on
    */
   public CompletionStage<Long> visit(String persistenceId, long from, long to, Visitor visitor) {
-    return visitPages(
-        new Search(persistenceId, from, visitor),
-        to,
-        table.partitions().highestOf(to),
-        FIRST_PAGE_ROWS,
-        ROW_BYTES);
+    Search search = new Search(persistenceId, from, visitor);
+    return visitPages(search, to, table.partitions().highestOf(to), FIRST_PAGE_ROWS, ROW_BYTES);
   }
 
   /** Reads down from {@code next}. After an empty page, it goes on in the partition before. */
@@ -77,22 +73,9 @@ public final class EventOutlines {
     if (next < search.from()) {
       return CompletableFuture.completedFuture(FINISHED);
     } else if (partitionNr < table.partitions().lowestOf(search.from())) {
-      return CompletableFuture.completedFuture(next);
+      return CompletableFuture.completedFuture(next); // No partition has that row.
     }
-    String operation = "search events of stream '" + search.persistenceId() + "'";
-    return table
-        .budget()
-        .with(
-            Use.byNode(),
-            operation,
-            new Need(rowBytes, (long) rows * rowBytes),
-            room -> {
-              var query = select.bind(search.persistenceId(), partitionNr, search.from(), next);
-              return table
-                  .requests()
-                  .readPage(query.setPageSize((int) (room.bytes() / rowBytes)), "%s", operation)
-                  .thenApply(page -> visitRows(search, next, page.currentPage()));
-            })
+    return visitPage(search, next, partitionNr, rows, rowBytes)
         .thenCompose(
             visited -> {
               boolean wasEmpty = visited.next() == next;
@@ -101,6 +84,24 @@ public final class EventOutlines {
               return visited.isOver()
                   ? CompletableFuture.completedFuture(visited.next())
                   : visitPages(search, visited.next(), nextPartitionNr, PAGE_ROWS, nextRowBytes);
+            });
+  }
+
+  private CompletionStage<Visited> visitPage(
+      Search search, long next, long partitionNr, int rows, int rowBytes) {
+    String operation = "search events of stream '" + search.persistenceId() + "'";
+    return table
+        .budget()
+        .with(
+            Use.byNode(),
+            operation,
+            new Need(/* least= */ rowBytes, /* most= */ (long) rows * rowBytes),
+            room -> {
+              var query = select.bind(search.persistenceId(), partitionNr, search.from(), next);
+              return table
+                  .requests()
+                  .readPage(query.setPageSize((int) (room.bytes() / rowBytes)), "%s", operation)
+                  .thenApply(page -> visitRows(search, next, page.currentPage()));
             });
   }
 
@@ -115,7 +116,7 @@ public final class EventOutlines {
       String id = row.getString(EVENT_ID);
       String type = row.getString(EVENT_TYPE);
       if (row.getLong(SEQUENCE_NR) != next || encoded == null || id == null || type == null) {
-        return new Visited(next, /* isOver= */ true, largestBytes);
+        return new Visited(next, /* isOver= */ true, largestBytes); // a gap, or an unusable row
       }
       largestBytes = Math.max(largestBytes, encoded.remaining());
       EventHeader header = intactHeader(search.persistenceId(), row, encoded);
@@ -139,7 +140,7 @@ public final class EventOutlines {
     } catch (IllegalStateException changed) {
       return null;
     }
-    EventChecksums written = header.checksums();
+    EventChecksums written = header.checksums(); // null in rows of earlier builds
     int ofIdsAndType =
         EventChecksums.ofNames(
             Columns.of(persistenceId),

@@ -15,13 +15,13 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deletions of a persistent actor whose events are kept for the feed. They are a field of the
- * stream's properties, so the fence, the logs and the copies treat these events as existing ones.
- * Immutable.
+ * The deletions of a persistent actor whose events are kept for the feed. They are only a field of
+ * the stream's properties, which the fence, the logs and the copies do not interpret. For these,
+ * the events still exist. Immutable.
  *
  * <p>With {@code "kept":[[5,t1],[9,t2]]}, the actor recovers from event 10 on. When t1 is older
- * than {@code feed.keep-deleted-events}, the rows up to 5 are removed (here: <em>erased</em>), and
- * then their {@link Mark}.
+ * than {@code feed.keep-deleted-events}, the rows up to 5 are removed, and then their {@link Mark}.
+ * In this class, <em>erased</em> means that removal; it has nothing to do with subjects' keys.
  */
 public final class KeptDeletions {
   private static final String FIELD = "kept";
@@ -73,17 +73,14 @@ public final class KeptDeletions {
   /** A stream as its actor sees it: see {@link #deletedTo} and {@link #usedTo}. */
   public static RecoveredStream applyTo(RecoveredStream stream) {
     long to = deletedTo(stream.deletedTo(), stream.properties());
-    return new RecoveredStream(
-        Math.max(to, stream.highestSequenceNr()),
-        to,
-        stream.properties(),
-        stream.epoch(),
-        stream.sizes());
+    long highest = Math.max(to, stream.highestSequenceNr());
+    return new RecoveredStream(highest, to, stream.properties(), stream.epoch(), stream.sizes());
   }
 
   /** Whether the event store has stored properties: any text that is not just the marks. */
   public static boolean hasOtherProperties(@Nullable String properties) {
     KeptDeletions kept = in(properties);
+    // The strings are compared because "{}" and malformed JSON also parse to no other fields.
     return properties != null
         && (!kept.otherProperties.isEmpty() || !properties.equals(kept.json(kept.marks)));
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key and the bytes of a batch's copy in the {@link EventCopiesTable}, as {@code
  * docs/internals/storage-format.md} describes them. A copy is read as the same events as the
- * batch's rows.
+ * batch's rows. The encodings are those of {@link EventHeader}: a "length" is any unsigned varint.
  */
 public final class CopyFormat {
   /** Larger batches get no copy: a read of their stream is cheap beside their bytes. */
@@ -108,6 +108,7 @@ public final class CopyFormat {
     put(bytes, row.manifest());
     putLength(bytes, row.tags().size());
     row.tags().forEach(tag -> put(bytes, tag));
+    // Readers recognize an event store's event by the absence of this object.
     putObject(bytes, row.content() instanceof ActorEvent actor ? actor.event() : null);
     if (row.content() instanceof StreamEvent stream) {
       EventData data = stream.data();
@@ -145,20 +146,20 @@ public final class CopyFormat {
   /** The batch of a copy, without types and tags; null if the copy is removed or damaged. */
   static @Nullable LogEntry batchOf(ByteBuffer copy) {
     ByteBuffer bytes = checked(copy);
-    return bytes == null ? null : batch(bytes);
+    return bytes == null ? null : readBatch(bytes);
   }
 
   /** The events; null if the copy is removed, damaged or of another batch. */
   public static @Nullable List<EventRow> decode(ByteBuffer copy, LogEntry wanted) {
     ByteBuffer bytes = checked(copy);
-    if (bytes == null || !batch(bytes).isSame(wanted)) {
+    if (bytes == null || !readBatch(bytes).isSame(wanted)) {
       return null;
     }
     UUID transaction = bytes.get() == 0 ? null : new UUID(bytes.getLong(), bytes.getLong());
     int count = length(bytes);
     List<EventRow> rows = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      rows.add(event(bytes, wanted.persistenceId(), transaction));
+      rows.add(readEvent(bytes, wanted.persistenceId(), transaction));
     }
     return rows;
   }
@@ -170,12 +171,11 @@ public final class CopyFormat {
       return null;
     }
     ByteBuffer bytes = copy.slice().position(end);
-    return EventHeader.checksumFrom(0, bytes) == bytes.getInt() && bytes.get(0) == FORM
-        ? bytes.position(1)
-        : null;
+    int ofContent = EventHeader.checksumFrom(0, bytes); // up to the position
+    return ofContent == bytes.getInt() && bytes.get(0) == FORM ? bytes.position(1) : null;
   }
 
-  private static LogEntry batch(ByteBuffer bytes) {
+  private static LogEntry readBatch(ByteBuffer bytes) {
     String persistenceId = text(bytes);
     long first = length(bytes);
     long last = length(bytes);
@@ -183,7 +183,7 @@ public final class CopyFormat {
     return new LogEntry(persistenceId, first, last, epoch, Set.of(), Set.of());
   }
 
-  private static EventRow event(
+  private static EventRow readEvent(
       ByteBuffer bytes, String persistenceId, @Nullable UUID transaction) {
     long sequenceNr = length(bytes);
     long timestampMillis = bytes.getLong();
@@ -193,19 +193,15 @@ public final class CopyFormat {
     // An actor's event is encoded like metadata. If it is absent, an event store's event follows.
     SerializedObject object = EventHeader.metadata(bytes);
     Content content =
-        object == null ? new StreamEvent(data(bytes, tags), transaction) : new ActorEvent(object);
+        object == null
+            ? new StreamEvent(readData(bytes, tags), transaction)
+            : new ActorEvent(object);
+    SerializedObject metadata = EventHeader.metadata(bytes);
     return new EventRow(
-        persistenceId,
-        sequenceNr,
-        timestampMillis,
-        writerUuid,
-        manifest,
-        tags,
-        content,
-        EventHeader.metadata(bytes));
+        persistenceId, sequenceNr, timestampMillis, writerUuid, manifest, tags, content, metadata);
   }
 
-  private static EventData data(ByteBuffer bytes, Set<String> tags) {
+  private static EventData readData(ByteBuffer bytes, Set<String> tags) {
     String id = text(bytes);
     String type = text(bytes);
     String contentType = text(bytes);

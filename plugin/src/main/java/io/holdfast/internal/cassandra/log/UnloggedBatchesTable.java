@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  * part of the log may be deleted by then. The batch then counts as logged unless it is listed here.
  * A failed batch is the last one of its epoch, so the epoch is its key.
  *
- * <p>An import also records here where it has adopted a batch, so that no claim adopts it again.
+ * <p>An import also records here where it has adopted a batch, so that no claim adopts it again:
+ * {@code adopted_by} is the writer, and {@code adopted_at} the position in its log.
  */
 public final class UnloggedBatchesTable {
   public static final TableDefinition DEFINITION =
@@ -46,7 +47,7 @@ public final class UnloggedBatchesTable {
   private static final TableStatement INSERT =
       DEFINITION.statement(
           "INSERT INTO %s.unlogged_batches (persistence_id, epoch, first_seq_nr) VALUES (?, ?, ?)"
-              + " USING TIMESTAMP 1");
+              + " USING TIMESTAMP 1"); // Any time will do: the value is never changed or deleted.
   private static final TableStatement RECORD_ADOPTION =
       DEFINITION.statement(
           "UPDATE %s.unlogged_batches SET adopted_by = ?, adopted_at = ? WHERE persistence_id = ? AND epoch = ?");

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Consumers of sources may hold three quarters of the budget. The rest is left to the node, so
  * actors recover however slowly consumers take their events. {@link Holder#CHECK} has an eighth in
- * addition. A read that does not fit is still admitted when no other read of its holder has
- * anything; a consumer's read only if it needs more than a quarter.
+ * addition. So that a large read need not wait for ever, one that does not fit is admitted when its
+ * holder has nothing. For a consumer, this applies only if the read needs more than a quarter.
  */
 public final class ReadBudget {
   /** The party that decides how long a page is held. Each has its own queue and share. */
@@ -294,23 +294,14 @@ public final class ReadBudget {
         return admitted;
       } else if (removeIfQueueIsFull(mine)) {
         return failedFuture(
-            refuse(
-                String.format(
-                    Locale.ROOT,
-                    "%,d others wait (%s.max-queued-reads)",
-                    limits.maxWaiting(),
-                    section)));
+            closeAsOverloaded("%,d others wait (%s.max-queued-reads)", limits.maxWaiting()));
       }
       return Stages.limited(timeout, admitted, Runnable::run)
           .handleAsync(
               (done, failure) -> {
                 if (failure instanceof TimeoutException) {
-                  throw refuse(
-                      String.format(
-                          Locale.ROOT,
-                          "it has waited for %,d ms (%s.read-queue-timeout)",
-                          timeout.toMillis(),
-                          section));
+                  throw closeAsOverloaded(
+                      "it has waited for %,d ms (%s.read-queue-timeout)", timeout.toMillis());
                 } else if (failure != null) {
                   throw ended();
                 }
@@ -325,7 +316,9 @@ public final class ReadBudget {
       }
     }
 
-    private StorageException refuse(String detail) {
+    /** The pattern takes the limit that was reached, and then the section of its setting. */
+    private StorageException closeAsOverloaded(String pattern, long limit) {
+      String detail = String.format(Locale.ROOT, pattern, limit, section);
       String message;
       synchronized (ReadBudget.this) {
         message =
@@ -374,7 +367,8 @@ public final class ReadBudget {
       Waiter dequeued;
       synchronized (ReadBudget.this) {
         isClosed = true;
-        dequeued = bytes == 0 && waiter != null && queue(holder).remove(waiter) ? waiter : null;
+        boolean mayBeQueued = bytes == 0; // A waiting read holds nothing.
+        dequeued = mayBeQueued && waiter != null && queue(holder).remove(waiter) ? waiter : null;
         set(0, /* awaitsAnswer= */ false);
       }
       admit();

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -88,6 +87,7 @@ public final class Attempts {
    * Fails with the latest failure that is not clean, or else with the latest one.
    *
    * @param statement has its write time, if the rule repeats a write
+   * @param sent the traits of the request that decide which failures are clean
    */
   public CompletionStage<Answer> send(Statement<?> statement, Sent sent, RetryRule rule) {
     // The request for a further page names the node of the previous page.
@@ -186,21 +186,14 @@ public final class Attempts {
 
     /** Notes a failure. Returns the retry or the end, which must run without the lock. */
     private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
-      Failure failure = Failure.of(error);
       boolean isClean = Failures.isClean(error, sent);
       Throwable earlier = failureToReport == null ? error : failureToReport;
       Throwable reported = isClean && !Failures.isClean(earlier, sent) ? earlier : error;
-      failureToReport = reported;
-      if (coordinator == null) {
-        for (Map.Entry<Node, Throwable> each : Failures.byNode(error)) {
-          noteRefusal(use(each.getKey()), Failure.of(each.getValue()));
-        }
-      } else {
-        noteRefusal(coordinator, failure);
-      }
+      failureToReport = reported; // A clean failure must not hide one that is not.
+      noteCoordinators(coordinator, error);
       boolean hasTime = clocks.nanoTime().getAsLong() - beganNanos < retryTimeout.toNanos();
       boolean isOver = result.isDone() || refusers.size() >= RetryRule.MAX_REFUSALS;
-      boolean retries = !isOver && rule.retries(failure, isClean, hasTime);
+      boolean retries = !isOver && rule.retries(Failure.of(error), isClean, hasTime);
       Optional<Node> next = retries ? nextCoordinator() : Optional.empty();
       if (next.isEmpty()) {
         return --openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
@@ -212,8 +205,16 @@ public final class Attempts {
           : () -> clocks.onTimeout(result, Backoff.OF_WRITES.jittered(uses), () -> attempt(chosen));
     }
 
-    private synchronized void noteRefusal(Node coordinator, Failure failure) {
-      if (failure == Failure.REFUSED) {
+    private synchronized void noteCoordinators(@Nullable Node chosen, Throwable error) {
+      if (chosen == null) { // The error names the nodes that the driver has tried.
+        Failures.byNode(error).forEach(each -> noteIfRefused(use(each.getKey()), each.getValue()));
+      } else {
+        noteIfRefused(chosen, error);
+      }
+    }
+
+    private synchronized void noteIfRefused(Node coordinator, Throwable error) {
+      if (Failure.of(error) == Failure.REFUSED) {
         refusers.add(coordinator);
       }
     }
@@ -226,25 +227,25 @@ public final class Attempts {
           () -> {
             silent.probe(() -> driver.plan(statement));
             if (hedgesLeft > 0) {
-              Runnable hedgeAndWatch = () -> watch(halfDelay, hedgesLeft - (tryHedge() ? 1 : 0));
-              clocks.onTimeout(result, halfDelay, hedgeAndWatch);
+              clocks.onTimeout(result, halfDelay, () -> hedgeAndWatch(halfDelay, hedgesLeft));
             }
           });
     }
 
-    private boolean tryHedge() {
+    private void hedgeAndWatch(Duration halfDelay, int hedgesLeft) {
       Optional<Node> coordinator = hedgeCoordinator();
       if (coordinator.isPresent()) {
         onHedge.run();
         attempt(coordinator.get());
       }
-      return coordinator.isPresent();
+      watch(halfDelay, coordinator.isPresent() ? hedgesLeft - 1 : hedgesLeft);
     }
 
     /**
      * Chooses the node for a hedge, and counts the attempt. A request that has failed gets no
      * hedge, because its caller may have been told that nothing was applied. Copies of a
-     * conditional write hinder each other, so one that is merely slow gets none.
+     * conditional write hinder each other, so one that is merely slow gets none. A node that the
+     * request has used is chosen again only while another one is silent.
      */
     private synchronized Optional<Node> hedgeCoordinator() {
       boolean isAnySilent = !silent.isEmpty();

@@ -46,7 +46,7 @@ public final class SchemaSetup {
   /**
    * The state of the keyspace.
    *
-   * @param unrecorded the replication that it has or will get, if no replication is recorded
+   * @param unrecorded its present or planned replication, unless a table's comment records one
    */
   public record Keyspace(boolean exists, Optional<Replication> unrecorded) {}
 
@@ -177,6 +177,7 @@ public final class SchemaSetup {
     session.setSchemaMetadataEnabled(false);
     return completedFuture(keyspace)
         .thenCompose(known -> known.exists() ? completedFuture(known) : createAndCheck(datacenter))
+        // Lists them again: another node may have created the keyspace with another replication.
         .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
         .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
         .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
@@ -356,7 +357,8 @@ public final class SchemaSetup {
     Replication live = Replication.of(Objects.requireNonNull(options, "replication"));
     long up = nodes(datacenter).stream().filter(node -> node.getState() == NodeState.UP).count();
     check.durableWrites(keyspace.getBoolean("durable_writes"));
-    check.replication(live, recorded.orElse(live), datacenter.orElse(null), (int) up);
+    Replication ofStoredRows = recorded.orElse(live);
+    check.replication(live, ofStoredRows, datacenter.orElse(null), (int) up);
     return new Keyspace(true, recorded.isEmpty() ? Optional.of(live) : Optional.empty());
   }
 
@@ -367,7 +369,7 @@ public final class SchemaSetup {
         .toList();
   }
 
-  /** Checks the options of the tables, and Cassandra's limits. */
+  /** Checks the tables' options, traces of a restore or a truncation, and Cassandra's limits. */
   private CompletionStage<Void> checkTables(SchemaCheck check) {
     Set<String> ours = schema.createTables().keySet();
     return requests
@@ -376,24 +378,23 @@ public final class SchemaSetup {
                 .formatted(settings.keyspace()))
         .thenCompose(
             rows -> {
-              for (Row row : rows) {
-                String name = String.valueOf(row.getString("table_name"));
-                if (ours.contains(name)) {
-                  check.table(
-                      new SchemaCheck.Table(
-                          name,
-                          String.valueOf(row.getString("read_repair")),
-                          row.getInt("default_time_to_live"),
-                          row.getInt("gc_grace_seconds")));
-                  check.speculativeRetry(name, String.valueOf(row.getString("speculative_retry")));
-                }
-              }
+              rows.forEach(row -> checkTable(check, row, ours));
               return RestoreCheck.run(requests, rows, check);
             })
-        .thenCompose(done -> checkLimits(check));
+        .thenCompose(done -> checkAndKeepLimits(check));
   }
 
-  private CompletionStage<Void> checkLimits(SchemaCheck check) {
+  private static void checkTable(SchemaCheck check, Row row, Set<String> ours) {
+    String name = String.valueOf(row.getString("table_name"));
+    if (ours.contains(name)) {
+      String readRepair = String.valueOf(row.getString("read_repair"));
+      int ttl = row.getInt("default_time_to_live");
+      check.table(new SchemaCheck.Table(name, readRepair, ttl, row.getInt("gc_grace_seconds")));
+      check.speculativeRetry(name, String.valueOf(row.getString("speculative_retry")));
+    }
+  }
+
+  private CompletionStage<Void> checkAndKeepLimits(SchemaCheck check) {
     return ServerSettings.readAll(session, settings)
         .thenAccept(
             servers -> {

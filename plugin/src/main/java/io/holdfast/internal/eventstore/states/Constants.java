@@ -33,24 +33,16 @@ final class Constants {
         protected List<Field> computeValue(Class<?> type) {
           return Stream.<Class<?>>iterate(
                   type, one -> one != null && !ObjectFields.isJdk(one), Class::getSuperclass)
-              .flatMap(
-                  one ->
-                      Stream.concat(
-                          Stream.of(one, one.getEnclosingClass(), one.getNestHost()),
-                          Stream.of(one.getInterfaces())))
-              .filter(Objects::nonNull)
+              .flatMap(Constants::withOuterTypesAndInterfaces)
               .distinct()
               .flatMap(one -> Stream.of(one.getDeclaredFields()))
-              .filter(
-                  field ->
-                      Modifier.isStatic(field.getModifiers())
-                          && Modifier.isFinal(field.getModifiers())
-                          && field.trySetAccessible())
+              .filter(field -> Modifier.isStatic(field.getModifiers()))
+              .filter(field -> Modifier.isFinal(field.getModifiers()) && field.trySetAccessible())
               .toList();
         }
       };
 
-  final Parts parts;
+  final Parts parts; // Takes objects apart, and knows the decider's class.
   private final Supplier<?> initialState;
   private volatile @Nullable Imprint initial;
 
@@ -59,9 +51,16 @@ final class Constants {
     this.initialState = initialState;
   }
 
-  /** Whether one of the type's {@link #FIELDS} holds the value. Static fields ignore the owner. */
+  private static Stream<Class<?>> withOuterTypesAndInterfaces(Class<?> type) {
+    Stream<Class<?>> withOuter = Stream.of(type, type.getEnclosingClass(), type.getNestHost());
+    Stream<Class<?>> interfaces = Stream.of(type.getInterfaces());
+    return Stream.concat(withOuter, interfaces).filter(Objects::nonNull);
+  }
+
+  /** Whether one of the type's {@link #FIELDS} holds the value. */
   static boolean isFieldOf(Class<?> type, Object value) {
     for (Field field : FIELDS.get(type)) {
+      // The field is static, so get() ignores its second argument.
       if (field.getType().isInstance(value) && ObjectFields.get(field, value) == value) {
         return true;
       }
@@ -77,7 +76,7 @@ final class Constants {
     return value != null && !Parts.isValue(value) && (isField(value) || initial().has(value));
   }
 
-  /** Whether copies of a state share this constant. A JDK container must be in a static field. */
+  /** Copies of a state share its constants, except JDK objects that no static field holds. */
   boolean keepsIdentity(Object value) {
     return ObjectFields.isJdk(value.getClass()) ? isField(value) : has(value);
   }

@@ -42,7 +42,7 @@ final class PositionChecks {
    */
   CompletionStage<KnownWriters> requireReachable(LogPositions positions) {
     long lastNamedWriter = positions.nextWriter() - 1;
-    KnownWriters writers = logs.writers();
+    KnownWriters writers = logs.writers(); // Cached; its last number is 0 before the first read.
     boolean knowsEnough = writers.last() > 0 && lastNamedWriter <= writers.last();
     return (knowsEnough ? completedFuture(writers) : logs.readWriters())
         .thenCompose(
@@ -77,14 +77,15 @@ final class PositionChecks {
         : earlier.readAll();
   }
 
+  /** Each log must have the row before its position. Reads all at once, and judges in order. */
   private CompletionStage<Void> requireLastUsedRows(KnownWriters known, LogPositions positions) {
     CompletionStage<Void> checked = completedFuture(null);
     for (Map.Entry<Long, Long> log : positions.positions().entrySet()) {
       long last = log.getValue() - 1;
       UUID writer = known.get(log.getKey()).id();
-      boolean isCached = logs.latest(writer, last + 1).isPresent();
+      boolean isReachedByCache = logs.latest(writer, last + 1).isPresent();
       CompletionStage<Boolean> isThere =
-          isCached ? completedFuture(true) : table.contains(writer, last);
+          isReachedByCache ? completedFuture(true) : table.contains(writer, last);
       checked =
           checked
               .thenCombine(isThere, (before, found) -> found)
@@ -92,13 +93,13 @@ final class PositionChecks {
                   found ->
                       found
                           ? completedFuture(null)
-                          : explainMissing(positions, log.getKey(), writer, last));
+                          : requireOnlyUsedRowsGone(positions, log.getKey(), writer, last));
     }
     return checked;
   }
 
   /** The last used row is missing. That is fine if retention took it, and kept the next one. */
-  private CompletionStage<Void> explainMissing(
+  private CompletionStage<Void> requireOnlyUsedRowsGone(
       LogPositions positions, long number, UUID writer, long last) {
     long next = last + 1;
     return storage

@@ -58,8 +58,8 @@ public final class FeedPosition extends FeedOffset {
   private final int usedEventParts;
 
   /**
-   * The offset after a row names no event, but {@link #afterPart} needs one. So it also carries the
-   * positions that name the row's last event. They are neither compared nor stored.
+   * Positions <em>name</em> an event if they end within its row or stream. Those after a whole row
+   * do not, so these name its last event for {@link #afterPart}. Neither compared nor stored.
    */
   private final @Nullable LogPositions lastEvent;
 
@@ -124,8 +124,8 @@ public final class FeedPosition extends FeedOffset {
   /**
    * The position after a row.
    *
-   * @param lastEvent names the last event of the row that the reader gets. For an awaited entry,
-   *     which arrives after its row was passed, it is the positions before that arrival instead
+   * @param lastEvent names the last event of the row that the reader gets. An <em>awaited</em>
+   *     event comes after its row was passed; for it, these are the positions that still await it
    */
   public static FeedPosition afterRow(String storeId, LogPositions after, LogPositions lastEvent) {
     return new FeedPosition(storeId, after, null, false, BETWEEN_EVENTS, lastEvent, null);
@@ -154,10 +154,12 @@ public final class FeedPosition extends FeedOffset {
     if (merged != null) {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
     }
-    LogPositions event = positionsAtEvent();
+    LogPositions atEvent = positionsAtEvent();
+    if (atEvent == null) {
+      return this;
+    }
     // Positions cannot name an awaited entry's event. A reader from here gets all its parts again.
-    int used = event != null && event.namesEvent() ? part + 1 : BETWEEN_EVENTS;
-    return event == null ? this : known(store, event, used);
+    return known(store, atEvent, atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -186,7 +188,7 @@ public final class FeedPosition extends FeedOffset {
    */
   public Optional<FeedPosition> beforeEvent() {
     LogPositions before = requireNonNull(logPositions).beforeEvent();
-    UsedPart used = before.usedPart();
+    UsedPart used = before.usedPart(); // null while the reader scans the streams
     long sequenceNr =
         used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
     return sequenceNr == 0 ? Optional.empty() : Optional.of(known(store, before, BETWEEN_EVENTS));
@@ -207,10 +209,9 @@ public final class FeedPosition extends FeedOffset {
     if (begin.usedEventParts == 0) {
       return 0;
     }
-    LogPositions event = of(after).ofStream(streamId).positionsAtEvent();
-    return event != null && requireNonNull(begin.logPositions).namesSameEvent(event)
-        ? begin.usedEventParts
-        : 0;
+    LogPositions atEvent = of(after).ofStream(streamId).positionsAtEvent();
+    boolean isSame = atEvent != null && requireNonNull(begin.logPositions).namesSameEvent(atEvent);
+    return isSame ? begin.usedEventParts : 0;
   }
 
   /** The same position in the feed of one store, whose id has 16 hexadecimal digits. */

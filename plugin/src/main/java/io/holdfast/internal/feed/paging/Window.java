@@ -75,24 +75,28 @@ final class Window {
     return ranges;
   }
 
+  /** The rows that were read for a batch: its copy, or the beginning of its range. */
+  private Part sourceOf(int batch, List<Part> readOfRanges) {
+    List<EventRow> copy = copyOf(batch);
+    if (copy != null) {
+      return new Part(copy, batches.get(batch).part().entry().lastSequenceNr(), /* deletedTo= */ 0);
+    }
+    return rangeOf[batch] < readOfRanges.size() ? readOfRanges.get(rangeOf[batch]) : UNREAD;
+  }
+
   /** Collects the events in the order of the batches, up to the first one that was not read. */
   Page page(List<Part> readOfRanges, FeedFilter filter) {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
     long deleted = 0;
-    int[] nextRowOfRange = new int[ranges.size()];
+    int[] nextRowOfRange = new int[ranges.size()]; // A range's batches take its rows in turn.
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
       long first = batch.part().fromSequenceNr();
       long last = batch.part().entry().lastSequenceNr();
-      List<EventRow> copy = copyOf(i);
-      Part source = UNREAD;
-      if (copy != null) {
-        source = new Part(copy, /* readTo= */ last, /* deletedTo= */ 0);
-      } else if (rangeOf[i] < readOfRanges.size()) {
-        source = readOfRanges.get(rangeOf[i]);
-      }
-      int next = copy == null ? nextRowOfRange[rangeOf[i]] : 0;
+      Part source = sourceOf(i, readOfRanges);
+      boolean isInRange = copyOf(i) == null;
+      int next = isInRange ? nextRowOfRange[rangeOf[i]] : 0;
       while (next < source.rows().size() && source.rows().get(next).sequenceNr() <= last) {
         EventRow event = source.rows().get(next++);
         if (event.sequenceNr() >= first
@@ -105,9 +109,9 @@ final class Window {
       deleted += Math.max(0, lastDeleted - first + 1);
       if (source.readTo() < last) {
         List<WantedBatch> rest = new ArrayList<>(batches.subList(i, batches.size()));
-        rest.set(0, batch.inStreamFrom(source.readTo() + 1));
+        rest.set(0, batch.inStreamFrom(source.readTo() + 1)); // only its unread events
         return new Page(events, bytes, rest, deleted);
-      } else if (copy == null) {
+      } else if (isInRange) {
         nextRowOfRange[rangeOf[i]] = next;
       }
     }

@@ -77,9 +77,9 @@ public record StartingPoint(
         .thenCompose(open -> Stages.tryEach(open, row -> ifOpen.apply(writer, row)));
   }
 
-  private static List<EntryPlace> placesIn(long writer, LogRow row) {
+  private static List<EntryPlace> placesIn(long writerNumber, LogRow row) {
     return IntStream.range(0, row.entries().size())
-        .mapToObj(index -> new EntryPlace(writer, row.position(), index))
+        .mapToObj(index -> new EntryPlace(writerNumber, row.position(), index))
         .toList();
   }
 
@@ -96,7 +96,12 @@ public record StartingPoint(
                 placesIn(ends.writers().numberOf(writer).orElseThrow(), row),
                 entry ->
                     mayArrive(writer, row, entry.index(), verdicts)
-                        .thenApply(mustAwait -> mustAwait && awaited.add(entry)));
+                        .thenAccept(
+                            mustAwait -> {
+                              if (mustAwait) {
+                                awaited.add(entry);
+                              }
+                            }));
     return await(ends, collectAwaited).thenApply(waited -> ends.logPositions().awaiting(awaited));
   }
 
@@ -119,7 +124,7 @@ public record StartingPoint(
             verdict ->
                 verdict == Verdict.MISSING
                     ? mayArrive(writer, row, index, verdicts)
-                    : completedFuture(!verdict.isFinal()))
+                    : completedFuture(!verdict.isFinal())) // A claim runs, or revoking has failed.
         // Damage stops only the readers of that stream.
         .exceptionallyCompose(
             failure ->
@@ -129,8 +134,8 @@ public record StartingPoint(
   }
 
   /**
-   * The open rows before an end. Each row says how far the log is decided, so the search reads the
-   * rows from {@code from} on, and then goes back to there, but not before {@code firstKept}.
+   * The open rows before an end. It reads from {@code from} on, say row 9. If these rows decide
+   * only the rows before 7, it reads again from 7, but never from before {@code firstKept}.
    */
   private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long firstKept) {
     return readFrom(writer, from, new ArrayList<>())

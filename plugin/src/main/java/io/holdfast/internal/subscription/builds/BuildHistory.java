@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * rollback, the type is <em>abandoned</em>: handlers of typed streams skip it.
  *
  * <p>Earlier releases would drop a new field, so abandoned types are one more entry of the order:
- * the hashes of the build and the types, joined by hyphens. It holds only for that build, because a
- * node of such a release may store another build, which brings a type back.
+ * {@code build-type-type}, each as a hash. The entry counts only while its build is stored: a node
+ * of an earlier release may store a build that knows a type again, and leave the entry as it is.
  *
  * @param order hashes of builds and of filters, the latest last
  * @param awaited each stays until a build covers it, or an operator accepts the rollback
@@ -47,14 +47,13 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
 
   /** The history after a build has replaced the stored one. */
   public BuildHistory after(Build stored, Build next) {
-    boolean isRollback =
-        !next.covers(stored)
-            && (next.hasFilterOf(stored)
-                ? cameBefore(next, stored)
-                : cameBefore(next.filterId(), stored.filterId()));
+    boolean isEarlier =
+        next.hasFilterOf(stored)
+            ? cameBefore(next, stored)
+            : cameBefore(next.filterId(), stored.filterId()); // even if the build itself is new
     Set<String> nextOrder = new LinkedHashSet<>(order);
     List<Build> stillAwaited = new ArrayList<>(awaited);
-    if (isRollback) {
+    if (isEarlier && !next.covers(stored)) { // a rollback
       stillAwaited.add(stored);
     }
     stillAwaited.removeIf(next::covers);
@@ -67,10 +66,10 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     return new BuildHistory(entries, stillAwaited);
   }
 
-  /** Replaces the entry of abandoned types by one with those types that the build does not know. */
+  /** The order's latest entries, with those types as abandoned that the build does not know. */
   private static List<String> withAbandoned(Set<String> order, Build build, Stream<String> types) {
     List<String> nextOrder = new ArrayList<>(order);
-    nextOrder.removeIf(entry -> entry.contains(SEPARATOR));
+    nextOrder.removeIf(entry -> entry.contains(SEPARATOR)); // the former entry of abandoned types
     List<String> abandoned =
         types.filter(type -> !build.types().contains(type)).distinct().sorted().toList();
     if (!abandoned.isEmpty()) {

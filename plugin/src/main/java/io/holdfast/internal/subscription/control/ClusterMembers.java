@@ -82,7 +82,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return namePrefix + ":calls";
   }
 
-  /** An asterisk would match other names. */
+  /** Escapes asterisks, which the lookup by an actor selection would take for wildcards. */
   private String actorName(String part) {
     return namePrefix.replace("*", "%2A") + ":" + part;
   }
@@ -181,6 +181,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return others().filter(member -> !unreachable.contains(member));
   }
 
+  /** Fails if a member is silent. Questions that may ignore lost nodes ask {@link #reachable}. */
   private CompletionStage<Boolean> anyHasActor(Stream<Member> members, List<String> paths) {
     return members
         .flatMap(member -> paths.stream().map(path -> hasActor(member, path)))

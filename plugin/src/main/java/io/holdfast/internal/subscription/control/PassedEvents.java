@@ -55,7 +55,7 @@ final class PassedEvents {
 
   /** The passed ones, in order. For a newly parked event, waits until the offset is stored. */
   CompletionStage<List<ParkedEvent>> among(List<ParkedEvent> events) {
-    Polling polling = new Polling(clocks, PAUSES, maxReportDelay, Runnable::run);
+    Polling polling = new Polling(clocks, PAUSES, /* timeout= */ maxReportDelay, Runnable::run);
     Supplier<CompletionStage<Optional<Set<ParkedEvent>>>> findAhead =
         () -> local.read().thenCompose(definition -> ahead(definition, events));
     return polling
@@ -69,7 +69,7 @@ final class PassedEvents {
             });
   }
 
-  /** Whether no instance is about to store an offset after one of these events. */
+  /** False during a handover, and while a running instance may soon pass a newly parked event. */
   private boolean isStable(Optional<Set<ParkedEvent>> ahead) {
     Instant recently = clocks.wall().instant().minus(maxReportDelay);
     boolean noneIsNew =
@@ -90,7 +90,7 @@ final class PassedEvents {
             definition.instances(),
             instance ->
                 addAhead(definition, instance, byInstance.getOrDefault(instance, List.of()), ahead))
-        .thenApply(known -> known.contains(false) ? Optional.empty() : Optional.of(ahead));
+        .thenApply(hasOffset -> hasOffset.contains(false) ? Optional.empty() : Optional.of(ahead));
   }
 
   /** Completes with false if the position of the instance is needed, but not known. */

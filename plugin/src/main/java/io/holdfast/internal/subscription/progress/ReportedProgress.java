@@ -25,10 +25,11 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The progress of a handler without transactions: the offsets and marks that the instances report.
- * Nothing else is stored, so opening, parking and freezing have nothing to do. A call with a {@link
- * Turn} waits for its instance's earlier calls, except those that were given up.
+ * Nothing else is stored, so {@code open}, {@code park} and a handover's {@code freeze} do nothing.
+ * A call with a {@link Turn} waits for its instance's earlier calls, but not for the return of one
+ * that was given up ({@code awaitsReturn}).
  *
- * @param late present if the handler follows erasures; repeats those that a call may have undone
+ * @param late present if the handler follows erasures; erases data that a call has written too late
  */
 record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
     implements ProgressStore {
@@ -75,12 +76,13 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
 
       @Override
       public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
-        return outcome(local.handling().erase(turn, erasure.subject(), Optional.empty()));
+        return outcome(
+            local.handling().erase(turn, erasure.subject(), /* offset= */ Optional.empty()));
       }
 
       @Override
       public Optional<Mark> erased() {
-        return Optional.empty();
+        return Optional.empty(); // No stored offset names the mark; only the reports have it.
       }
 
       @Override
