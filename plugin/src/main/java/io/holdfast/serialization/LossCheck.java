@@ -74,12 +74,12 @@ final class LossCheck {
   private final Set<String> openTypes;
   private final @Nullable HiddenFields hiddenFields;
   private final Set<TypedShape> passedShapes = ConcurrentHashMap.newKeySet();
-  private final Set<Class<?>> reportedPayloads = ConcurrentHashMap.newKeySet();
-  private final Set<Class<?>> reportedOwners = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> warnedPayloads = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> warnedOwners = ConcurrentHashMap.newKeySet();
 
   /**
    * @param lossyClasses the classes that lose something on purpose
-   * @param openTypes the event types for which a passed shape says nothing about other values
+   * @param openTypes the event types that are checked each time: their code may refuse some values
    * @param hiddenFields null with Jackson 3
    */
   LossCheck(
@@ -96,9 +96,8 @@ final class LossCheck {
   /** Throws a {@link SerializationException} if the payload loses something, and must not. */
   void check(Written written, Class<?> jsonTreeType, Function<Object, byte[]> toJson) {
     Object copy = written.read().get();
-    boolean haveGettersRun =
-        oncePerShape(
-            written.type(), written.shape(), () -> compareJson(written, toJson.apply(copy)));
+    Runnable jsonCheck = () -> compareJson(written, toJson.apply(copy)); // calls the copy's getters
+    boolean haveGettersRun = oncePerShape(written.type(), written.shape(), jsonCheck);
     if (hiddenFields != null) {
       compareHiddenFields(hiddenFields, written, copy, haveGettersRun);
     }
@@ -157,6 +156,7 @@ final class LossCheck {
     return text.length() <= MAX_SHOWN_CHARS ? text : text.substring(0, MAX_SHOWN_CHARS) + "…";
   }
 
+  /** Rejects a lost field if the {@link Level} says so. Otherwise warns, once for each class. */
   private void compareHiddenFields(
       HiddenFields fields, Written written, Object copy, boolean haveGettersRun) {
     List<Object> owners = fields.owners(written.payload()); // The objects that have hidden fields.
@@ -165,20 +165,20 @@ final class LossCheck {
     }
     // A getter or an accessor may fill a cache in the copy, and mislead the next comparison.
     boolean needsOwnCopy = haveGettersRun || owners.stream().anyMatch(fields::hasAccessor);
-    List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
+    List<Object> ownersInCopy = fields.owners(needsOwnCopy ? written.read().get() : copy);
     Predicate<HiddenField> isRejected = field -> field.isVisible() || isAtLeast(Level.STRICT);
     for (int i = 0; i < owners.size(); i++) {
       Object owner = owners.get(i);
-      Field lost = fields.lostField(owner, copies, i, isRejected).orElse(null);
+      Field lost = fields.lostField(owner, ownersInCopy, i, isRejected).orElse(null);
       if (lost != null) {
         throw SerializationException.withSummary(
             written.wouldLose(
                 "the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
                     .formatted(lost.getName(), lost.getDeclaringClass().getName())));
       }
-      if (!reportedOwners.contains(owner.getClass())
-          && fields.lostField(owner, copies, i, isRejected.negate()).isPresent()
-          && reportedOwners.add(owner.getClass())) {
+      if (!warnedOwners.contains(owner.getClass())
+          && fields.lostField(owner, ownersInCopy, i, isRejected.negate()).isPresent()
+          && warnedOwners.add(owner.getClass())) {
         LOG.warn(
             "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
             written.type(),
@@ -196,7 +196,7 @@ final class LossCheck {
     Equality equality = askEquals(payload, copy, written.read());
     if (equality == Equality.DIFFERENT) {
       rejectOrWarn(written, isAtLeast(Level.LOSSLESS));
-    } else if (needsFields(equality)
+    } else if (needsFieldComparison(equality)
         && !Language.SCALA.has(payload.getClass()) // Equal collections have other fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
       rejectOrWarn(written, isAtLeast(Level.STRICT));
@@ -208,8 +208,8 @@ final class LossCheck {
    * no check of hidden fields, so it needs this more often: also for each snapshot, because the
    * {@code equals} of a state may compare only its id.
    */
-  private boolean needsFields(Equality equality) {
-    return hiddenFields != null
+  private boolean needsFieldComparison(Equality equality) {
+    return hiddenFields != null // Jackson 2
         ? equality == Equality.UNKNOWN && level == Level.LOSSLESS
         : equality == Equality.UNKNOWN || StrictWrites.areRequested();
   }
@@ -234,7 +234,7 @@ final class LossCheck {
 
   /** Quotes no value, because the payload may belong to a subject. */
   private void rejectOrWarn(Written written, boolean rejects) {
-    if (!rejects && !reportedPayloads.add(written.payload().getClass())) {
+    if (!rejects && !warnedPayloads.add(written.payload().getClass())) {
       return;
     }
     String remedy =

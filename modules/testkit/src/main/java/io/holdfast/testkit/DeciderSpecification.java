@@ -66,22 +66,23 @@ public final class DeciderSpecification<C, S, E> {
    *     immutable
    */
   public Then<C, S, E> when(C command) {
+    // afterNew folds events without changing them.
     HeldState<S> before = initialState().afterNew(given, this::evolve);
     List<E> events;
     try {
+      // show lends the state for one call, so that the decider's changes to it do not last.
       events = List.copyOf(before.<List<E>>show(state -> decide(command, state)));
     } catch (RuntimeException refusal) {
       return new Then<>(this, command, before.state(), List.of(), refusal);
     }
-    return new Then<>(this, command, before.afterNew(events, this::evolve).state(), events, null);
+    S after = before.afterNew(events, this::evolve).state();
+    return new Then<>(this, command, after, events, /* refusal= */ null);
   }
 
-  /**
-   * Holds the state under the decider's policy, as a command service does. {@link
-   * HeldState#afterNew} folds events without changing them. {@link HeldState#show} passes the state
-   * to a function, whose changes to it do not last.
-   */
+  /** Holds the state under the decider's policy, as a command service does. */
   private HeldState<S> initialState() {
+    // Without a policy, the application's objects are copied by reflection. They are recognized by
+    // the packages of the decider and of an event, so the decider can stand in for a missing event.
     Class<?> eventType = given.isEmpty() ? decider.getClass() : given.get(0).getClass();
     return HeldState.of(
         decider.initialState(),
@@ -92,15 +93,15 @@ public final class DeciderSpecification<C, S, E> {
   }
 
   private List<E> decide(C command, S state) {
-    return checked("decide", command, state, () -> decider.decide(command, state));
+    return withoutMutation("decide", command, state, () -> decider.decide(command, state));
   }
 
   private S evolve(S state, E event) {
-    return checked("evolve", event, state, () -> decider.evolve(state, event));
+    return withoutMutation("evolve", event, state, () -> decider.evolve(state, event));
   }
 
   /** The result of a function. It must not change an immutable state, even if it throws. */
-  private <R> R checked(String function, Object input, S state, Supplier<R> call) {
+  private <R> R withoutMutation(String function, Object input, S state, Supplier<R> call) {
     if (!(decider.statePolicy() instanceof StatePolicy.Immutable<?>)) {
       return call.get();
     }

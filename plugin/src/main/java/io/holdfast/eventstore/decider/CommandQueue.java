@@ -37,19 +37,19 @@ final class CommandQueue<S> {
   private static final int MAX_GROUP = 1_000;
   private static final int GROUPS_WITH_LOCK = 8;
 
-  /** Lets a rival in before it gives up: it has ten attempts, each as long as two appends. */
+  /** A rival gives up after ten attempts, each as long as two appends. This lets it in earlier. */
   private static final int EVENTS_WITHOUT_LOCK = 8;
 
-  /** A command. If it is a group's first, {@code begin} supplies the state that all decide on. */
+  /** A command. If it is a group's first, {@code newScope} has the state that all decide on. */
   private final class Entry {
     final Command<S> command;
-    final Supplier<Scope<S>> begin;
+    final Supplier<Scope<S>> newScope;
     boolean hasTimer;
-    boolean isLate;
+    boolean hasTimedOut;
 
-    Entry(Command<S> command, Supplier<Scope<S>> begin) {
+    Entry(Command<S> command, Supplier<Scope<S>> newScope) {
       this.command = command;
-      this.begin = begin;
+      this.newScope = newScope;
     }
   }
 
@@ -57,8 +57,8 @@ final class CommandQueue<S> {
   @GuardedBy("lines")
   private final Map<String, Line> lines = new HashMap<>();
 
-  void submit(String streamId, Command<S> command, Supplier<Scope<S>> begin) {
-    Entry entry = new Entry(command, begin);
+  void submit(String streamId, Command<S> command, Supplier<Scope<S>> newScope) {
+    Entry entry = new Entry(command, newScope);
     Runnable start;
     synchronized (lines) {
       Line line = lines.get(streamId);
@@ -91,7 +91,7 @@ final class CommandQueue<S> {
       Group<S> group = running;
       if (group != null && group.isCalling()) {
         // The group's own decider sends this command. If it were queued, both might wait for ever.
-        return () -> Handling.alone(entry.command, entry.begin);
+        return () -> Handling.alone(entry.command, entry.newScope);
       } else if (waiting.size() >= MAX_WAITING) {
         String message =
             String.format(
@@ -102,10 +102,10 @@ final class CommandQueue<S> {
         return () -> entry.command.reply().fail(new OverloadedException(streamId, message));
       }
       waiting.add(entry);
-      return () -> limitWait(entry);
+      return () -> startTimerOnce(entry);
     }
 
-    private void limitWait(Entry entry) {
+    private void startTimerOnce(Entry entry) {
       synchronized (lines) {
         if (entry.hasTimer) {
           return;
@@ -123,7 +123,7 @@ final class CommandQueue<S> {
     /** Fails a command that still waits. One in the running group fails if it returns undecided. */
     private void expire(Entry entry) {
       synchronized (lines) {
-        entry.isLate = true;
+        entry.hasTimedOut = true;
         if (!waiting.remove(entry)) {
           return;
         }
@@ -142,13 +142,13 @@ final class CommandQueue<S> {
       List<Command<S>> commands = entries.stream().map(entry -> entry.command).toList();
       Group<S> group;
       try {
-        group = new Group<>(entries.get(0).begin.get(), commands);
+        group = new Group<>(entries.get(0).newScope.get(), commands);
       } catch (Throwable thrown) {
-        ended(entries, Group.failed(commands, thrown), /* hasManyEvents= */ false);
+        ended(entries, Group.failed(commands, thrown), /* isLockDue= */ false);
         return;
       }
       running = group;
-      // A single caller's line closes after each command, so versions serve as its event count.
+      // A single caller's line closes after each command, and cannot count events. Versions can.
       Folding<?, ?> stream = group.scope.streams().values().iterator().next();
       new Handling<>(
               group,
@@ -158,30 +158,36 @@ final class CommandQueue<S> {
     }
 
     /** Queues a group's undecided commands again, answers the others, and starts the next group. */
-    private void ended(List<Entry> entries, Group.End<S> end, boolean hasManyEvents) {
+    private void ended(List<Entry> entries, Group.End<S> end, boolean isLockDue) {
       running = null;
-      List<Entry> returned = entriesOf(entries, end.undecided());
-      List<Entry> late;
-      boolean isBusy;
-      synchronized (lines) {
-        for (int i = returned.size() - 1; i >= 0; i--) {
-          waiting.addFirst(returned.get(i));
-        }
-        late = returned.stream().filter(entry -> entry.isLate).toList();
-        isBusy = entries.size() > 1 || !waiting.isEmpty();
-      }
-      late.forEach(this::expire);
-      returned.forEach(this::limitWait);
-      CompletableFuture<Void> turn = nextTurn(isBusy || hasManyEvents);
-      boolean isClosed = !isBusy && turn.isDone() && close();
+      boolean anyWaits = queueAgain(entriesOf(entries, end.undecided()));
+      boolean isBusy = entries.size() > 1 || anyWaits;
+      CompletableFuture<Void> turn = askForLockIfDue(isBusy || isLockDue);
+      boolean isClosed = !isBusy && turn.isDone() && closeIfEmpty();
       // The replies come first, so that their callers' next commands are in the next group.
       end.replies().forEach(Runnable::run);
       if (!isClosed) {
-        var unused = turn.thenRunAsync(this::next, SharedThreads.workers());
+        var unused = turn.thenRunAsync(this::runNextGroup, SharedThreads.workers());
       }
     }
 
-    private CompletableFuture<Void> nextTurn(boolean mayStarveOthers) {
+    /** Puts commands back at the front, in their order. Returns whether any command waits then. */
+    private boolean queueAgain(List<Entry> undecided) {
+      List<Entry> timedOut;
+      boolean anyWaits;
+      synchronized (lines) {
+        for (int i = undecided.size() - 1; i >= 0; i--) {
+          waiting.addFirst(undecided.get(i));
+        }
+        timedOut = undecided.stream().filter(entry -> entry.hasTimedOut).toList();
+        anyWaits = !waiting.isEmpty();
+      }
+      timedOut.forEach(this::expire);
+      undecided.forEach(this::startTimerOnce);
+      return anyWaits;
+    }
+
+    private CompletableFuture<Void> askForLockIfDue(boolean mayStarveOthers) {
       // A holder that asks again gives the lock up, and waits behind the other nodes.
       boolean hasHadItsTurn =
           lock.isHeld() && (++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
@@ -204,8 +210,7 @@ final class CommandQueue<S> {
       return found;
     }
 
-    /** Ends this line, unless commands wait. */
-    private boolean close() {
+    private boolean closeIfEmpty() {
       synchronized (lines) {
         if (!waiting.isEmpty()) {
           return false;
@@ -217,10 +222,10 @@ final class CommandQueue<S> {
     }
 
     /** Runs the first waiting command, with all others that may share its append. */
-    private void next() {
+    private void runNextGroup() {
       List<Entry> entries = new ArrayList<>();
-      while (entries.isEmpty()) { // The waiting commands may expire right after close() saw them.
-        if (close()) {
+      while (entries.isEmpty()) { // Commands may expire right after closeIfEmpty() saw them.
+        if (closeIfEmpty()) {
           return;
         }
         synchronized (lines) {

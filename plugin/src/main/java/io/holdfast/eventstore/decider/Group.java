@@ -54,7 +54,7 @@ final class Group<S> {
       Supplier<S> state,
       @Nullable Runnable errorReply) {}
 
-  final Scope<S> scope;
+  final Scope<S> scope; // the streams, each with the Folding that holds its state and version
   private final List<Command<S>> commands;
 
   /** The decisions so far: step i belongs to command i. Later commands are undecided. */
@@ -123,13 +123,14 @@ final class Group<S> {
       return failedStep(command, () -> command.reply().refuse(thrown));
     }
     try {
-      return new Step<>(command, newEvents(command, decided), results, scope.mark().get(), null);
-    } catch (Throwable thrown) {
+      Map<String, List<NewEvent<?>>> events = applyToState(command, decided);
+      return new Step<>(command, events, results, scope.mark().get(), /* errorReply= */ null);
+    } catch (Throwable thrown) { // The decision itself has not thrown it, so it is no refusal.
       return failedStep(command, () -> command.reply().fail(thrown));
     }
   }
 
-  /** Adds each stream's version and an earlier call's events. True if there are such events. */
+  /** Gives each stream its result: the events of an earlier call, or none. True for a retry. */
   private boolean fillInEarlierResults(Command<S> command, Map<String, AppendBatchResult> results) {
     String tag = command.tag();
     boolean isRetry = false;
@@ -149,7 +150,8 @@ final class Group<S> {
     return new Step<>(command, Map.of(), Map.of(), scope.mark().get(), errorReply);
   }
 
-  private Map<String, List<NewEvent<?>>> newEvents(
+  /** Adds decided events to the next command's state. Returns them with tags and metadata. */
+  private Map<String, List<NewEvent<?>>> applyToState(
       Command<S> command, Map<String, ? extends List<?>> decided) {
     Map<String, List<NewEvent<?>>> events = new HashMap<>();
     Set<String> tags =
@@ -189,8 +191,8 @@ final class Group<S> {
   }
 
   /**
-   * Appends the events. Streams that get none are checked. Only a group with one stream can have
-   * several steps, so the first step has all batches of a transaction.
+   * Appends the events if all streams are unchanged, also those that get none. Only a group with
+   * one stream can have several steps, so the first step has all batches of a transaction.
    */
   CompletionStage<Map<String, AppendBatchResult>> append() {
     List<AppendBatchInput> batches = new ArrayList<>();
@@ -219,7 +221,7 @@ final class Group<S> {
         own -> {
           int from = allEvents.size();
           allEvents.addAll(own.events());
-          return whole.thenApply(stored -> share(stored, from, own.events().size()));
+          return whole.thenApply(stored -> shareOf(stored, from, own.events().size()));
         };
     for (Step<S> step : steps) {
       List<NewEvent<?>> own = step.events().get(streamId);
@@ -235,21 +237,20 @@ final class Group<S> {
         .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
   }
 
-  private static AppendBatchResult share(AppendBatchResult whole, int from, int events) {
-    return new AppendBatchResult(
-        whole.events().subList(from, from + events),
-        whole.currentVersion() - (whole.events().size() - from - events));
+  private static AppendBatchResult shareOf(AppendBatchResult whole, int from, int events) {
+    long versionAfter = whole.currentVersion() - (whole.events().size() - from - events);
+    return new AppendBatchResult(whole.events().subList(from, from + events), versionAfter);
   }
 
   /** Ends a group whose decisions count. Its states include the appended events already. */
   End<S> stored(Map<String, AppendBatchResult> appended) {
     List<Runnable> replies = new ArrayList<>();
-    int from = 0;
+    int from = 0; // the index in the shared batch; a single step has each batch to itself
     for (Step<S> step : steps) {
       for (var own : step.events().entrySet()) {
         AppendBatchResult whole = requireNonNull(appended.get(own.getKey()));
         int events = own.getValue().size();
-        step.results().put(own.getKey(), steps.size() == 1 ? whole : share(whole, from, events));
+        step.results().put(own.getKey(), steps.size() == 1 ? whole : shareOf(whole, from, events));
         from += events;
       }
       replies.add(

@@ -88,17 +88,22 @@ public final class TypedSourceProvider<E>
       this.offset = begin;
     }
 
-    Iterable<EventEnvelope<StreamDomainEvent<E>>> of(FeedEvent item) {
+    /** As in Pekko's queries, the offset names the part if an upcaster has split the event. */
+    private void advanceOffset(FeedEvent item) {
       String streamId = item.event().streamId();
       FeedPosition after = FeedPosition.of(item.offset());
-      // As in Pekko's queries, the offset names the part of a split event. Another EventStore may
-      // give all parts one offset. Then only the last takes it, or a restart would skip parts.
-      if (item.last()) {
+      // Another EventStore may give all parts one offset. Then only the last part may take it,
+      // or a restart would skip parts.
+      if (item.last()) { // The last part, or an event that is not split.
         int part = item.event().part();
         offset = part == 0 ? after : after.afterPart(streamId, part);
-      } else if (after.usedParts(streamId) > 0) { // The part has its own offset.
+      } else if (after.usedParts(streamId) > 0) { // An earlier part that has its own offset.
         offset = after;
       }
+    }
+
+    Iterable<EventEnvelope<StreamDomainEvent<E>>> of(FeedEvent item) {
+      advanceOffset(item);
       if (item.event().payload() instanceof ErasedPayload) {
         return List.of();
       }
@@ -117,7 +122,7 @@ public final class TypedSourceProvider<E>
     private StreamDomainEvent<E> typed(StreamDomainEvent<?> event) {
       try {
         return streams.typed(event);
-      } catch (UnreadableEventException e) {
+      } catch (UnreadableEventException e) { // Adds the offset after the event.
         throw new UnreadableEventException(
             e.streamId(), e.version(), e.type(), offset, requireNonNull(e.getCause()));
       }

@@ -43,6 +43,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +69,8 @@ import org.jspecify.annotations.Nullable;
  *     event -> TracingEventStore.contextOf(event).wrap(() -> handle(event)).run(), system);
  * }</pre>
  *
- * <p>{@code docs/monitoring.md} lists the spans and attributes. Conflicts and rejections do not
- * mark a span as an error; unavailable, overloaded and unknown outcomes do.
+ * <p>{@code docs/operations/monitoring.md} lists the spans and attributes. Conflicts and rejections
+ * do not mark a span as an error; unavailable, overloaded and unknown outcomes do.
  */
 public final class TracingEventStore implements EventStore {
   private static final String INSTRUMENTATION = "io.holdfast";
@@ -126,15 +127,12 @@ public final class TracingEventStore implements EventStore {
     StoreView inner = StoreView.of(store);
     Context caller = parent.get();
     TracingEventStore bound = new TracingEventStore(inner.store(), tracer, metadata, () -> caller);
-    return new StoreView(
-        bound,
-        inner.sender(),
-        /* tracing= */ send -> input -> bound.appendBatch(input, inner.tracing().apply(send)),
-        inner.timeout(),
-        inner.streams());
+    UnaryOperator<StoreView.Append> addCallersSpan =
+        send -> input -> bound.appendBatch(input, inner.tracing().apply(send));
+    return new StoreView(bound, inner.sender(), addCallersSpan, inner.timeout(), inner.streams());
   }
 
-  /** Views of one store are equal, so that subscriptions know them for one. */
+  /** Views of one store are equal, so that subscriptions treat them as the same store. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof TracingEventStore view && view.store.equals(store);
@@ -181,11 +179,11 @@ public final class TracingEventStore implements EventStore {
   @Override
   public <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input) {
     requireNonNull(input, "input");
-    return append(
+    return traceAppend(
         input.streamId(),
         1,
         input.expectedVersion(),
-        entries -> store.append(withTrace(input, entries)),
+        trace -> store.append(withTrace(input, trace)),
         (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 
@@ -196,47 +194,47 @@ public final class TracingEventStore implements EventStore {
 
   private CompletionStage<AppendBatchResult> appendBatch(
       AppendBatchInput input, StoreView.Append send) {
-    return append(
+    return traceAppend(
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        entries -> send.apply(withTrace(input, entries)),
+        trace -> send.apply(withTrace(input, trace)),
         (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendEventInput<?> input) {
     requireNonNull(input, "input");
-    return append(
+    return traceAppend(
         input.streamId(),
         1,
         input.expectedVersion(),
-        entries -> store.tryAppend(withTrace(input, entries)),
+        trace -> store.tryAppend(withTrace(input, trace)),
         TracingEventStore::describeOutcome);
   }
 
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
     requireNonNull(input, "input");
-    return append(
+    return traceAppend(
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        entries -> store.tryAppend(withTrace(input, entries)),
+        trace -> store.tryAppend(withTrace(input, trace)),
         TracingEventStore::describeOutcome);
   }
 
   @Override
   public CompletionStage<Map<String, AppendBatchResult>> appendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    return appendAll(
+    return traceAppendAll(
         input, store::appendAll, (result, span) -> SpanOutcome.APPENDED.describe(span));
   }
 
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    return appendAll(
+    return traceAppendAll(
         input,
         store::tryAppendAll,
         (outcome, span) -> {
@@ -251,7 +249,7 @@ public final class TracingEventStore implements EventStore {
         });
   }
 
-  private <T> CompletionStage<T> appendAll(
+  private <T> CompletionStage<T> traceAppendAll(
       AppendToStreams input,
       Function<AppendToStreams, CompletionStage<T>> append,
       BiConsumer<T, Span> describe) {
@@ -265,15 +263,15 @@ public final class TracingEventStore implements EventStore {
         span,
         parent.get(),
         context -> {
-          Map<String, String> entries = metadata.entries(context);
+          Map<String, String> trace = metadata.entries(context);
           List<AppendBatchInput> batches =
-              input.batches().stream().map(batch -> withTrace(batch, entries)).toList();
+              input.batches().stream().map(batch -> withTrace(batch, trace)).toList();
           return append.apply(new AppendToStreams(batches, input.checks()));
         },
         describe);
   }
 
-  private <T> CompletionStage<T> append(
+  private <T> CompletionStage<T> traceAppend(
       String streamId,
       int events,
       ExpectedVersion expectedVersion,
@@ -289,15 +287,15 @@ public final class TracingEventStore implements EventStore {
   }
 
   private static <T> AppendEventInput<T> withTrace(
-      AppendEventInput<T> input, Map<String, String> entries) {
+      AppendEventInput<T> input, Map<String, String> trace) {
     return new AppendEventInput<>(
-        input.streamId(), TraceMetadata.with(input.event(), entries), input.expectedVersion());
+        input.streamId(), TraceMetadata.with(input.event(), trace), input.expectedVersion());
   }
 
-  private static AppendBatchInput withTrace(AppendBatchInput input, Map<String, String> entries) {
+  private static AppendBatchInput withTrace(AppendBatchInput input, Map<String, String> trace) {
     List<NewEvent<?>> events =
         input.events().stream()
-            .<NewEvent<?>>map(event -> TraceMetadata.with(event, entries))
+            .<NewEvent<?>>map(event -> TraceMetadata.with(event, trace))
             .toList();
     return new AppendBatchInput(input.streamId(), events, input.expectedVersion());
   }
@@ -317,18 +315,18 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options) {
-    return read(streamId, () -> store.readStream(streamId, options));
+    return traceRead(streamId, () -> store.readStream(streamId, options));
   }
 
   @Override
   public CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {
-    return read(streamId, () -> store.readStream(streamId, options, pageBytes));
+    return traceRead(streamId, () -> store.readStream(streamId, options, pageBytes));
   }
 
-  private CompletionStage<ReadStreamResult> read(
+  private CompletionStage<ReadStreamResult> traceRead(
       String streamId, Supplier<CompletionStage<ReadStreamResult>> page) {
-    return call(
+    return traceCall(
         "holdfast.read",
         streamId,
         page,
@@ -341,7 +339,7 @@ public final class TracingEventStore implements EventStore {
   @Override
   public CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
       String streamId, ReadConsistency consistency) {
-    return call(
+    return traceCall(
         "holdfast.read_last",
         streamId,
         () -> store.readLastEvent(streamId, consistency),
@@ -359,12 +357,10 @@ public final class TracingEventStore implements EventStore {
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> streamEvents(
       String streamId, ReadStreamOptions options) {
-    Context made = parent.get();
-    return store
-        .streamEvents(streamId, options)
-        .via(
-            new RunSpan<StreamDomainEvent<?>>(
-                () -> client("holdfast.stream", streamId).setParent(made).startSpan()));
+    Context caller = parent.get();
+    RunSpan<StreamDomainEvent<?>> spanPerRun =
+        new RunSpan<>(() -> clientSpan("holdfast.stream", streamId).setParent(caller).startSpan());
+    return store.streamEvents(streamId, options).via(spanPerRun);
   }
 
   /**
@@ -376,7 +372,7 @@ public final class TracingEventStore implements EventStore {
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(
       String streamId, long fromVersion) {
-    return store.subscribeToStream(streamId, fromVersion).map(this::delivered);
+    return store.subscribeToStream(streamId, fromVersion).map(this::traceDelivery);
   }
 
   /**
@@ -386,12 +382,12 @@ public final class TracingEventStore implements EventStore {
    */
   @Override
   public Source<FeedEvent, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
-    return store
-        .subscribeAll(filter, from)
-        .map(
-            item ->
-                new FeedEvent(
-                    delivered(item.event()), item.offset(), item.last(), item.storedBytes()));
+    return store.subscribeAll(filter, from).map(this::traceFeedDelivery);
+  }
+
+  private FeedEvent traceFeedDelivery(FeedEvent item) {
+    StreamDomainEvent<?> event = traceDelivery(item.event());
+    return new FeedEvent(event, item.offset(), item.last(), item.storedBytes());
   }
 
   /**
@@ -401,12 +397,10 @@ public final class TracingEventStore implements EventStore {
    */
   @Override
   public Source<FeedEvent, NotUsed> readAll(FeedFilter filter, FeedOffset from) {
-    Context made = parent.get();
-    return store
-        .readAll(filter, from)
-        .via(
-            new RunSpan<FeedEvent>(
-                () -> span("holdfast.feed", SpanKind.CLIENT).setParent(made).startSpan()));
+    Context caller = parent.get();
+    RunSpan<FeedEvent> spanPerRun =
+        new RunSpan<>(() -> span("holdfast.feed", SpanKind.CLIENT).setParent(caller).startSpan());
+    return store.readAll(filter, from).via(spanPerRun);
   }
 
   @Override
@@ -420,7 +414,7 @@ public final class TracingEventStore implements EventStore {
     return store.findOffset(from);
   }
 
-  private StreamDomainEvent<?> delivered(StreamDomainEvent<?> event) {
+  private StreamDomainEvent<?> traceDelivery(StreamDomainEvent<?> event) {
     span("holdfast.event", SpanKind.CONSUMER)
         .setNoParent()
         .addLink(Span.fromContext(contextOf(event)).getSpanContext())
@@ -435,7 +429,7 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<Long> getStreamVersion(String streamId, ReadConsistency consistency) {
-    return call(
+    return traceCall(
         "holdfast.version",
         streamId,
         () -> store.getStreamVersion(streamId, consistency),
@@ -446,7 +440,7 @@ public final class TracingEventStore implements EventStore {
   public CompletionStage<Map<String, Long>> getStreamVersions(
       Collection<String> streamIds, ReadConsistency consistency) {
     requireNonNull(streamIds, "streamIds");
-    return call(
+    return traceCall(
         span("holdfast.versions", SpanKind.CLIENT)
             .setAttribute(SpanAttributes.STREAM_COUNT, (long) streamIds.size()),
         () -> store.getStreamVersions(streamIds, consistency),
@@ -455,7 +449,7 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<Boolean> streamExists(String streamId, ReadConsistency consistency) {
-    return call(
+    return traceCall(
         "holdfast.exists",
         streamId,
         () -> store.streamExists(streamId, consistency),
@@ -470,7 +464,7 @@ public final class TracingEventStore implements EventStore {
   @Override
   public CompletionStage<Void> saveSnapshot(StreamSnapshot<?> snapshot) {
     requireNonNull(snapshot, "snapshot");
-    return call(
+    return traceCall(
         "holdfast.save_snapshot",
         snapshot.streamId(),
         () -> store.saveSnapshot(snapshot),
@@ -481,7 +475,7 @@ public final class TracingEventStore implements EventStore {
   public CompletionStage<Optional<StreamSnapshot<?>>> readSnapshot(
       StreamInfo stream, String name, int schemaVersion) {
     requireNonNull(stream, "stream");
-    return call(
+    return traceCall(
         "holdfast.read_snapshot",
         stream.streamId(),
         () -> store.readSnapshot(stream, name, schemaVersion),
@@ -523,34 +517,34 @@ public final class TracingEventStore implements EventStore {
 
   private CompletionStage<StreamInfo> info(
       String name, String streamId, Supplier<CompletionStage<StreamInfo>> operation) {
-    return call(
+    return traceCall(
         name,
         streamId,
         operation,
         (info, span) -> span.setAttribute(SpanAttributes.STREAM_VERSION, info.version()));
   }
 
-  private <T> CompletionStage<T> call(
+  private <T> CompletionStage<T> traceCall(
       String name,
       String streamId,
       Supplier<CompletionStage<T>> operation,
       BiConsumer<T, Span> describe) {
-    return call(client(name, streamId), operation, describe);
+    return traceCall(clientSpan(name, streamId), operation, describe);
   }
 
-  private <T> CompletionStage<T> call(
+  private <T> CompletionStage<T> traceCall(
       SpanBuilder span, Supplier<CompletionStage<T>> operation, BiConsumer<T, Span> describe) {
     return OperationSpan.traced(
         span,
         parent.get(),
         context -> operation.get(),
-        (value, ended) -> {
-          SpanOutcome.SUCCESS.describe(ended);
-          describe.accept(value, ended);
+        (value, started) -> {
+          SpanOutcome.SUCCESS.describe(started);
+          describe.accept(value, started);
         });
   }
 
-  private SpanBuilder client(String name, String streamId) {
+  private SpanBuilder clientSpan(String name, String streamId) {
     return span(name, SpanKind.CLIENT).setAttribute(SpanAttributes.STREAM_ID, streamId);
   }
 

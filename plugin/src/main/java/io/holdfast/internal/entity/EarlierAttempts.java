@@ -23,10 +23,10 @@ import java.util.OptionalLong;
 record EarlierAttempts(
     StreamState stream, List<EventData> events, ExpectedVersion expected, Unanswered earlier) {
 
-  /** Whether {@link #find} lacks the recent ids. It needs them even if the expectation fails. */
+  /** Whether the recent ids must be read before {@link #find}, even if the expectation fails. */
   boolean needsRecentIds() {
     return mayBeStored()
-        && baseVersion().isEmpty()
+        && fixedBase().isEmpty()
         && stream.needsRecentIds(ExpectedVersion.any(), /* freshIds= */ false);
   }
 
@@ -34,27 +34,27 @@ record EarlierAttempts(
   Optional<StreamState.Decision> find() {
     if (!mayBeStored()) {
       return Optional.empty();
-    } else if (baseVersion().isPresent()) {
+    } else if (fixedBase().isPresent()) {
       return Optional.of(compareEndingAt(lowestEnd(), stream.refusal(events, expected)));
     }
     RecentIds ids = stream.recentIds();
     String id = events.get(events.size() - 1).id();
     long end = ids == null ? 0 : ids.versionOf(id).orElse(0);
     if (end >= lowestEnd()) {
-      return Optional.of(
-          compareEndingAt(end, Duplicates.standsAt(id, end, expected, stream.version())));
+      StreamReply.ToAppend idConflict = Duplicates.standsAt(id, end, expected, stream.version());
+      return Optional.of(compareEndingAt(end, idConflict));
     }
-    boolean knowsAll = ids != null && ids.reachesBackTo(lowestEnd());
-    return knowsAll ? Optional.empty() : Optional.of(untraceable());
+    boolean isRuledOut = ids != null && ids.reachesBackTo(lowestEnd());
+    return isRuledOut ? Optional.empty() : Optional.of(untraceable());
   }
 
   /** The version that the events must follow directly, if the expected version fixes it. */
-  private OptionalLong baseVersion() {
+  private OptionalLong fixedBase() {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return OptionalLong.of(exactly.version());
     }
     return expected instanceof ExpectedVersion.NoStream && stream.deletedTo() == 0
-        ? OptionalLong.of(0)
+        ? OptionalLong.of(0) // Only without a deletion, since a deleted stream meets NoStream, too.
         : OptionalLong.empty();
   }
 
@@ -63,20 +63,20 @@ record EarlierAttempts(
     if (earlier.isEmpty() || events.isEmpty()) {
       return false;
     }
-    long base = baseVersion().orElse(earlier.afterVersion());
+    long base = fixedBase().orElse(earlier.afterVersion());
     return base >= earlier.afterVersion() && base <= stream.version() - events.size();
   }
 
   /** The lowest version that the last event may have. */
   private long lowestEnd() {
-    return baseVersion().orElse(earlier.afterVersion()) + events.size();
+    return fixedBase().orElse(earlier.afterVersion()) + events.size();
   }
 
   /** Decides to compare the retry with the events that end there, unless these are deleted. */
-  private StreamState.Decision compareEndingAt(long end, StreamReply.ToAppend ifAbsent) {
-    return end > stream.deletedTo()
-        ? new StreamState.Compare(Math.max(end - events.size(), stream.deletedTo()) + 1, ifAbsent)
-        : untraceable();
+  private StreamState.Decision compareEndingAt(long end, StreamReply.ToAppend ifNotStored) {
+    long firstKept = Math.max(end - events.size(), stream.deletedTo()) + 1;
+    boolean areDeleted = end <= stream.deletedTo();
+    return areDeleted ? untraceable() : new StreamState.Compare(firstKept, ifNotStored);
   }
 
   private StreamState.Decision untraceable() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #prepared}, which the journal calls. It passes these states:
  *
  * <ol>
- *   <li>Queued. It ends here if it is refused, or if it only asks whether it {@link #fits}.
+ *   <li>Queued. It ends here if it is refused, or if it is a trial, which {@link #fits} answers.
  *   <li>{@link #prepared}: its events are written, and the stream waits for the decision.
  *   <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
  *   <li>{@linkplain #end Ended}: the sender of the decision gets the write's outcome.
@@ -29,7 +29,7 @@ final class TransactionPart {
   private final ActorRef<StreamCommand> stream;
   private final long arrivedNanos = System.nanoTime();
   private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
-  private volatile boolean prepared;
+  private volatile boolean hasSaidPrepared;
 
   /** Gets an answer when this stream has acted on the decision. */
   private @Nullable ActorRef<StreamReply.ToAppend> decisionReplyTo;
@@ -40,7 +40,7 @@ final class TransactionPart {
     this.stream = stream;
   }
 
-  /** The transaction; {@code null} if the stream is only asked whether the events fit. */
+  /** The transaction; {@code null} for a trial, which only asks whether the events fit. */
   @Nullable UUID transaction() {
     return transaction;
   }
@@ -48,7 +48,7 @@ final class TransactionPart {
   /**
    * Whether this part has waited so long for its turn that its sender may give up before it gets an
    * answer. It would block the stream until its transaction is aborted, and the parts behind it
-   * would become stale as well. A quarter of the time is left for the write.
+   * would become stale as well. A quarter of the time is left for the write; a trial has none.
    */
   boolean isStale(Duration senderWait, long nowNanos) {
     long maxWaitNanos = transaction == null ? senderWait.toNanos() : senderWait.toNanos() / 4 * 3;
@@ -57,7 +57,7 @@ final class TransactionPart {
 
   /** Whether the stream has said that it is prepared, or has heard a decision. */
   boolean hasBegun() {
-    return prepared || decisionReplyTo != null;
+    return hasSaidPrepared || decisionReplyTo != null;
   }
 
   void fits() {
@@ -66,7 +66,7 @@ final class TransactionPart {
 
   /** Answers "prepared". The result is true for a commit, and fails if no decision comes. */
   CompletionStage<Boolean> prepared(Duration decisionTimeout) {
-    prepared = true;
+    hasSaidPrepared = true;
     replyTo.tell(new StreamReply.Prepared(stream));
     return Stages.limited(decisionTimeout, committed, SharedThreads.workers());
   }
@@ -81,11 +81,11 @@ final class TransactionPart {
     return true;
   }
 
-  /** Answers whoever waits for this part, if anybody does. */
+  /** Answers the decision, or else the request to prepare, unless that has its answer already. */
   void end(StreamReply.ToAppend reply) {
     if (decisionReplyTo != null) {
       decisionReplyTo.tell(reply);
-    } else if (!prepared) {
+    } else if (!hasSaidPrepared) {
       replyTo.tell(reply);
     }
   }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Converts events between their API form and their serialized form. Thread-safe if the serializer
  * and the id generator are. With {@link ActorPayloads}, Pekko decodes persistent actors' events.
  *
- * @param encryption {@code null} if no payload is encrypted for a subject. Otherwise, only a codec
- *     from {@link #toEncode} or {@link #toDecode} has the keys
+ * @param encryption {@code null} if no payload is encrypted for a subject. A serializer must not
+ *     block, so {@link #toEncode} and {@link #toDecode} first load the keys into a new codec
  * @param written caches the serialized payloads; {@code null} except after {@link #forOneAppend}
  */
 record EventCodec(
@@ -54,8 +54,8 @@ record EventCodec(
     this(serializer, idGenerator, null);
   }
 
-  private EventCodec with(EventSerializer loaded) {
-    return new EventCodec(loaded, idGenerator, encryption, written);
+  private EventCodec withSerializer(EventSerializer withKeys) {
+    return new EventCodec(withKeys, idGenerator, encryption, written);
   }
 
   /** Serializes each event once, although {@link UpcastAppends} may send its append many times. */
@@ -67,7 +67,7 @@ record EventCodec(
   /**
    * A codec that can encode these events.
    *
-   * @throws RejectedException if it cannot be told whose data they have
+   * @throws RejectedException if the subject of an event cannot be determined
    */
   CompletionStage<EventCodec> toEncode(String streamId, List<? extends NewEvent<?>> events) {
     SubjectEncryption subjects = encryption;
@@ -79,10 +79,10 @@ record EventCodec(
           () -> {
             List<TypedPayload> payloads =
                 events.stream().map(one -> new TypedPayload(typeOf(one), one.payload())).toList();
-            return subjects.toWrite(payloads).thenApply(this::with);
+            return subjects.toWrite(payloads).thenApply(this::withSerializer);
           });
     } catch (Exception e) { // a serializer may throw any exception
-      throw notTaken(streamId, e);
+      throw rejection(streamId, e);
     }
   }
 
@@ -90,11 +90,11 @@ record EventCodec(
     try {
       return ErrorsAsExceptions.call(() -> encode(event));
     } catch (Exception e) { // a serializer may throw any exception
-      throw notTaken(streamId, e);
+      throw rejection(streamId, e);
     }
   }
 
-  private static RejectedException notTaken(String streamId, Exception reason) {
+  private static RejectedException rejection(String streamId, Exception reason) {
     return new RejectedException(
         streamId,
         "event for stream '%s' was not taken: %s".formatted(streamId, reason.getMessage()),
@@ -140,7 +140,7 @@ record EventCodec(
     return encryption == null && !(serializer instanceof ActorPayloads);
   }
 
-  /** A codec that can decode these events. A serializer of Pekko may be asynchronous. */
+  /** A codec that can decode these events. For actors' events, it waits until Pekko has done so. */
   CompletionStage<EventCodec> toDecode(List<VersionedEvent> events) {
     if (serializer instanceof ActorPayloads) {
       return Stages.all(events, event -> requireNonNull(event.payloads()))
@@ -150,7 +150,7 @@ record EventCodec(
         ? completedFuture(this)
         : encryption
             .toRead(events.stream().map(event -> event.event().data().payload()).toList())
-            .thenApply(this::with);
+            .thenApply(this::withSerializer);
   }
 
   /**
@@ -167,15 +167,13 @@ record EventCodec(
     try {
       EventMetadata metadata = MetadataJson.read(data.metadata());
       String subject = SubjectPayloads.subjectOf(data.payload());
-      if (subject != null
-          && serializer instanceof SubjectSerializer decrypting
-          && decrypting.redacts(subject, data.payload())) {
+      if (subject != null && isRedacted(subject, data.payload())) {
         metadata = metadata.with(EventMetadata.REDACTED, subject);
       }
-      CompletableFuture<List<TypedPayload>> ofActor = versioned.payloads();
+      CompletableFuture<List<TypedPayload>> decodedByPekko = versioned.payloads();
       List<TypedPayload> payloads =
-          ofActor != null
-              ? ofActor.join() // A persistent actor's event; toDecode has waited for it.
+          decodedByPekko != null
+              ? decodedByPekko.join() // A persistent actor's event; toDecode has waited for it.
               : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
       List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
       for (TypedPayload read : payloads) {
@@ -197,5 +195,9 @@ record EventCodec(
     } catch (Exception e) { // a serializer may throw any exception
       throw new UnreadableEventException(streamId, versioned.version(), data.type(), offset, e);
     }
+  }
+
+  private boolean isRedacted(String subject, SerializedPayload stored) {
+    return serializer instanceof SubjectSerializer withKeys && withKeys.redacts(subject, stored);
   }
 }

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Appends to several streams, all or none: checks and serializes the events, and tries until the
- * outcome is certain. Thread-safe.
+ * outcome is certain. {@link RepeatedAppends} sends each try as a transaction. Thread-safe.
  *
  * <p>{@link RetryUntilCertain} judges one reply, but each try of a transaction has one for each
  * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try. If
@@ -57,7 +57,7 @@ record SeveralAppends(StreamAppends appends) {
   private EventStoreException withStreamId(AppendToStreams input, EventStoreException reason) {
     if (reason instanceof RejectedException) {
       try {
-        var unused = parts(input);
+        var unused = encodeParts(input);
       } catch (EventStoreException known) {
         return known;
       }
@@ -68,7 +68,7 @@ record SeveralAppends(StreamAppends appends) {
   private CompletionStage<AppendAllOutcome> append(AppendToStreams input, long began) {
     List<Part> parts;
     try {
-      parts = parts(input);
+      parts = encodeParts(input);
     } catch (EventStoreException rejected) {
       return CompletableFuture.completedFuture(unsent(rejected, began));
     }
@@ -80,33 +80,31 @@ record SeveralAppends(StreamAppends appends) {
         parts.stream().flatMap(p -> p.events().stream()).mapToLong(EventData::sizeInBytes).sum();
     Try notTried = new Try(UUID.randomUUID(), Map.of());
     AtomicReference<Try> lastTry = new AtomicReference<>(notTried);
+    RetryUntilCertain.Request<StreamReply.ToAppend> tryOnce =
+        (call, repeated) ->
+            new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
+                .appendAll(parts, /* freshIds= */ generatedIds && !repeated)
+                .thenApply(
+                    tried -> {
+                      lastTry.set(tried);
+                      return summary(tried.replies());
+                    });
+    String firstStream = parts.get(0).streamId();
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
-            parts.get(0).streamId(),
-            bytes,
-            (call, repeated) ->
-                new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
-                    .appendAll(parts, /* freshIds= */ generatedIds && !repeated)
-                    .thenApply(
-                        tried -> {
-                          lastTry.set(tried);
-                          return summary(tried.replies());
-                        }),
-            /* unknown= */ reply -> reply,
-            /* unsent= */ reply -> reply,
-            appends.attempts())
+            firstStream, bytes, tryOnce, unknown -> unknown, unsent -> unsent, appends.attempts())
         .thenApply(
             answer -> {
               Try last = requireNonNull(lastTry.get());
               boolean hasOnlySummary =
                   answer.reply() instanceof StreamReply.Unknown || last.equals(notTried);
               Map<String, StreamReply.ToAppend> replies =
-                  hasOnlySummary ? Map.of(parts.get(0).streamId(), answer.reply()) : last.replies();
+                  hasOnlySummary ? Map.of(firstStream, answer.reply()) : last.replies();
               return measured(
                   outcome(input, parts, last.transaction(), generatedIds, replies), began);
             });
   }
 
-  private List<Part> parts(AppendToStreams input) {
+  private List<Part> encodeParts(AppendToStreams input) {
     List<AppendBatchInput> all = new ArrayList<>(input.batches());
     input.checks().forEach((id, check) -> all.add(new AppendBatchInput(id, List.of(), check)));
     Optional<String> problem =
@@ -154,7 +152,7 @@ record SeveralAppends(StreamAppends appends) {
       if (reply == null) {
         continue;
       }
-      // The batches come before the checks, which have no answer unless they fail.
+      // Part i is batch i. The checks follow the batches, and have no answer unless they fail.
       AppendOutcome outcome =
           isStored(reply)
               ? StreamAppends.outcome(
@@ -174,6 +172,7 @@ record SeveralAppends(StreamAppends appends) {
     return refused.isEmpty() ? new AppendAllOutcome.Stored(stored) : refused(refused);
   }
 
+  /** Has the first stream's exception. If that is a conflict, its message lists all refusals. */
   static AppendAllOutcome refused(List<AppendOutcome.Refused> streams) {
     EventStoreException first = streams.get(0).exception();
     if (streams.size() == 1 || !(first instanceof ConcurrencyException conflict)) {

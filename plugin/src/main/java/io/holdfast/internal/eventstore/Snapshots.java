@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves and reads snapshots of streams. Their states are serialized like payloads. Earlier builds
- * could lose a field, so a state whose JSON lacks one is ignored, unless {@link SnapshotFields} has
- * marked it as checked. Invalid input fails the stage. Thread-safe.
+ * Saves and reads snapshots of streams. Their states are serialized like payloads. {@link
+ * SnapshotFields} finds states of which an earlier build may have lost a field, and such states
+ * are ignored. {@code reject} throws if a check of the input has found a problem, and {@code
+ * checked} turns that into a failed stage. Thread-safe.
  */
 record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
@@ -48,11 +49,10 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
                   })
               .exceptionally(
                   failure -> {
-                    throw notStored(
-                        streamId,
+                    String summary =
                         "the snapshot '%s' of stream '%s' could not be saved"
-                            .formatted(snapshot.name(), streamId),
-                        failure);
+                            .formatted(snapshot.name(), streamId);
+                    throw notStored(streamId, summary, failure);
                   });
         });
   }
@@ -147,19 +147,19 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
 
   /** Empty if the state cannot be read. It is only a copy, and is replaced by the next one. */
   private Optional<StreamSnapshot<?>> deserialize(
-      SerializedSnapshot data, EventSerializer serializer) {
+      SerializedSnapshot data, EventSerializer withKeys) {
     SerializedSnapshot.Key key = data.key();
     String reason;
     try {
       List<TypedPayload> read =
           ErrorsAsExceptions.call(
-              () -> serializer.deserialize(data.type(), SnapshotFields.unmarked(data.state())));
+              () -> withKeys.deserialize(data.type(), SnapshotFields.unmarked(data.state())));
       if (read.size() != 1) {
         reason = "it is read as %s objects".formatted(read.size());
       } else if (read.get(0).payload() instanceof ErasedPayload erased) {
         reason = "its subject '%s' was erased".formatted(erased.subject());
       } else {
-        SnapshotFields.requireWhole(codec.serializer(), serializer, data, read.get(0));
+        SnapshotFields.requireWhole(codec.serializer(), withKeys, data, read.get(0));
         return Optional.of(
             new StreamSnapshot<>(
                 key.streamId(),

@@ -81,7 +81,7 @@ public final class TypeSelection {
       known = sources.size();
       for (TypeChange change : changes) {
         var producesSource = change.produces().map(next -> !Collections.disjoint(next, sources));
-        if (producesSource.orElse(withUndeclared)) {
+        if (producesSource.orElse(withUndeclared)) { // empty if the upcaster declares nothing
           sources.add(change.type());
         }
       }
@@ -145,27 +145,25 @@ public final class TypeSelection {
     }
     try {
       return ready.decode(streamId, event, offset).stream()
-          .filter(
-              part ->
-                  part.payload() instanceof ErasedPayload
-                      ? isDeclared(data)
-                      : wanted.matches(part.type(), part.tags()))
+          .filter(part -> isWanted(part, data))
           .toList();
     } catch (UnreadableEventException e) {
       Throwable cause = e.getCause();
       if (isDeclared(data) || cause == null) {
         throw e;
       }
+      // Only an upcaster without a declaration has caused this read, so advise a declaration.
       String reason =
           "%s. It is read because it may become an event %s; if it cannot, %s"
               .formatted(cause.getMessage(), wanted, DECLARE);
-      throw new UnreadableEventException(
-          streamId,
-          event.version(),
-          data.type(),
-          offset,
-          new SerializationException(reason, cause));
+      SerializationException advice = new SerializationException(reason, cause);
+      throw new UnreadableEventException(streamId, event.version(), data.type(), offset, advice);
     }
+  }
+
+  private boolean isWanted(StreamDomainEvent<?> part, EventData storedEvent) {
+    boolean isErased = part.payload() instanceof ErasedPayload;
+    return isErased ? isDeclared(storedEvent) : wanted.matches(part.type(), part.tags());
   }
 
   /** Whether an event that storage has selected is wanted, or cannot be read to find out. */

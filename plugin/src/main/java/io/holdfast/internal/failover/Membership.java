@@ -26,7 +26,7 @@ final class Membership {
   private final Cluster cluster;
   private final Pings pings;
   private final Map<String, Long> silentSince = new HashMap<>();
-  private final Map<String, List<Long>> returns = new HashMap<>();
+  private final Map<String, List<Long>> returnTimes = new HashMap<>();
   private final Set<String> seenLeaving = new HashSet<>();
   private List<Node> members = List.of();
   private Set<String> suspects = Set.of();
@@ -62,7 +62,7 @@ final class Membership {
 
   /** Notes that a member has returned after a failover. A slow member returns repeatedly. */
   void returned(String id, long now) {
-    returns.computeIfAbsent(id, added -> new ArrayList<>()).add(now);
+    returnTimes.computeIfAbsent(id, added -> new ArrayList<>()).add(now);
   }
 
   /** Reads the cluster's state. Returns for each newly removed member whether it left in order. */
@@ -71,7 +71,7 @@ final class Membership {
     List<Node> found = new ArrayList<>();
     Set<String> suspected = new HashSet<>();
     watched = new HashSet<>();
-    returns.values().forEach(times -> times.removeIf(time -> now - time > RETURN_MEMORY_NANOS));
+    returnTimes.values().forEach(times -> times.removeIf(at -> now - at > RETURN_MEMORY_NANOS));
     for (Member member : state.getMembers()) {
       if (member.dataCenter().equals(cluster.selfDataCenter())) {
         Node node = new Node(idOf(member), statusOf(member), member.getRoles(), member.upNumber());
@@ -88,6 +88,12 @@ final class Membership {
         }
       }
     }
+    suspects = suspected;
+    return replaceMembers(found);
+  }
+
+  /** Forgets the members that are gone, and returns for each whether it left in order. */
+  private Map<String, Boolean> replaceMembers(List<Node> found) {
     Set<String> present = new HashSet<>(found.stream().map(Node::id).toList());
     Map<String, Boolean> leftInOrder = new HashMap<>();
     for (Node node : members) {
@@ -97,9 +103,8 @@ final class Membership {
       }
     }
     silentSince.keySet().retainAll(present);
-    returns.keySet().retainAll(present);
+    returnTimes.keySet().retainAll(present);
     members = found;
-    suspects = suspected;
     return leftInOrder;
   }
 
@@ -119,7 +124,7 @@ final class Membership {
       silentSince.remove(node.id());
       return node.status() == Node.Status.DOWN;
     }
-    int recentReturns = returns.getOrDefault(node.id(), List.of()).size();
+    int recentReturns = returnTimes.getOrDefault(node.id(), List.of()).size();
     long silentNanos = now - silentSince.computeIfAbsent(node.id(), added -> now);
     return silentNanos >= (recentReturns - 1) * GRACE_NANOS;
   }
@@ -129,10 +134,10 @@ final class Membership {
     if (status.equals(MemberStatus.down())) {
       return Node.Status.DOWN;
     }
-    boolean isPassing =
+    boolean isJoiningOrExiting =
         status.equals(MemberStatus.joining())
             || status.equals(MemberStatus.weaklyUp())
             || status.equals(MemberStatus.exiting());
-    return isPassing ? Node.Status.PASSING : Node.Status.UP;
+    return isJoiningOrExiting ? Node.Status.PASSING : Node.Status.UP;
   }
 }

@@ -58,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
@@ -162,15 +163,15 @@ public final class Feed {
   /** The events after an offset, including future ones. The source does not end. */
   public Source<FeedRow, NotUsed> live(FeedFilter filter, FeedOffset from) {
     return isMerged(from)
-        ? merged(filter, from, MergedReads::live)
-        : events(filter, from, /* ends= */ false);
+        ? atEachRun(storeId -> resolveMerged(storeId, filter, from), MergedReads::live)
+        : unmerged(filter, from, /* ends= */ false);
   }
 
   /** The events after an offset that were acknowledged before the source was run. */
   public Source<FeedRow, NotUsed> current(FeedFilter filter, FeedOffset from) {
     return isMerged(from)
-        ? merged(filter, from, MergedReads::current)
-        : events(filter, from, /* ends= */ true);
+        ? atEachRun(storeId -> resolveMerged(storeId, filter, from), MergedReads::current)
+        : unmerged(filter, from, /* ends= */ true);
   }
 
   /** Whether the offset has a separate place for each of several ranges of slices. */
@@ -178,17 +179,14 @@ public final class Feed {
     return FeedPosition.of(offset).merged().isPresent();
   }
 
-  private Source<FeedRow, NotUsed> merged(
-      FeedFilter filter, FeedOffset from, Function<MergedReads, Source<FeedRow, NotUsed>> read) {
-    return atEachRun(storeId -> mergedReads(storeId, filter, from), read);
-  }
-
-  private CompletionStage<MergedReads> mergedReads(String id, FeedFilter filter, FeedOffset from) {
+  /** The reader brings each range of slices to the logs' present end, and then reads them all. */
+  private CompletionStage<MergedReads> resolveMerged(
+      String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
-    return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
+    return findMerged(FeedPosition.of(from).merged().orElseThrow().within(slices))
         .thenApply(begin -> rangesOf(FeedPosition.of(begin), slices))
         .thenCompose(
-            ranges -> logEnds.get().thenCompose(end -> mergedReadsTo(end, id, filter, ranges)));
+            ranges -> logEnds.get().thenCompose(end -> mergeAt(end, storeId, filter, ranges)));
   }
 
   private static List<SliceOffsets.Range> rangesOf(FeedPosition begin, SliceRange slices) {
@@ -198,14 +196,13 @@ public final class Feed {
         .orElse(List.of(new SliceOffsets.Range(slices.min(), slices.max(), begin)));
   }
 
-  private CompletionStage<MergedReads> mergedReadsTo(
-      FeedSnapshot end, String id, FeedFilter filter, List<SliceOffsets.Range> ranges) {
+  private CompletionStage<MergedReads> mergeAt(
+      FeedSnapshot end, String storeId, FeedFilter filter, List<SliceOffsets.Range> ranges) {
     SeenStreams seen = new SeenStreams(); // Lets the reader skip batches that are logged twice.
+    BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> read =
+        (ofSlices, range) -> streamsThenLogs(ofSlices, range, seen);
     return startAt(end, settings.settleDelay())
-        .thenApply(
-            after ->
-                new MergedReads(
-                    id, filter, ranges, end, after, (part, range) -> eventsIn(part, range, seen)));
+        .thenApply(afterEnd -> new MergedReads(storeId, filter, ranges, end, afterEnd, read));
   }
 
   /**
@@ -216,12 +213,12 @@ public final class Feed {
    *     for all states
    */
   public Source<StateChange, NotUsed> liveStates(StateFilter filter, FeedOffset from) {
-    return run(from, Feed::noEnd, range -> changes(filter, range));
+    return lazySource(from, Feed::noEnd, range -> changes(filter, range));
   }
 
   /** Like {@link #liveStates}, but only for the changes before the source was run. */
   public Source<StateChange, NotUsed> currentStates(StateFilter filter, FeedOffset from) {
-    return run(from, this::presentEnd, range -> changes(filter, range));
+    return lazySource(from, this::presentEnd, range -> changes(filter, range));
   }
 
   private Source<StateChange, NotUsed> changes(StateFilter filter, FeedRange range) {
@@ -237,11 +234,11 @@ public final class Feed {
   }
 
   /** A source that resolves its beginning and then its end at each run, and reads that range. */
-  private <T> Source<T, NotUsed> run(
+  private <T> Source<T, NotUsed> lazySource(
       FeedOffset from,
       Supplier<CompletionStage<Optional<FeedSnapshot>>> end,
       Function<FeedRange, Source<T, NotUsed>> read) {
-    return atEachRun(storeId -> range(storeId, from, end), read);
+    return atEachRun(storeId -> resolveRange(storeId, from, end), read);
   }
 
   private <R, T> Source<T, NotUsed> atEachRun(
@@ -252,27 +249,28 @@ public final class Feed {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private CompletionStage<FeedRange> range(
+  private CompletionStage<FeedRange> resolveRange(
       String storeId, FeedOffset from, Supplier<CompletionStage<Optional<FeedSnapshot>>> end) {
     return logPositions(FeedPosition.of(from).checkedFor(storeId))
         .thenCompose(begin -> end.get().thenApply(to -> new FeedRange(storeId, begin, to)));
   }
 
-  private Source<FeedRow, NotUsed> events(FeedFilter filter, FeedOffset from, boolean ends) {
+  private Source<FeedRow, NotUsed> unmerged(FeedFilter filter, FeedOffset from, boolean ends) {
     Supplier<CompletionStage<Optional<FeedSnapshot>>> end = ends ? this::presentEnd : Feed::noEnd;
     FeedPosition begin = FeedPosition.of(from);
     boolean resumesStreamScan = begin.logPositions().map(LogPositions::streams).isPresent();
     if (begin.isStreamsFirst() || resumesStreamScan) {
-      return run(from, end, range -> eventsIn(filter, range, new SeenStreams()));
+      return lazySource(from, end, range -> streamsThenLogs(filter, range, new SeenStreams()));
     }
-    // Each element of an inner source costs several messages, so only rows of logs come from it.
-    return run(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
+    // Each element that leaves a lazy source costs several messages. So pages are read outside it.
+    return lazySource(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
         .via(pages(filter, budgetUse(ends)))
         .via(systemEnd.flow());
   }
 
   /** Scans the streams if the range begins there, and then reads the logs. Run it only once. */
-  private Source<FeedRow, NotUsed> eventsIn(FeedFilter filter, FeedRange range, SeenStreams seen) {
+  private Source<FeedRow, NotUsed> streamsThenLogs(
+      FeedFilter filter, FeedRange range, SeenStreams seen) {
     Use use = budgetUse(range.end().isPresent());
     FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
@@ -333,7 +331,7 @@ public final class Feed {
   public CompletionStage<FeedOffset> find(FeedOffset from) {
     Optional<SliceOffsets> merged = FeedPosition.of(from).merged();
     if (merged.isPresent()) {
-      return find(merged.get());
+      return findMerged(merged.get());
     }
     return storeId().thenCompose(id -> findUnmerged(id, FeedPosition.of(from).checkedFor(id)));
   }
@@ -353,7 +351,7 @@ public final class Feed {
         .thenCompose(new LatestSearch(system, storage, filter, before, events)::begin);
   }
 
-  private CompletionStage<FeedOffset> find(SliceOffsets merged) {
+  private CompletionStage<FeedOffset> findMerged(SliceOffsets merged) {
     Map<FeedPosition, FeedOffset> found = new ConcurrentHashMap<>();
     List<FeedPosition> offsets =
         merged.ranges().stream().map(SliceOffsets.Range::offset).distinct().toList();
@@ -381,9 +379,10 @@ public final class Feed {
         .thenApply(now -> from.isStreamsFirst() ? now.withStreams(StreamPlace.BEGINNING) : now);
   }
 
-  private CompletionStage<LogPositions> startAt(FeedSnapshot place, Duration wait) {
+  /** The positions after these ends of the logs. Waits for their last rows to be decided. */
+  private CompletionStage<LogPositions> startAt(FeedSnapshot ends, Duration wait) {
     return new StartingPoint(storage, LogQueries.of(storage), clocks, wait)
-        .find(place, node.verdicts());
+        .find(ends, node.verdicts());
   }
 
   /** The feeds of an actor system, by the paths of their stores. */

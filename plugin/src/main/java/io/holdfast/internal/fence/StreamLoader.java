@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamLoader {
   private final FenceStorage<?> storage;
-  private final UUID id;
+  private final UUID writerId;
   private final StreamCache cache;
   private final Fence fence;
   private final ColdStreams cold;
@@ -42,7 +42,7 @@ final class StreamLoader {
 
   StreamLoader(
       FenceStorage<?> storage,
-      UUID id,
+      UUID writerId,
       StreamCache cache,
       Fence fence,
       ColdStreams cold,
@@ -50,7 +50,7 @@ final class StreamLoader {
       WriterListener listener,
       @Nullable StreamLoader predecessor) {
     this.storage = storage;
-    this.id = id;
+    this.writerId = writerId;
     this.cache = cache;
     this.fence = fence;
     this.cold = cold;
@@ -69,7 +69,7 @@ final class StreamLoader {
 
   private boolean isOwnWriter(Predicate<UUID> test) {
     StreamLoader former = predecessor;
-    return test.test(id) || (former != null && test.test(former.id));
+    return test.test(writerId) || (former != null && test.test(former.writerId));
   }
 
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
@@ -97,7 +97,7 @@ final class StreamLoader {
   private CompletionStage<FoundStream> readOrRecover(
       CachedStream stream, Optional<StreamOwnership> row) {
     if (row.isEmpty()) {
-      FoundStream absent = asRecovered(stream.foundNew());
+      FoundStream absent = asRecovered(stream.foundNew()); // an empty state, with epoch 0
       stream.forget(); // so that the cache drops it
       return completedFuture(absent);
     }
@@ -165,7 +165,7 @@ final class StreamLoader {
       return completedFuture(stream.foundNew());
     }
     StreamOwnership current = row.get();
-    if (current.isOwnedBy(id) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
+    if (current.isOwnedBy(writerId) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
       return resumeEpoch(stream, current, isRecovery);
     }
     return isRecovery ? claim.run(stream, current) : takeFromPredecessor(stream, current);
@@ -178,17 +178,19 @@ final class StreamLoader {
   private CompletionStage<CachedStream> takeFromPredecessor(
       CachedStream stream, StreamOwnership current) {
     StreamLoader former = predecessor;
-    return former == null || stream.isInDoubt() || !current.isOwnedBy(former.id)
-        ? refuse(stream)
-        : former
-            .stateAfterOperations(stream.persistenceId)
-            .thenCompose(
-                known ->
-                    known.epoch() == current.epoch()
-                        ? claim
-                            .run(stream, current)
-                            .thenCompose(claimed -> unchanged(claimed, known, listener))
-                        : refuse(stream));
+    if (former == null || stream.isInDoubt() || !current.isOwnedBy(former.writerId)) {
+      return refuse(stream);
+    }
+    return former
+        .stateAfterOperations(stream.persistenceId)
+        .thenCompose(known -> claimIfAsKnown(stream, current, known));
+  }
+
+  private CompletionStage<CachedStream> claimIfAsKnown(
+      CachedStream stream, StreamOwnership current, RecoveredStream known) {
+    return known.epoch() == current.epoch()
+        ? claim.run(stream, current).thenCompose(claimed -> unchanged(claimed, known, listener))
+        : refuse(stream);
   }
 
   /**
@@ -231,9 +233,8 @@ final class StreamLoader {
   }
 
   /**
-   * Reads the state of a forgotten stream. The ownership is read again after the tail: if another
-   * writer has claimed the stream in between, its events may not be settled, and are left to a
-   * claim.
+   * Reads the state of a forgotten stream. It reads the row again after the tail, and starts over
+   * if that has changed: the tail may then be another writer's, and need not be settled.
    */
   private CompletionStage<CachedStream> resumeEpoch(
       CachedStream stream, StreamOwnership current, boolean isRecovery) {
@@ -250,8 +251,8 @@ final class StreamLoader {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(
-            still -> {
-              if (!still.equals(Optional.of(current))) {
+            rowAfterTail -> {
+              if (!rowAfterTail.equals(Optional.of(current))) {
                 return load(stream, isRecovery);
               }
               if (tail.hasHeaderlessRows()) {

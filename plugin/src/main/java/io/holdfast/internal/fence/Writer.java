@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The loader's {@code loaded} and {@code loadedForWrite} read a forgotten stream, and fail if it
  * needs a recovery. {@code reloaded} also checks whether another writer has created a new stream.
+ * {@code sealing.admit} runs an operation, or refuses it once this writer has begun to seal.
  *
  * @param <R> an event's row, opaque to the protocol
  */
@@ -159,10 +160,11 @@ public final class Writer<R> {
    */
   public CompletionStage<Void> confirm(String persistenceId) {
     Moment asked = fence.now();
-    // Not inOrder: later operations need not wait for the fence read. A new stream has epoch 0.
+    // Not inOrder: later operations need not wait for the fence read.
     CachedStream stream = cache.acquire(persistenceId);
     return stream
         .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch()))
+        // Epoch 0 means that the stream does not exist, so there is no ownership to confirm.
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));
   }
@@ -195,7 +197,7 @@ public final class Writer<R> {
 
   /** First registers this writer, so that a command that locks the store can stop it. */
   private CompletionStage<CachedStream> loadedForBatch(CachedStream stream) {
-    return storage.admit(id).thenCompose(admitted -> loader.loadedForWrite(stream));
+    return storage.admit(id).thenCompose(registered -> loader.loadedForWrite(stream));
   }
 
   /**
@@ -440,9 +442,10 @@ public final class Writer<R> {
     return fence.openRevocations();
   }
 
+  /** Ignores failures, because the next {@link #maintain} tries again. */
   private CompletionStage<Void> purgeHalfDeleted() {
     return Stages.oneByOne(
-        cache.halfDeleted(), id -> inOrder(id, rowChange::purge).exceptionally(later -> null));
+        cache.halfDeleted(), id -> inOrder(id, rowChange::purge).exceptionally(failure -> null));
   }
 
   /** Runs an operation in the stream's queue. It is refused once the sealing has begun. */

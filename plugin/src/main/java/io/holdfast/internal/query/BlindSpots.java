@@ -40,7 +40,7 @@ final class BlindSpots {
     this.events = events;
   }
 
-  private static Set<String> namesIn(FeedFilter filter) {
+  private static Set<String> entityTypesAndCategories(FeedFilter filter) {
     Set<String> names = new TreeSet<>(filter.conditions().getOrDefault("entityType", Set.of()));
     names.addAll(filter.conditions().getOrDefault("category", Set.of()));
     return names;
@@ -48,7 +48,7 @@ final class BlindSpots {
 
   /** Tests whether this reader takes a filter's row, and notes that in {@link #wasAnyTaken}. */
   Predicate<FeedRow> taking(FeedFilter filter) {
-    Set<String> names = namesIn(filter);
+    Set<String> names = entityTypesAndCategories(filter);
     if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
       return item -> events.takes(item.row());
     }
@@ -61,29 +61,30 @@ final class BlindSpots {
     };
   }
 
-  /** The warning for a filter's blind spot, if it has one. The read only feeds {@link #taking}. */
+  /** The warning for a filter's blind spot, if it has one. */
   CompletionStage<Optional<String>> find(FeedFilter filter) {
-    Set<String> names = namesIn(filter);
+    Set<String> names = entityTypesAndCategories(filter);
     if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     FeedFilter ofAnyType = filter.anyEventType(); // Each row shows who writes these streams.
     return feed.findLatest(ofAnyType, Instant.MAX, LATEST_EVENTS)
-        .thenApply(time -> time.map(FeedOffset::since).orElse(FeedOffset.beginning()))
-        .thenCompose(
-            from ->
-                Stages.on(
-                    system.dispatcher(),
-                    feed.current(ofAnyType, from)
-                        .filter(taking(ofAnyType)::test)
-                        .take(1)
-                        .run(system)))
-        .thenApply(
-            done ->
-                wasAnyTaken.getOrDefault(names, true) // No row at all is no blind spot.
-                    ? Optional.empty()
-                    : Optional.of(
-                        "it gets no events of %s, because each was %s. Change its name then, so that it begins anew"
-                            .formatted(names, events.others())));
+        .thenApply(oldestTime -> oldestTime.map(FeedOffset::since).orElse(FeedOffset.beginning()))
+        .thenCompose(from -> readUntilTaken(ofAnyType, from))
+        .thenApply(done -> warningFor(names));
+  }
+
+  /** Discards the rows: {@link #taking} leaves the result in {@link #wasAnyTaken}. */
+  private CompletionStage<?> readUntilTaken(FeedFilter filter, FeedOffset from) {
+    var firstTaken = feed.current(filter, from).filter(taking(filter)::test).take(1);
+    return Stages.on(system.dispatcher(), firstTaken.run(system));
+  }
+
+  private Optional<String> warningFor(Set<String> names) {
+    return wasAnyTaken.getOrDefault(names, true) // Without any row, there is no blind spot.
+        ? Optional.empty()
+        : Optional.of(
+            "it gets no events of %s, because each was %s. Change its name then, so that it begins anew"
+                .formatted(names, events.others()));
   }
 }

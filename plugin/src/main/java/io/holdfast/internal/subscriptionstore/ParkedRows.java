@@ -35,7 +35,7 @@ import java.util.stream.IntStream;
  * waits for another event, a build or a replay. With -n, it has failed n times, and is still
  * retried. Users see neither such a row nor the rows behind it as parked.
  *
- * @param definition any that the subscription has had. Listings use its number of instances
+ * @param definition the present one, or an earlier one. Listings use its number of instances
  * @param confirmName fails if the subscription is deleted or renamed. It follows each read and each
  *     new row: a renaming may have removed rows before the read, or may not copy the new row
  */
@@ -70,12 +70,12 @@ public record ParkedRows(
     return row.attempts() < 0;
   }
 
-  /** Leaves out the streams whose first row is retried. */
+  /** Leaves out retried rows, and all rows of the streams whose first row is retried. */
   private static List<ParkedEvent> withoutRetried(List<ParkedEvent> listed) {
-    Map<String, Boolean> retried = new HashMap<>();
-    listed.forEach(row -> retried.putIfAbsent(row.streamId(), isRetried(row)));
+    Map<String, Boolean> isFirstRetried = new HashMap<>();
+    listed.forEach(row -> isFirstRetried.putIfAbsent(row.streamId(), isRetried(row)));
     return listed.stream()
-        .filter(row -> !isRetried(row) && !retried.getOrDefault(row.streamId(), false))
+        .filter(row -> !isRetried(row) && !isFirstRetried.getOrDefault(row.streamId(), false))
         .toList();
   }
 
@@ -96,14 +96,11 @@ public record ParkedRows(
                     : failedFuture(failure));
   }
 
-  /** The number of an instance's events among {@link #all}. */
+  /** The number of an instance's events among {@link #all}; empty if they cannot be listed. */
   public CompletionStage<OptionalLong> count(int instance) {
     return ofInstance(instance)
-        .thenApply(
-            events ->
-                events.isEmpty()
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(withoutRetried(events.get()).size()));
+        .thenApply(listing -> listing.map(rows -> OptionalLong.of(withoutRetried(rows).size())))
+        .thenApply(counted -> counted.orElse(OptionalLong.empty()));
   }
 
   private CompletionStage<List<ParkedEvent>> listPartitions(int first, int last) {
@@ -138,7 +135,7 @@ public record ParkedRows(
           Key.of(row), row, (one, other) -> one.parkedAt().isAfter(other.parkedAt()) ? one : other);
     }
     return latest.values().stream()
-        .map(row -> withInstance(definition.instances(), row))
+        .map(row -> assignedAmong(definition.instances(), row))
         .sorted(
             Comparator.comparing(ParkedEvent::instance)
                 .thenComparing(ParkedEvent::streamId)
@@ -147,9 +144,9 @@ public record ParkedRows(
         .toList();
   }
 
-  private static ParkedEvent withInstance(int instances, ParkedEvent event) {
+  private static ParkedEvent assignedAmong(int instancesOrPartitions, ParkedEvent event) {
     return new ParkedEvent(
-        InstanceSlices.instanceOf(event.streamId(), instances),
+        InstanceSlices.instanceOf(event.streamId(), instancesOrPartitions),
         event.streamId(),
         event.version(),
         event.offset(),
@@ -162,7 +159,7 @@ public record ParkedRows(
   /** Adds a row. May be retried. */
   public CompletionStage<Void> park(ParkedEvent event) {
     return store
-        .park(name, withInstance(definition.partitions(), event))
+        .park(name, assignedAmong(definition.partitions(), event))
         .thenCompose(this::confirmed);
   }
 

@@ -189,23 +189,23 @@ public interface SubscriptionStore {
   /** The stored definition, also if a {@link Retirement} marks it as deleted or renamed. */
   CompletionStage<Optional<Subscription>> find(String name);
 
-  /** Stores a row as it is. Returns false if there is one of that name. */
+  /** Stores a definition as it is. Returns false if there is one of that name. */
   CompletionStage<Boolean> insert(String name, Subscription definition);
 
-  /** Deletes the row, if it has this build. */
+  /** Deletes the definition, if it has this build. */
   CompletionStage<Void> remove(String name, String build);
 
-  /** The owners of all rows of instances, also of former instances, and of the lease. */
+  /** The owners of all rows of instances, also of former instances, and of the {@link #lease}. */
   CompletionStage<Map<Integer, UUID>> owners(String name);
 
   /** Deletes the row of an instance, if it has this owner. */
   CompletionStage<Void> removeInstance(String name, int instance, UUID owner);
 
-  /** Stores an instance's row under a fresh owner id, if {@code owner} has it; null is nobody. */
+  /** Gives an instance this progress and a new owner, if {@code owner} (null: nobody) has it. */
   CompletionStage<Boolean> replaceInstance(
       String name, int instance, @Nullable UUID owner, Progress progress);
 
-  /** The rows of some subscriptions, with one request. */
+  /** The definitions of some subscriptions, with one request. */
   CompletionStage<Map<String, Subscription>> readEach(List<String> names);
 
   /** Replaces the build. Returns false if another one than {@code before} is stored. */
@@ -248,7 +248,7 @@ public interface SubscriptionStore {
    */
   CompletionStage<Boolean> setNextInstances(String name, Subscription before, int next);
 
-  /** Begins a generation with the next number of instances, unless {@code before}'s has ended. */
+  /** Begins a generation with the next number of instances, unless the generation has changed. */
   CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning);
 
   /**
@@ -285,16 +285,16 @@ public interface SubscriptionStore {
    */
   CompletionStage<Boolean> checkpoint(String name, int instance, UUID owner, Progress progress);
 
-  /** Stores a row in the partition {@code event.instance()}, unless it was removed. Idempotent. */
+  /** Parks in the partition {@code event.instance()}. Idempotent; a removed row stays removed. */
   CompletionStage<Void> park(String name, ParkedEvent event);
 
-  /** All rows of a partition, ordered by stream and version. */
+  /** All parked events of a partition, ordered by stream and version. */
   CompletionStage<List<ParkedEvent>> parked(String name, int partition);
 
-  /** The rows of one stream in a range of versions, both inclusive. */
+  /** The parked events of one stream in a range of versions, both inclusive. */
   CompletionStage<List<ParkedEvent>> parked(
       String name, int partition, String streamId, long fromVersion, long toVersion);
 
-  /** Removes a row. May be retried. */
+  /** Removes one row of a parked event. May be retried. */
   CompletionStage<Void> removeParked(String name, ParkedEvent event);
 }

@@ -10,6 +10,7 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -50,7 +51,7 @@ final class WayBack {
    * The offset to store as progress. It may be an earlier one, so that events are delivered again.
    *
    * @param isFinal whether other instances take over there. They need its awaited entries, too
-   * @param stored reads the offset that counts so far
+   * @param stored reads the stored offset, which stays if no newer one can be stored
    */
   CompletionStage<FeedOffset> ofProgress(
       FeedOffset offset, boolean isFinal, Supplier<CompletionStage<FeedOffset>> stored) {
@@ -61,17 +62,15 @@ final class WayBack {
       return stored.get();
     }
     return mayStore(offset)
-        .thenCompose(
-            may ->
-                may
-                    ? completedFuture(offset)
-                    : FeedPosition.of(offset)
-                        .beforeEvent() // Empty for the first event of a stream.
-                        .map(CompletableFuture::<FeedOffset>completedStage)
-                        .orElseGet(stored));
+        .thenCompose(may -> may ? completedFuture(offset) : beforeEvent(offset).orElseGet(stored));
   }
 
-  /** The offset of a parked event that all nodes can parse. */
+  /** Empty for the first event of a stream, because no offset can name the place before it. */
+  private static Optional<CompletionStage<FeedOffset>> beforeEvent(FeedOffset offset) {
+    return FeedPosition.of(offset).beforeEvent().map(CompletableFuture::<FeedOffset>completedStage);
+  }
+
+  /** The offset for a parked row. If it must not name a part, the row parks the whole event. */
   CompletionStage<FeedOffset> ofParked(FeedOffset after) {
     FeedOffset offset = FeedPosition.of(after).withoutAwaited();
     return mayStore(offset).thenApply(may -> may ? offset : FeedPosition.of(offset).afterEvent());

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>There are two steps, with a pause between them. {@link #moveBegin} says where the log will
  * begin. From then on, no reader begins with an earlier row. {@link #delete} then deletes rows,
- * except for those that a reader needs which had begun before.
+ * but keeps those that are still needed by readers which started before the move.
  *
  * <p>For example, a subscription starts at row 60 just before {@code LogRetention} moves the
  * beginning to 100. During the pause it stores an offset at row 70, so only rows below 70 are
@@ -61,8 +61,8 @@ public final class LogDeletion {
   }
 
   /**
-   * The log's end, but at most the limit that closing it has set. Readers may never take later
-   * rows. If those were deleted, a claim would take their batches for logged and acknowledged.
+   * The log's end, but at most the limit that closing it has set. Readers may miss the rows after
+   * that limit. These must stay, or a claim would regard their batches as logged and acknowledged.
    */
   private CompletionStage<Long> readEnd(UUID writer) {
     return storage
@@ -80,17 +80,20 @@ public final class LogDeletion {
               long deletableTo = lastRow.isEmpty() ? begin : lastRow.get(0).deletableTo();
               long unneededTo = Math.min(needed, deletableTo);
               if (unneededTo <= begin) {
-                return completedFuture(new Begin(begin, deletableTo <= begin));
+                return completedFuture(new Begin(begin, /* isLast= */ deletableTo <= begin));
               }
               CompletionStage<Long> oldEnoughTo =
-                  lastRow.get(0).loggedAt().isBefore(before)
+                  lastRow.get(0).loggedAt().isBefore(before) // Then all rows are old enough.
                       ? completedFuture(unneededTo)
                       : firstSince(storage, writer, before, begin, unneededTo);
-              return oldEnoughTo.thenCompose(
-                  to ->
-                      (to == begin ? completedFuture(null) : storage.beginLogAt(writer, to))
-                          .thenApply(done -> new Begin(to, to == deletableTo)));
+              return oldEnoughTo.thenCompose(to -> storeBegin(writer, begin, to, deletableTo));
             });
+  }
+
+  private CompletionStage<Begin> storeBegin(UUID writer, long from, long to, long deletableTo) {
+    Begin moved = new Begin(to, /* isLast= */ to == deletableTo);
+    return (to == from ? completedFuture(null) : storage.beginLogAt(writer, to))
+        .thenApply(done -> moved);
   }
 
   /**

@@ -20,8 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * Merges the logs of all writers into one sequence. In it, each stream's batches are in order and
- * none is missing. It has no batch whose write was not acknowledged, unless a claim made that batch
- * history.
+ * none is missing. An unacknowledged batch is in it only if a claim has kept it in its stream.
  *
  * <p>The rows of each log are taken in the order of their positions. A row must be <em>final</em>:
  * it has no entries, or a later row has said which are <em>void</em>, and so left out. It must also
@@ -34,7 +33,7 @@ import java.util.function.Predicate;
 public final class MergedLogs {
   /** A row that was taken, with the indexes of its void entries. */
   public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
-    /** Passes the row's valid entries, with their indexes in the row. */
+    /** Passes the valid entries, with their indexes. A row has own or adopted ones, never both. */
     public void forEach(ObjIntConsumer<LogEntry> action) {
       List<LogEntry> batches = row.entries().isEmpty() ? row.adopted() : row.entries();
       for (int i = 0; i < batches.size(); i++) {
@@ -54,10 +53,10 @@ public final class MergedLogs {
 
   /** The rows that were read of one log and not taken yet. */
   private static final class Log {
-    long position;
-    long decidedTo;
+    long position; // of the next row to take
+    long decidedTo; // Rows below it are final. It follows the rows' settledTo.
     final Deque<LogRow> rows = new ArrayDeque<>();
-    final Map<Long, Set<Integer>> voided = new TreeMap<>();
+    final Map<Long, Set<Integer>> voided = new TreeMap<>(); // entries' indexes, by row position
 
     /** No row is taken from this position on. */
     long end = Long.MAX_VALUE;
@@ -192,7 +191,7 @@ public final class MergedLogs {
   /**
    * Takes the row that {@link #undecided} returned.
    *
-   * @param voided the indexes of the row's entries that are not history and never will be
+   * @param voided the indexes of the row's entries whose batches will never be in their streams
    */
   public Taken decide(UUID writer, Set<Integer> voided) {
     Log log = log(writer);

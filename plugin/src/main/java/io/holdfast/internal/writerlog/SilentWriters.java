@@ -40,10 +40,10 @@ public final class SilentWriters {
   /** Writers that die together have sent their last heartbeats within this time. */
   private static final Duration SHARED_SWEEP_WINDOW = Duration.ofSeconds(12);
 
-  /** A summary lets starting nodes skip finished entries. A new one must save this many. */
+  /** A summary lets starting nodes skip finished entries. It is renewed after this many more. */
   private static final int MIN_SUMMARY_SAVING = 100;
 
-  /** The most that counts between two looks. During an outage, nobody can send a heartbeat. */
+  /** One look adds at most this to a silence. During an outage, nobody can send a heartbeat. */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
   /**
@@ -64,7 +64,7 @@ public final class SilentWriters {
     }
   }
 
-  private record Seen(RegisteredWriter entry, Duration silence) {}
+  private record Seen(RegisteredWriter entry, Duration silentFor) {}
 
   private final WriterStorage storage;
   private final Clocks clocks;
@@ -120,18 +120,18 @@ public final class SilentWriters {
   }
 
   private synchronized Set<Silence> updateSilences(List<RegisteredWriter> writers) {
-    Duration step = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_GAP.toNanos()));
+    Duration gap = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_GAP.toNanos()));
     lastLook = clocks.now();
     Map<UUID, Seen> updated = new HashMap<>();
     boolean stageBegins = false;
     for (RegisteredWriter writer : writers) {
       Seen before = seen.get(writer.id());
-      Duration silence = Duration.ZERO;
+      Duration silentFor = Duration.ZERO;
       if (before != null && before.entry().lastHeartbeat().equals(writer.lastHeartbeat())) {
-        silence = before.silence().plus(step);
-        stageBegins |= stage(silence) > stage(before.silence());
+        silentFor = before.silentFor().plus(gap);
+        stageBegins |= stage(silentFor) > stage(before.silentFor());
       }
-      updated.put(writer.id(), new Seen(writer, silence));
+      updated.put(writer.id(), new Seen(writer, silentFor));
     }
     if (stageBegins) {
       updated.replaceAll((id, writer) -> joinStage(writer));
@@ -142,14 +142,15 @@ public final class SilentWriters {
         .collect(Collectors.toSet());
   }
 
-  private static int stage(Duration silence) {
-    return (int) STAGES.stream().filter(begin -> silence.compareTo(begin) >= 0).count();
+  private static int stage(Duration silentFor) {
+    return (int) STAGES.stream().filter(begin -> silentFor.compareTo(begin) >= 0).count();
   }
 
   /** A writer that is about to begin a stage begins it now, so that it shares the sweep. */
   private static Seen joinStage(Seen writer) {
-    int next = stage(writer.silence().plus(SHARED_SWEEP_WINDOW));
-    return next > stage(writer.silence()) ? new Seen(writer.entry(), STAGES.get(next - 1)) : writer;
+    int next = stage(writer.silentFor().plus(SHARED_SWEEP_WINDOW));
+    boolean beginsSoon = next > stage(writer.silentFor());
+    return beginsSoon ? new Seen(writer.entry(), STAGES.get(next - 1)) : writer;
   }
 
   /**
@@ -159,7 +160,7 @@ public final class SilentWriters {
    */
   private Optional<Silence> dueStage(Seen writer) {
     RegisteredWriter entry = writer.entry();
-    int stage = stage(writer.silence());
+    int stage = stage(writer.silentFor());
     if (stage == 0) {
       return Optional.empty();
     }
@@ -168,7 +169,7 @@ public final class SilentWriters {
         age.compareTo(WriterRegistration.MAX_SILENCE) > 0
             ? STAGES.size()
             : Math.min(stage(age), STAGES.size() - 1);
-    return Optional.of(new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, stageByAge)))
-        .filter(silence -> entry.end().isEmpty() || silence.isLast());
+    Silence due = new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, stageByAge));
+    return entry.end().isEmpty() || due.isLast() ? Optional.of(due) : Optional.empty();
   }
 }

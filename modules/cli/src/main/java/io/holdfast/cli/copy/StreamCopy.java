@@ -73,33 +73,34 @@ final class StreamCopy {
    */
   Outcome run(String id) {
     SettledStream original = source.settled(id);
-    // With feed.keep-deleted-events, only the properties record a deletion, and the rows stay.
-    boolean keepsDeletedEventsForFeed =
-        KeptDeletions.deletedTo(/* erasedTo= */ 0, original.properties()) > original.deletedTo();
-    if (keepsDeletedEventsForFeed
-        && !Answers.get(target.storage().connect()).version().keepsDeletions()) {
+    if (needsNewerSchema(original)) {
       return new Outcome(
           0,
           "it keeps deleted events: raise the target's schema version with 'holdfast schema migrate'");
     }
-    SettledStream earlier = target.node().settled(id);
-    long first = original.deletedTo() + 1;
-    EventDigest originalDigest = new EventDigest();
-    if (!isBeginningOf(id, original, earlier, originalDigest)) {
-      return different(
+    SettledStream earlierCopy = target.node().settled(id);
+    EventDigest originalDigest = new EventDigest(); // Steps 1 and 2 fill it, and step 3 uses it.
+    if (!isBeginningOf(id, original, earlierCopy, originalDigest)) {
+      return difference(
           id, original, /* written= */ 0, "the target has other events in this stream");
     }
     long written = 0;
     // A killed run may have stored the last batch without logging it. The takeover logs it.
-    if (!isUpToDate(original, earlier) || !target.isLogged(id, earlier)) {
-      written = write(id, original, earlier, originalDigest);
-      SettledStream copy = target.node().settled(id);
-      if (!isUpToDate(original, copy)
-          || !copies.digest(id, first, copy.sequenceNr()).equals(originalDigest.value())) {
-        return different(id, original, written, "the copy differs from the original");
+    if (!isUpToDate(original, earlierCopy) || !target.isLogged(id, earlierCopy)) {
+      written = write(id, original, earlierCopy, originalDigest);
+      if (!readsBackEqual(id, original, originalDigest)) {
+        return difference(id, original, written, "the copy differs from the original");
       }
     }
     return new Outcome(written, original.complete() ? "" : IN_DOUBT);
+  }
+
+  /** Whether the original keeps deleted events for the feed, and the target cannot do that. */
+  private boolean needsNewerSchema(SettledStream original) {
+    // With feed.keep-deleted-events, only the properties record a deletion, and the rows stay.
+    long hiddenTo = KeptDeletions.deletedTo(/* erasedTo= */ 0, original.properties());
+    return hiddenTo > original.deletedTo()
+        && !Answers.get(target.storage().connect()).version().keepsDeletions();
   }
 
   /**
@@ -108,19 +109,27 @@ final class StreamCopy {
    * @param originalDigest gets the original's events up to the end of that copy
    */
   private boolean isBeginningOf(
-      String id, SettledStream original, SettledStream earlier, EventDigest originalDigest) {
-    if (earlier.sequenceNr() > original.sequenceNr()) {
+      String id, SettledStream original, SettledStream earlierCopy, EventDigest originalDigest) {
+    if (earlierCopy.sequenceNr() > original.sequenceNr()) {
       return false;
     }
     long first = original.deletedTo() + 1;
     originals.forEachPage(
-        id, first, earlier.sequenceNr(), page -> page.forEach(originalDigest::add));
-    return earlier.deletedTo() <= original.deletedTo()
-        && copies.digest(id, first, earlier.sequenceNr()).equals(originalDigest.value());
+        id, first, earlierCopy.sequenceNr(), page -> page.forEach(originalDigest::add));
+    return earlierCopy.deletedTo() <= original.deletedTo()
+        && copies.digest(id, first, earlierCopy.sequenceNr()).equals(originalDigest.value());
+  }
+
+  /** Step 3: whether the target now has the same stream as the source. */
+  private boolean readsBackEqual(String id, SettledStream original, EventDigest originalDigest) {
+    SettledStream copy = target.node().settled(id);
+    long first = original.deletedTo() + 1;
+    return isUpToDate(original, copy)
+        && copies.digest(id, first, copy.sequenceNr()).equals(originalDigest.value());
   }
 
   /** Reports a difference. Throws for a retry if a deletion in the source may have caused it. */
-  private Outcome different(String id, SettledStream original, long written, String problem) {
+  private Outcome difference(String id, SettledStream original, long written, String problem) {
     if (source.settled(id).deletedTo() != original.deletedTo()) {
       throw new StorageException(
           "events of the original were deleted meanwhile: copy again", Effect.NONE);
@@ -146,8 +155,15 @@ final class StreamCopy {
    * @return the number of events
    */
   private long write(
-      String id, SettledStream original, SettledStream earlier, EventDigest originalDigest) {
-    RecoveredStream owned = takeOver(id, original, earlier);
+      String id, SettledStream original, SettledStream earlierCopy, EventDigest originalDigest) {
+    RecoveredStream owned = skipDeleted(id, original, takeOver(id, earlierCopy));
+    long written = writeEvents(id, original, owned, originalDigest);
+    writeDeletionAndProperties(id, original, owned);
+    return written;
+  }
+
+  private long writeEvents(
+      String id, SettledStream original, RecoveredStream owned, EventDigest originalDigest) {
     int maxBatchSize = WritingNode.maxBatchSize(target.reads().keyspace());
     long[] written = new long[1];
     long[] highest = {owned.highestSequenceNr()};
@@ -166,16 +182,20 @@ final class StreamCopy {
         });
     if (highest[0] < original.sequenceNr()) {
       // The original ends with numbers that have no events. The copy must use them up, too.
-      Batch<EventRow> rejected = Batch.ofFillers(id, highest[0] + 1, original.sequenceNr());
-      Answers.get(target.writer().write(id, completedFuture(List.of(rejected))));
+      Batch<EventRow> fillers = Batch.ofFillers(id, highest[0] + 1, original.sequenceNr());
+      Answers.get(target.writer().write(id, completedFuture(List.of(fillers))));
     }
+    return written[0];
+  }
+
+  private void writeDeletionAndProperties(
+      String id, SettledStream original, RecoveredStream owned) {
     String properties = properties(original, owned.properties());
     if (owned.deletedTo() < original.deletedTo()
         || !Objects.equals(owned.properties(), properties)) {
       Answers.get(
           target.writer().change(id, original.deletedTo(), Optional.ofNullable(properties)));
     }
-    return written[0];
   }
 
   /**
@@ -195,21 +215,25 @@ final class StreamCopy {
     }
   }
 
-  /** Makes the writer the owner of the target's stream, whose next event is the next to copy. */
-  private RecoveredStream takeOver(String id, SettledStream original, SettledStream earlier) {
-    RecoveredStream owned =
-        new RecoveredStream(/* highestSequenceNr= */ 0, /* deletedTo= */ 0, /* properties= */ null);
-    if (target.reads().owner(id).isPresent()) {
-      owned = Answers.get(target.writer().recover(id));
-      if (owned.highestSequenceNr() != earlier.sequenceNr()) {
-        throw new StorageException(
-            "somebody else writes to stream '%s' of the target".formatted(id), Effect.NONE);
-      }
+  /** Claims the target's stream, if it exists. Fails if it has grown since step 1. */
+  private RecoveredStream takeOver(String id, SettledStream earlierCopy) {
+    if (target.reads().owner(id).isEmpty()) {
+      return new RecoveredStream(
+          /* highestSequenceNr= */ 0, /* deletedTo= */ 0, /* properties= */ null);
     }
+    RecoveredStream owned = Answers.get(target.writer().recover(id));
+    if (owned.highestSequenceNr() != earlierCopy.sequenceNr()) {
+      throw new StorageException(
+          "somebody else writes to stream '%s' of the target".formatted(id), Effect.NONE);
+    }
+    return owned;
+  }
+
+  /** If the source has deleted beyond the copy's end, empties the copy and skips those numbers. */
+  private RecoveredStream skipDeleted(String id, SettledStream original, RecoveredStream owned) {
     if (owned.highestSequenceNr() >= original.deletedTo()) {
       return owned;
     }
-    // The source has deleted beyond the copy's end. Empty the copy, and skip the missing numbers.
     if (owned.highestSequenceNr() > owned.deletedTo()) {
       Answers.get(target.writer().deleteTo(id, owned.highestSequenceNr()));
     }

@@ -101,15 +101,18 @@ final class Target implements AutoCloseable {
             .filter(Target::hasEndedItself)
             .map(writer -> writer.entry().id())
             .collect(Collectors.toSet());
-    UUID fresh = CassandraStorage.newWriterId();
-    UUID writer =
-        new UUID(
-            fresh.getMostSignificantBits(), (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark);
+    UUID writer = newWriterIdWith(mark);
     Adoptions adoptions = new Adoptions();
     WritingNode node = WritingNode.start(reads, writer, adoptions);
     // Connects during the listing. The first request reports a failure.
     node.storage().connect().exceptionally(failure -> null);
     return new Target(node, adoptions, fingerprints, mark, finished);
+  }
+
+  private static UUID newWriterIdWith(long mark) {
+    UUID fresh = CassandraStorage.newWriterId();
+    long markedBits = (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark;
+    return new UUID(fresh.getMostSignificantBits(), markedBits);
   }
 
   private static boolean hasEndedItself(WriterRow writer) {
@@ -142,16 +145,18 @@ final class Target implements AutoCloseable {
   }
 
   /**
-   * The {@link Copy#owner}: a hash of the stream's owners. A run stores {@link #self} in its
-   * fingerprints, and the next run passes over an id only if this hash equals that. So the hash is
-   * inverted if the owner is not finished. Without a feed, writers have no log to end.
+   * The {@link Copy#owner}: a hash of the stream's owners. Run 1 stores {@link #self} in an id's
+   * fingerprint, and run 2 passes over the id only if this hash equals the stored one. If run 1 was
+   * killed, the two must differ although the owner is the same. So the hash is inverted then.
    */
   private long ownerHash(StreamOwnership row) {
     long writers = 0;
     for (Owner owner : row.owners()) {
       writers += Hashes.of(owner.writer());
     }
-    return hasFinishedOwner(row) || !reads.keyspace().hasFeed() ? writers : ~writers;
+    // Without a feed, writers have no log to end.
+    boolean mayBeUnlogged = !hasFinishedOwner(row) && reads.keyspace().hasFeed();
+    return mayBeUnlogged ? ~writers : writers;
   }
 
   /**
@@ -163,16 +168,25 @@ final class Target implements AutoCloseable {
   }
 
   /**
-   * Lists the fingerprints, ends of partitions, imported streams and snapshots of a token range.
+   * Adds the facts about the ids of a token range to the listing. Each fact has two numbers; one
+   * that needs only the first gets 0 as its second.
    */
   void list(TokenRange range, IdListing listing) {
     fingerprints.list(range, listing);
-    // A fact that has only one number gets 0 as its second.
+    listPartitionEnds(range, listing);
+    listImportedStreams(range, listing);
+    listSnapshots(range, listing);
+  }
+
+  private void listPartitionEnds(TokenRange range, IdListing listing) {
     reads.forEachPage(
         reads.keyspace().scanPartitionEnds(range).inLongPages(),
         page ->
             page.forEach(
                 end -> listing.add(end.getKey(), Fact.TARGET_PARTITION, end.getValue(), 0)));
+  }
+
+  private void listImportedStreams(TokenRange range, IdListing listing) {
     reads.forEachPage(
         reads.keyspace().scanStreams(range).inLongPages(),
         page -> {
@@ -184,6 +198,9 @@ final class Target implements AutoCloseable {
                     row -> listing.add(stream.persistenceId(), Fact.IMPORTED, ownerHash(row), 0));
           }
         });
+  }
+
+  private void listSnapshots(TokenRange range, IdListing listing) {
     reads.forEachPage(
         reads.keyspace().scanSnapshots(range).inLongPages(),
         page -> {
@@ -212,32 +229,47 @@ final class Target implements AutoCloseable {
     if (row == null) {
       return Copy.withoutStream(snapshots);
     }
-    boolean imported = isImported(row);
-    // A shortcut: the events that a finished import has written are settled and logged.
-    if (imported && hasFinishedOwner(row)) {
-      Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
-      long highest = Math.max(tail.sequenceNr(), row.settledTo());
-      // A batch up to the head is an earlier owner's, and that one may not be finished.
-      boolean ownerWroteLastBatch = highest > row.head();
-      boolean hasNoEvents = highest == row.deletedTo();
-      if (ownerWroteLastBatch || hasNoEvents) {
-        return new Copy(
+    return readFinishedImport(id, row, snapshots).orElseGet(() -> readSettled(id, row, snapshots));
+  }
+
+  /**
+   * A shortcut: the events that a finished import has written are settled and logged, so the tail
+   * is enough. Empty if somebody else may have written the last batch.
+   */
+  private Optional<Copy> readFinishedImport(
+      String id, StreamOwnership row, NavigableMap<Long, Long> snapshots) {
+    if (!isImported(row) || !hasFinishedOwner(row)) {
+      return Optional.empty();
+    }
+    Tail tail = Answers.get(node.storage().readTail(id, row.head(), row.deletedTo()));
+    long highest = Math.max(tail.sequenceNr(), row.settledTo());
+    // A batch up to the head is an earlier owner's, and that one may not be finished.
+    boolean ownerWroteLastBatch = highest > row.head();
+    boolean hasEvents = highest != row.deletedTo();
+    if (hasEvents && !ownerWroteLastBatch) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Copy(
             Holder.IMPORT,
             ownerHash(row),
             row.deletedTo(),
-            KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
+            /* hiddenTo= */ KeptDeletions.deletedTo(row.deletedTo(), row.properties()),
             highest,
             /* isLogged= */ true,
             /* hasProperties= */ false,
-            snapshots);
-      }
-    }
+            snapshots));
+  }
+
+  /** Reads the stream as a query does. If it is imported, searches the log for its last batch. */
+  private Copy readSettled(String id, StreamOwnership row, NavigableMap<Long, Long> snapshots) {
+    boolean imported = isImported(row);
     SettledStream settled = node.node().settled(id);
     return new Copy(
         imported ? Holder.IMPORT : Holder.OTHER,
         ownerHash(row),
         settled.deletedTo(),
-        KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
+        /* hiddenTo= */ KeptDeletions.deletedTo(settled.deletedTo(), settled.properties()),
         settled.sequenceNr(),
         /* isLogged= */ !imported || (settled.complete() && node.isLogged(id, settled)),
         KeptDeletions.hasOtherProperties(settled.properties()),

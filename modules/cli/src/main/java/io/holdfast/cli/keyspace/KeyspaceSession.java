@@ -77,6 +77,7 @@ record KeyspaceSession(
     }
   }
 
+  /** Reads the keyspace's stored settings with the given ones, and goes on with the stored ones. */
   private static KeyspaceSession prepare(
       CqlSession session, Config config, CassandraSettings given) {
     // Goes first to name an unknown data centre. A request would only fail to find a node.
@@ -86,14 +87,18 @@ record KeyspaceSession(
         new StoredSettings(requests, given).read().toCompletableFuture().join();
     Config agreed = agreeing(config, given.store(), stored);
     CassandraSettings settings = CassandraSettings.of(agreed, given.store());
-    StoredSettings comparison = new StoredSettings(requests, settings);
-    Optional<String> quorumDatacenter = new DriverCheck(session, settings).run();
-    comparison.checkFound(stored, quorumDatacenter);
+    // The quorum depends on the consistency, which the stored settings may have replaced.
+    new StoredSettings(requests, settings).checkFound(stored, quorumDatacenter(session, settings));
     Statements statements =
         Statements.prepare(session, settings, Schema.TABLES, /* scans= */ true)
             .toCompletableFuture()
             .join();
     return new KeyspaceSession(session, agreed, settings, stored, statements);
+  }
+
+  /** Checks the driver. Returns the data centre whose replicas make a quorum; empty for all. */
+  private static Optional<String> quorumDatacenter(CqlSession session, CassandraSettings settings) {
+    return new DriverCheck(session, settings).run();
   }
 
   /** The configuration, with the stored settings in the place of its own. */
@@ -132,7 +137,7 @@ record KeyspaceSession(
    * @throws DriverException if one of them does not answer
    */
   List<NodeQuery.Cells> askEachServer(String query) {
-    Optional<String> quorumDatacenter = new DriverCheck(session(), settings()).run();
+    Optional<String> quorumDatacenter = quorumDatacenter(session(), settings());
     String profile = settings().driverProfile();
     SimpleStatement select = SimpleStatement.newInstance(query).setExecutionProfileName(profile);
     Duration timeout =
@@ -148,17 +153,21 @@ record KeyspaceSession(
     servers.sort(Comparator.comparing(Node::getDistance));
     for (Node server : servers) {
       if (quorumDatacenter.isEmpty() || quorumDatacenter.get().equals(server.getDatacenter())) {
-        try {
-          rows.addAll(
-              NodeQuery.ask(session(), server, select, timeout).toCompletableFuture().join());
-        } catch (CompletionException e) {
-          Throwable cause = Stages.unwrap(e);
-          throw cause instanceof DriverException known
-              ? known
-              : AllNodesFailedException.fromErrors(List.of(Map.entry(server, cause)));
-        }
+        rows.addAll(askServer(server, select, timeout));
       }
     }
     return rows;
+  }
+
+  /** Blocks, and throws each failure as a {@link DriverException}. */
+  private List<NodeQuery.Cells> askServer(Node server, SimpleStatement select, Duration timeout) {
+    try {
+      return NodeQuery.ask(session(), server, select, timeout).toCompletableFuture().join();
+    } catch (CompletionException e) {
+      Throwable cause = Stages.unwrap(e);
+      throw cause instanceof DriverException known
+          ? known
+          : AllNodesFailedException.fromErrors(List.of(Map.entry(server, cause)));
+    }
   }
 }

@@ -99,11 +99,13 @@ final class StreamCheck {
     boolean isEmpty =
         readLastRow(persistenceId, partitions.highestOf(head)).isEmpty()
             && readLastRow(persistenceId, partitions.lowestOf(head)).isEmpty();
+    // The row is read again, because a deletion may have removed the events meanwhile.
     return deletedTo < head && isEmpty && reads.owner(persistenceId).equals(owner)
         ? List.of(new Finding(FindingKind.MISSING_EVENTS, persistenceId, deletedTo + 1, head))
         : List.of();
   }
 
+  /** Reads a whole partition; {@code null} if it has no rows. */
   private @Nullable PartitionRows read(Place place) {
     PartitionRows[] rows = new PartitionRows[1];
     reads.forEachPage(
@@ -136,15 +138,7 @@ final class StreamCheck {
     }
     StreamOwnership owner = after.get();
     List<Finding> found = new ArrayList<>();
-    long deletedBefore = before.map(StreamOwnership::deletedTo).orElse(0L);
-    if (rows.first().sequenceNr() <= deletedBefore) {
-      found.add(
-          new Finding(
-              FindingKind.UNDELETED_EVENTS,
-              persistenceId,
-              rows.first().sequenceNr(),
-              Math.min(last, deletedBefore)));
-    }
+    checkDeletion(rows, before).ifPresent(found::add);
     // After a takeover during the read, the head and the epoch may be newer than the rows.
     boolean ownerStayed = before.map(StreamOwnership::epoch).equals(Optional.of(owner.epoch()));
     if (last <= owner.deletedTo()) {
@@ -162,6 +156,14 @@ final class StreamCheck {
     return found;
   }
 
+  /** Reports rows whose deletion was recorded before they were read. */
+  private static Optional<Finding> checkDeletion(
+      PartitionRows rows, Optional<StreamOwnership> before) {
+    long deletedTo = before.map(StreamOwnership::deletedTo).orElse(0L);
+    long lastDeleted = Math.min(rows.last().sequenceNr(), deletedTo);
+    return finding(FindingKind.UNDELETED_EVENTS, rows, rows.first().sequenceNr(), lastDeleted);
+  }
+
   /**
    * The faults that the rows show by themselves ({@link PartitionRows#strange}) or at the
    * partition's border, except those that a deletion or an unacknowledged last batch explains.
@@ -176,11 +178,20 @@ final class StreamCheck {
     }
     // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
     // has found it, later events follow, or a claim would fail on it.
-    boolean lastBatchCounts = rows.lastBatchBegins() <= owner.head() || goesOn(rows);
-    if (!lastBatchCounts && claimWouldFail(rows.persistenceId(), owner)) {
-      lastBatchCounts = true;
+    boolean isSettled = rows.lastBatchBegins() <= owner.head() || hasLaterPartition(rows);
+    boolean failsClaim = !isSettled && claimWouldFail(rows.persistenceId(), owner);
+    if (failsClaim) {
       finding(FindingKind.PARTIAL_BATCH, rows, last + 1, batchEnd).ifPresent(suspicions::add);
     }
+    return unexplained(suspicions, rows, owner, /* lastBatchCounts= */ isSettled || failsClaim);
+  }
+
+  /** Drops suspicions about deleted events, and losses in a last batch that does not count. */
+  private static List<Finding> unexplained(
+      List<Finding> suspicions,
+      PartitionRows rows,
+      StreamOwnership owner,
+      boolean lastBatchCounts) {
     List<Finding> found = new ArrayList<>();
     for (Finding one : suspicions) {
       boolean mayBeUnacknowledged = !lastBatchCounts && one.first() >= rows.lastBatchBegins();
@@ -206,7 +217,7 @@ final class StreamCheck {
   }
 
   /** Whether the stream has a later partition, so that the last batch of this one is settled. */
-  private boolean goesOn(PartitionRows rows) {
+  private boolean hasLaterPartition(PartitionRows rows) {
     long next = partitions.after(rows.last().sequenceNr());
     return next > rows.partitionNr() && readLastRow(rows.persistenceId(), next).isPresent();
   }
@@ -215,17 +226,23 @@ final class StreamCheck {
     return reads.get(keyspace -> keyspace.readLastEvent(persistenceId, partitionNr));
   }
 
-  /** Compares the first row with the deleted events or with the partition before. */
-  private List<Finding> checkBorder(PartitionRows rows, long deletedTo) {
-    StoredEvent first = rows.first();
-    if (first.sequenceNr() <= deletedTo + 1) {
-      return List.of();
-    }
+  /** The last row of the nearest earlier partition. Skips partitions that are wholly deleted. */
+  private Optional<StoredEvent> readRowBefore(PartitionRows rows, long deletedTo) {
     Optional<StoredEvent> previous = Optional.empty();
     long lowest = partitions.lowestOf(deletedTo + 1);
     for (long p = rows.partitionNr() - 1; p >= lowest && previous.isEmpty(); p--) {
       previous = readLastRow(rows.persistenceId(), p);
     }
+    return previous;
+  }
+
+  /** Reports an overlap, a gap or a falling epoch between the first row and the events before. */
+  private List<Finding> checkBorder(PartitionRows rows, long deletedTo) {
+    StoredEvent first = rows.first();
+    if (first.sequenceNr() <= deletedTo + 1) {
+      return List.of();
+    }
+    Optional<StoredEvent> previous = readRowBefore(rows, deletedTo);
     long previousEnd = Math.max(deletedTo, previous.map(StoredEvent::sequenceNr).orElse(0L));
     if (previousEnd >= first.sequenceNr()) {
       return List.of(
@@ -255,20 +272,20 @@ final class StreamCheck {
    * a later epoch, the tables do not fit. Rows of an earlier epoch after the head are uncleared.
    */
   private static Optional<Finding> checkEpoch(PartitionRows rows, StreamOwnership owner) {
-    long epoch = rows.lastEpoch();
+    long lastEpoch = rows.lastEpoch();
     long last = rows.last().sequenceNr();
     long epochBegins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
     // The partition's first number that follows both the head and the deleted events.
     long afterHead = Math.max(rows.first().sequenceNr(), owner.settledTo() + 1);
-    if (epoch == 0) {
+    if (lastEpoch == 0) {
       return Optional.empty(); // No row has a header.
-    } else if (owner.hasEpoch(epoch)) {
-      // The epoch begins too early, or too late. If it begins in its place, the second range is
-      // empty.
+    } else if (owner.hasEpoch(lastEpoch)) {
+      // With head 7, the owner's epoch must begin at 8. If it begins at 6, report 6–7; if at 10,
+      // report 8–9. If it begins at 8, the second range is empty, and nothing is reported.
       return epochBegins <= owner.head()
           ? finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, Math.min(last, owner.head()))
           : finding(FindingKind.FOREIGN_EPOCH, rows, afterHead, epochBegins - 1);
-    } else if (epoch > owner.epoch()) {
+    } else if (lastEpoch > owner.epoch()) {
       return finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, last);
     }
     // A former owner's rows, which the claim should have deleted. A falling epoch has its own

@@ -184,13 +184,13 @@ public final class EventPages implements PageCursor<EventRow> {
   /** Takes the rows that fit, chooses the next request, and checks for gaps and duplicates. */
   private CompletionStage<Page> take(AsyncResultSet answer, long room) {
     long partition = cursor.partitionNr();
-    long last = 0;
+    long lastTaken = 0;
     List<EventRow> toIndex = new ArrayList<>();
     List<EventRow> rows = new ArrayList<>(answer.remaining());
     List<Gap> gaps = new ArrayList<>();
     long bytes = 0;
     int largest = 0;
-    boolean isCut = false;
+    boolean isCut = false; // whether a row did not fit
     for (Row row : answer.currentPage()) {
       long sequenceNr = EventRows.sequenceNr(row);
       if (cursor.hasPassed(sequenceNr)) {
@@ -202,8 +202,8 @@ public final class EventPages implements PageCursor<EventRow> {
       if (isCut) {
         break;
       }
-      cursor.pass(sequenceNr).ifPresent(gaps::add);
-      last = sequenceNr;
+      cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
+      lastTaken = sequenceNr;
       Optional<EventRow> stored = EventRows.read(persistenceId, row);
       if (indexQuery != null) {
         stored.ifPresent(toIndex::add);
@@ -220,24 +220,22 @@ public final class EventPages implements PageCursor<EventRow> {
     if (remaining <= 0) {
       nextRequest = null;
     } else {
-      nextRequest = isCut ? reopenPartition() : requestAfter(answer);
-      if (nextRequest == null) { // The range is read, or one of its parts.
-        cursor.gapAtEnd().ifPresent(gaps::add);
-        nextRequest = openNextPart();
-      }
+      nextRequest = isCut ? reopenPartition() : requestAfter(answer, gaps);
     }
-    CompletionStage<Void> checked = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
-    if (last > 0 && !range.reverse()) {
-      long to = last;
-      checked =
-          checked.thenCompose(
-              done -> table.duplicates().check(persistenceId, partition, range.from(), to));
-    }
+    CompletionStage<Void> checked = checkGapsAndDuplicates(gaps, partition, lastTaken);
     if (!toIndex.isEmpty()) { // After the checks, because a row that is stored twice may be wrong.
       checked = checked.thenRun(() -> table.index().add(persistenceId, toIndex));
     }
     Page page = new Page(rows, bytes);
     return checked.thenApply(done -> page);
+  }
+
+  private CompletionStage<Void> checkGapsAndDuplicates(List<Gap> gaps, long partition, long to) {
+    CompletionStage<Void> explained = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
+    return to > 0 && !range.reverse()
+        ? explained.thenCompose( // The next partition must not have the same rows.
+            done -> table.duplicates().check(persistenceId, partition, range.from(), to))
+        : explained;
   }
 
   /** Fails if a gap is not explained by a deletion. Events may be deleted while they are read. */
@@ -256,11 +254,15 @@ public final class EventPages implements PageCursor<EventRow> {
   }
 
   /** The cursor is asked, too: Cassandra may announce more pages after the range's last row. */
-  private @Nullable BoundStatement requestAfter(AsyncResultSet page) {
-    return page.hasMorePages() && !cursor.isAtEnd() ? Requests.following(page) : openPartition();
+  private @Nullable BoundStatement requestAfter(AsyncResultSet page, List<Gap> gaps) {
+    BoundStatement inSamePart =
+        page.hasMorePages() && !cursor.isAtEnd() ? Requests.following(page) : openPartition();
+    return inSamePart != null ? inSamePart : openNextPart(gaps);
   }
 
-  private @Nullable BoundStatement openNextPart() {
+  /** Notes the rows missing at the end of this part. Without a query, the range is one part. */
+  private @Nullable BoundStatement openNextPart(List<Gap> gaps) {
+    cursor.gapAtEnd().ifPresent(gaps::add);
     long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;
     boolean isInRange = range.from() <= start && start <= range.to();
     return indexQuery != null && isInRange ? openPart(indexQuery, start) : null;
@@ -284,7 +286,7 @@ public final class EventPages implements PageCursor<EventRow> {
       if (!isDenseWithNext && part.size() >= maxListed) {
         break;
       }
-      isRun = isDenseWithNext;
+      isRun = isDenseWithNext; // The density is an average, so it holds for the whole part.
       part.add(next);
     }
     if (part.isEmpty()) {

@@ -55,7 +55,7 @@ final class TagIndex {
       return nowKnown.equals(known) ? this : new Block(nowKnown, merged.sorted().toArray());
     }
 
-    /** The offsets of the rows that are unknown or may match. */
+    /** The offsets of unknown rows, and of those with all tags and any type of a query's item. */
     BitSet candidates(List<QueryItem> query) {
       BitSet candidates = (BitSet) known.clone();
       candidates.flip(0, BLOCK_ROWS);
@@ -111,16 +111,20 @@ final class TagIndex {
     return hash & HASH_MASK;
   }
 
-  /** Adds at least one row of a stream. */
+  /** Adds rows of a stream, at least one. */
   synchronized void add(String id, List<EventRow> rows) {
     TreeMap<Long, Block> blocks = streams.computeIfAbsent(id, absent -> new TreeMap<>());
     var byBlock = rows.stream().collect(Collectors.groupingBy(r -> r.sequenceNr() / BLOCK_ROWS));
-    for (Map.Entry<Long, List<EventRow>> some : byBlock.entrySet()) {
-      Block before = blocks.getOrDefault(some.getKey(), UNKNOWN);
-      Block after = before.with(some.getValue());
-      blocks.put(some.getKey(), after);
+    for (Map.Entry<Long, List<EventRow>> ofBlock : byBlock.entrySet()) {
+      Block before = blocks.getOrDefault(ofBlock.getKey(), UNKNOWN);
+      Block after = before.with(ofBlock.getValue());
+      blocks.put(ofBlock.getKey(), after);
       bytes += after.bytes(id) - before.bytes(id);
     }
+    dropToLimits(id, blocks);
+  }
+
+  private synchronized void dropToLimits(String id, NavigableMap<Long, Block> blocks) {
     long streamBytes = blocks.values().stream().mapToLong(block -> block.bytes(id)).sum();
     while (streamBytes > maxBytes / 2) {
       streamBytes -= dropOldest(id, blocks);
@@ -141,23 +145,23 @@ final class TagIndex {
     return freed;
   }
 
-  private synchronized Block block(String id, long number) {
+  private synchronized Block block(String id, long blockNr) {
     TreeMap<Long, Block> blocks = streams.get(id);
-    return blocks == null ? UNKNOWN : blocks.getOrDefault(number, UNKNOWN);
+    return blocks == null ? UNKNOWN : blocks.getOrDefault(blockNr, UNKNOWN);
   }
 
   /** The sequence numbers from {@code start} to {@code end}, up or down, that may match. Lazy. */
   LongStream candidates(String id, List<QueryItem> query, long start, long end) {
     // Going down, the numbers are negated meanwhile, so that one ascending sort serves both ways.
-    int step = end < start ? -1 : 1;
+    int sign = end < start ? -1 : 1;
     return LongStream.rangeClosed(0, Math.abs(end / BLOCK_ROWS - start / BLOCK_ROWS))
-        .map(passed -> start / BLOCK_ROWS + step * passed)
+        .map(blocksPassed -> start / BLOCK_ROWS + sign * blocksPassed)
         .flatMap(
-            number ->
-                block(id, number).candidates(query).stream()
-                    .mapToLong(offset -> step * (number * BLOCK_ROWS + offset))
+            blockNr ->
+                block(id, blockNr).candidates(query).stream()
+                    .mapToLong(offset -> sign * (blockNr * BLOCK_ROWS + offset))
                     .sorted())
-        .filter(signed -> step * start <= signed && signed <= step * end)
+        .filter(signed -> sign * start <= signed && signed <= sign * end)
         .map(Math::abs);
   }
 }

@@ -82,7 +82,7 @@ public final class WritersTable {
           "summary frozen<map<bigint, timeuuid>>");
 
   /** Creates the row, or completes a row of which only a part is left. */
-  private static final TableStatement INSERT =
+  private static final TableStatement ENTER =
       DEFINITION.statement(
           "UPDATE %s.writers SET writer_id = ?, address = ?, started_at = ?, schema_version = ?"
               + " WHERE bucket = ? AND number = ? IF writer_id = null");
@@ -195,32 +195,26 @@ public final class WritersTable {
     return candidates;
   }
 
-  /** Returns false if a number is taken. Leaves out candidates beyond the first partition. */
+  /** Numbers the candidates from {@code first} to its bucket's end. False if a number is taken. */
   public CompletionStage<Boolean> enterAll(List<Candidate> candidates, long first) {
     long bucket = bucketOf(first);
     List<BoundStatement> entries = new ArrayList<>();
     for (Candidate next : candidates) {
       long number = first + entries.size();
-      if (bucketOf(number) == bucket) {
-        entries.add(
-            statements
-                .get(INSERT)
-                .bind(
-                    next.id(),
-                    next.address(),
-                    next.startedAt(),
-                    next.schemaVersion(),
-                    bucket,
-                    number));
+      if (bucketOf(number) == bucket) { // A conditional batch cannot span partitions.
+        Object[] values = {
+          next.id(), next.address(), next.startedAt(), next.schemaVersion(), bucket, number
+        };
+        entries.add(statements.get(ENTER).bind(values));
       }
     }
-    BoundStatement one = entries.get(0);
+    BoundStatement template = entries.get(0); // for the options, which a batch does not inherit
     BatchStatement batch =
         BatchStatement.newInstance(BatchType.UNLOGGED)
             .addAll(entries)
-            .setExecutionProfileName(one.getExecutionProfileName())
-            .setConsistencyLevel(one.getConsistencyLevel())
-            .setSerialConsistencyLevel(one.getSerialConsistencyLevel())
+            .setExecutionProfileName(template.getExecutionProfileName())
+            .setConsistencyLevel(template.getConsistencyLevel())
+            .setSerialConsistencyLevel(template.getSerialConsistencyLevel())
             .setIdempotent(false);
     return requests
         .send(batch, "register %s writers", entries.size())
@@ -230,21 +224,21 @@ public final class WritersTable {
   /** Returns the writer that has the number afterwards: this one, or one that came first. */
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
     String operation = "register writer " + writer;
-    return send(operation, INSERT, writer, address, now, schemaVersion, bucketOf(number), number)
+    return send(operation, ENTER, writer, address, now, schemaVersion, bucketOf(number), number)
         .thenApply(
             result ->
                 result.wasApplied()
                     ? writer
-                    : requireNonNull(entryFound(result), "the writer that is there"));
+                    : requireNonNull(holderOfNumber(result), "the writer that is there"));
   }
 
   /** The writer that has the number already, from the answer to a refused conditional write. */
-  private static @Nullable UUID entryFound(AsyncResultSet refused) {
+  private static @Nullable UUID holderOfNumber(AsyncResultSet refused) {
     Row found = requireNonNull(refused.one(), "row");
     return found.getColumnDefinitions().contains("writer_id") ? found.getUuid("writer_id") : null;
   }
 
-  /** Like the three changes below, it returns whether the writer's entry exists. */
+  /** Returns whether the entry exists, as all changes do. {@code idleAt} is an idle log's end. */
   public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
     Predicate<RegisteredWriter> hasNoEnd = entry -> entry.end().isEmpty();
     return update(
@@ -265,14 +259,11 @@ public final class WritersTable {
         "record the last sweep for", writer.id(), writer.number(), awaitsSweep, UPDATE_SWEPT);
   }
 
-  /** See {@link RegisteredWriter#isTrimmed}. */
+  /** Records that an ended log has no more rows that can be deleted. */
   public CompletionStage<Boolean> recordTrimmed(RegisteredWriter writer) {
-    return update(
-        "record the deletion of the log of",
-        writer.id(),
-        writer.number(),
-        entry -> !entry.isTrimmed(),
-        UPDATE_TRIMMED);
+    String verb = "record the deletion of the log of";
+    Predicate<RegisteredWriter> isUntrimmed = entry -> !entry.isTrimmed();
+    return update(verb, writer.id(), writer.number(), isUntrimmed, UPDATE_TRIMMED);
   }
 
   /**
@@ -299,7 +290,7 @@ public final class WritersTable {
               if (!isNeeded.test(toEntry(row))) {
                 return completedFuture(true);
               }
-              List<Object> bound = new ArrayList<>();
+              List<Object> bound = new ArrayList<>(); // in the order of change()'s markers
               bound.add(nextWriteTime(row));
               bound.addAll(List.of(values));
               bound.addAll(List.of(bucketOf(number), number));

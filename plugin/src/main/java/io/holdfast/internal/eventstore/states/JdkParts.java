@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and restores the contents of arrays and of the JDK's containers, whose fields reflection
  * cannot read. The parts of a collection are its elements; those of a map are key, value, key,
- * value.
+ * value. Views and read-only containers have no public classes, so their names must identify them.
  */
 @SuppressWarnings({"unchecked", "JavaUtilDate"}) // A container gets only parts of its own kind.
 final class JdkParts {
@@ -170,7 +170,7 @@ final class JdkParts {
     }
   }
 
-  /** A container for {@link #fill} to overwrite, with the same order and, if possible, class. */
+  /** A container with the same order and, if possible, class. {@link #fill} drops its content. */
   static Object blank(Object like) throws ReflectiveOperationException {
     Class<?> type = like.getClass();
     if (type.isArray()) {
@@ -185,7 +185,7 @@ final class JdkParts {
       return type.getConstructor(Collection.class).newInstance(like);
     } else if (Modifier.isPublic(type.getModifiers()) && !type.isMemberClass()) {
       return type.getConstructor().newInstance();
-    } else if (like instanceof Map<?, ?>) {
+    } else if (like instanceof Map<?, ?>) { // From here on, a standard class replaces a hidden one.
       return like instanceof SortedMap<?, ?> map ? new TreeMap<>(map) : new LinkedHashMap<>();
     } else if (like instanceof Set<?>) {
       return like instanceof SortedSet<?> set ? new TreeSet<>(set) : new LinkedHashSet<>();

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * decider's state. The <em>parts</em> of an object are its fields, followed by its {@link
  * JdkParts}. A <em>value</em>, such as a string, is immutable and never taken apart. A copy is made
  * with {@link #blank} and {@link #fill}, or with {@link #construct} if it is a record or read-only.
- * The packages of the decider and its events tell which classes are the application's. It also
- * warns once about each class that a decider changes in place, or that cannot be copied.
+ * The packages of the decider and its events tell which classes are the application's. The {@code
+ * report} methods warn once about each class that cannot be copied, or is changed in place.
  */
 @SuppressWarnings("ReferenceEquality")
 record Parts(Class<?> decider, Class<?> eventType) {
@@ -128,7 +128,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
     if (type.isArray() || ObjectFields.isJdk(type)) {
       return JdkParts.has(object);
     }
-    boolean isOfApplication = isNear(type, decider) || isNear(type, eventType);
+    boolean isOfApplication = sharesRoot(type, decider) || sharesRoot(type, eventType);
     boolean isData = isOfApplication || type.isRecord() || object instanceof ContainerNode<?>;
     boolean isResource = object instanceof AutoCloseable || object instanceof Executor;
     boolean isOpen = type.getModule().isOpen(type.getPackageName(), Parts.class.getModule());
@@ -141,36 +141,36 @@ record Parts(Class<?> decider, Class<?> eventType) {
   }
 
   /** Whether two packages begin with the same two names, such as {@code com.example}. */
-  private static boolean isNear(Class<?> type, Class<?> known) {
+  private static boolean sharesRoot(Class<?> type, Class<?> known) {
     return root(type).startsWith(root(known)) || root(known).startsWith(root(type));
   }
 
   private static String root(Class<?> type) {
     String name = type.getPackageName() + ".";
-    int second = name.indexOf('.', name.indexOf('.') + 1);
-    return second < 0 ? name : name.substring(0, second + 1);
+    int secondDot = name.indexOf('.', name.indexOf('.') + 1);
+    return secondDot < 0 ? name : name.substring(0, secondDot + 1);
   }
 
-  void report(Class<?> unknown) {
-    if (REPORTED.add(decider.getName() + " " + unknown.getName())) {
+  void report(Class<?> uncopyable) {
+    if (REPORTED.add(decider.getName() + " " + uncopyable.getName())) {
       LOG.warn(
           "A state of {} has a {}, which cannot be copied. Callers share it with later commands, and the stream is read again after each conflict; {}",
           decider.getName(),
-          unknown.getName(),
+          uncopyable.getName(),
           REMEDY);
     }
   }
 
-  private String changeOf(Class<?> state) {
+  private String changeKey(Class<?> state) {
     return decider.getName() + " changes " + state.getName();
   }
 
   boolean hasReportedChange(Class<?> state) {
-    return REPORTED.contains(changeOf(state));
+    return REPORTED.contains(changeKey(state));
   }
 
   void reportChange(Class<?> state) {
-    if (REPORTED.add(changeOf(state))) {
+    if (REPORTED.add(changeKey(state))) {
       LOG.warn(
           "A state of {}, a {}, was changed in place. That is safe only if no other stream or thread shares the changed objects, which cannot be checked; return a new state, or declare StatePolicy.copiedBy(...)",
           decider.getName(),
@@ -230,6 +230,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
     }
   }
 
+  /** Copies an object that cannot be filled: an Optional, a read-only container, or a record. */
   static Object construct(Object like, List<?> parts) throws ReflectiveOperationException {
     if (like instanceof Optional<?>) {
       return Optional.ofNullable(parts.get(0));
@@ -238,6 +239,10 @@ record Parts(Class<?> decider, Class<?> eventType) {
       JdkParts.fill(collection, parts);
       return JdkParts.readOnly(collection);
     }
+    return newRecord(like, parts);
+  }
+
+  private static Object newRecord(Object like, List<?> parts) throws ReflectiveOperationException {
     Object record = CONSTRUCTORS.get(like.getClass()).newInstance(parts.toArray());
     List<?> kept = of(record); // It is no copy if its constructor has changed a value.
     for (int i = 0; i < kept.size(); i++) {

@@ -56,7 +56,7 @@ final class UndecidedRows {
     /** When the log last grew, or the row was last asked for. */
     Moment since;
 
-    long logEnd;
+    long readTo; // how far the log was read at the last look, to notice that it grows
     boolean isInFlight;
 
     /** By index; null until the reader can pass the row with them. */
@@ -89,26 +89,26 @@ final class UndecidedRows {
   }
 
   /**
-   * Asks for the rows whose writers have fallen silent. That costs some nine requests for each
-   * entry, and an overloaded Cassandra makes all writers seem silent. So of the rows that their
-   * writers may still decide, it asks for one at a time.
+   * Asks for verdicts on the rows whose writers have fallen silent. That costs some nine requests
+   * for each entry, and an overloaded Cassandra makes all writers seem silent. So of the rows that
+   * their writers may still decide, it asks about one at a time.
    *
    * @return when to call again; empty if no log waits at an undecided row
    */
   Optional<Duration> askForRows(LogMerge merge) {
     forgetDecided(merge);
     Duration delay = node.settings().settleDelay();
-    Duration soonest = delay;
+    Duration nextCallIn = delay;
     Wait longestSilent = null;
     for (UUID writer : merge.ids()) {
       Optional<LogRow> row = merge.undecided(writer);
       if (row.isPresent()) {
-        Wait wait = waitAt(merge, writer, row.get());
+        Wait wait = updateWait(merge, writer, row.get());
         Duration left = node.clocks().remaining(delay, wait.since);
         if (merge.isReadWhole(writer)) { // The log has ended, so no later row will decide this one.
-          ask(merge, wait);
+          askForVerdicts(merge, wait);
         } else if (!left.isZero()) {
-          soonest = Collections.min(List.of(soonest, left));
+          nextCallIn = Collections.min(List.of(nextCallIn, left));
         } else if (longestSilent == null || longestSilent.since.isAfter(wait.since)) {
           longestSilent = wait;
         }
@@ -116,15 +116,15 @@ final class UndecidedRows {
     }
     if (longestSilent != null && (lastAsked == null || !lastAsked.isInFlight)) {
       lastAsked = longestSilent;
-      ask(merge, longestSilent);
+      askForVerdicts(merge, longestSilent);
     }
-    return waits.isEmpty() ? Optional.empty() : Optional.of(soonest);
+    return waits.isEmpty() ? Optional.empty() : Optional.of(nextCallIn);
   }
 
-  private Wait waitAt(LogMerge merge, UUID writer, LogRow row) {
+  private Wait updateWait(LogMerge merge, UUID writer, LogRow row) {
     Wait wait = waits.computeIfAbsent(writer, first -> new Wait(writer, row, node.clocks().now()));
-    if (wait.logEnd != merge.nextToRead(writer)) {
-      wait.logEnd = merge.nextToRead(writer);
+    if (wait.readTo != merge.nextToRead(writer)) {
+      wait.readTo = merge.nextToRead(writer);
       wait.since = node.clocks().now();
     }
     return wait;
@@ -139,7 +139,7 @@ final class UndecidedRows {
     return undecided.isPresent() && undecided.get().position() == wait.row.position();
   }
 
-  private void ask(LogMerge merge, Wait wait) {
+  private void askForVerdicts(LogMerge merge, Wait wait) {
     if (wait.isInFlight) {
       return;
     }
@@ -170,7 +170,7 @@ final class UndecidedRows {
     wait.verdicts = verdicts;
   }
 
-  /** A missing batch is no stall: within seconds, the reader tries to revoke it. */
+  /** Reports no batch that is only missing: within seconds, the reader tries to revoke it. */
   private void reportStall(UUID writer, LogRow row, int index, Verdict verdict) {
     if (verdict == Verdict.IN_DOUBT) { // Its stream is being claimed.
       stalls.inDoubt(writer, row, index);
@@ -195,16 +195,18 @@ final class UndecidedRows {
                 node.verdicts()
                     .decide(one.writer(), one.row(), one.place().index())
                     .thenAccept(verdict -> found.put(one.place(), verdict))),
-        done -> {
-          isAskingForAwaited = false;
-          for (Awaited one : undecided) {
-            Verdict verdict = requireNonNull(found.get(one.place()));
-            awaited.update(one, verdict);
-            if (awaited.contains(one.place()) && delaysEnd(verdict)) {
-              reportStall(one.writer(), one.row(), one.place().index(), verdict);
-            }
-          }
-        });
+        done -> updateAwaited(undecided, found));
+  }
+
+  private void updateAwaited(List<Awaited> asked, Map<EntryPlace, Verdict> found) {
+    isAskingForAwaited = false;
+    for (Awaited one : asked) {
+      Verdict verdict = requireNonNull(found.get(one.place()));
+      awaited.update(one, verdict);
+      if (awaited.contains(one.place()) && delaysEnd(verdict)) { // Others hold no reader up.
+        reportStall(one.writer(), one.row(), one.place().index(), verdict);
+      }
+    }
   }
 
   /** A reader with an end owes only acknowledged events, so it need not wait for missing ones. */

@@ -56,7 +56,7 @@ public final class LogMerge {
     // A writer that is not listed yet counts as the newest, so its log is not finished.
     this.merged =
         new MergedLogs(id -> positions.isFinished(writers.numberOf(id).orElse(Long.MAX_VALUE)));
-    positions.begun().forEach(this::openLog);
+    positions.begun().forEach(this::openLog); // the logs that are neither unread nor finished
     openLiving(RegisteredWriter.FIRST_NUMBER);
     UsedPart part = positions.usedPart();
     if (part != null) {
@@ -82,11 +82,11 @@ public final class LogMerge {
    * @param unknown gets the writers that rows wait for, and that are not in the list
    */
   public void update(Consumer<UUID> unknown) {
-    long lastNumber = Math.min(writers.last(), range.lastWriter());
-    long firstNumber = positions.nextWriter();
-    if (lastNumber >= firstNumber) {
-      positions.addWriters(lastNumber);
-      openLiving(firstNumber);
+    long lastNewWriter = Math.min(writers.last(), range.lastWriter());
+    long firstNewWriter = positions.nextWriter();
+    if (firstNewWriter <= lastNewWriter) {
+      positions.addWriters(lastNewWriter); // Their logs are unread now.
+      openLiving(firstNewWriter);
     }
     List.copyOf(open.keySet()).forEach(this::finishIfAtEnd);
     openEnded();
@@ -117,7 +117,7 @@ public final class LogMerge {
         next.isPresent() && endedInUse < MAX_ENDED_LOGS;
         next = nextUnread()) {
       nextEnded = next.getAsLong() + 1;
-      if (openLog(next.getAsLong())) {
+      if (openLog(next.getAsLong())) { // Living logs are open already, so this one has ended.
         endedInUse++;
       }
     }
@@ -170,18 +170,21 @@ public final class LogMerge {
 
   /** Whether the reader knows of a row that it has not taken. */
   public boolean isBehind() {
-    return positions.usedPart() != null
-        || open.keySet().stream()
-            .anyMatch(
-                id ->
-                    !merged.isAtEnd(id) && (merged.ahead(id) > 0 || nextToRead(id) < storedTo(id)));
+    return positions.usedPart() != null || open.keySet().stream().anyMatch(this::hasUntakenRow);
+  }
+
+  private boolean hasUntakenRow(UUID id) {
+    return !merged.isAtEnd(id) && (merged.ahead(id) > 0 || nextToRead(id) < storedTo(id));
+  }
+
+  /** Whether a log is open, and all rows that were read of it have been taken. */
+  private boolean isDrained(UUID id) {
+    return open.containsKey(id) && merged.ahead(id) == 0;
   }
 
   /** The logs whose next row has not been found, although a row of another log waits for it. */
   public List<UUID> lacking() {
-    return merged.awaited().stream()
-        .filter(id -> open.containsKey(id) && merged.ahead(id) == 0 && !merged.isAtEnd(id))
-        .toList();
+    return merged.awaited().stream().filter(id -> isDrained(id) && !merged.isAtEnd(id)).toList();
   }
 
   /** Whether a log has ended, and all of its rows have been read. */
@@ -220,9 +223,7 @@ public final class LogMerge {
       UUID id = writers.get(used.writer()).id();
       return open.containsKey(id) ? merged.take(id) : Optional.empty();
     }
-    return reading.stream().anyMatch(id -> open.containsKey(id) && merged.ahead(id) == 0)
-        ? Optional.empty()
-        : merged.take();
+    return reading.stream().anyMatch(this::isDrained) ? Optional.empty() : merged.take();
   }
 
   /** The next row of a log, if it could be taken but no later row says which entries are void. */

@@ -50,7 +50,7 @@ public final class AwaitedEntries {
     this.positions = positions;
   }
 
-  /** Reads the rows of the entries that an offset names. */
+  /** Reads the entries that an offset names, each row once. The result has the offset's order. */
   public static CompletionStage<List<Awaited>> read(
       LogPositions offset, KnownWriters writers, LogCache logs) {
     Map<List<Long>, CompletionStage<LogRow>> rows = new HashMap<>();
@@ -58,24 +58,22 @@ public final class AwaitedEntries {
     CompletionStage<?> all = completedFuture(null);
     for (EntryPlace place : offset.awaited()) {
       UUID writer = writers.get(place.writer()).id();
+      List<Long> rowKey = List.of(place.writer(), place.position());
       CompletionStage<LogRow> read =
-          rows.computeIfAbsent(
-              List.of(place.writer(), place.position()),
-              key -> logs.readRow(writer, place.position()));
-      all =
-          all.thenCombine(
-              read,
-              (before, row) -> {
-                if (place.index() >= row.entries().size()) {
-                  throw new ForeignOffsetException(
-                      FeedPosition.of(offset),
-                      "awaits entry %s in row %s of writer %s, but this feed has no such entry"
-                          .formatted(place.index(), place.position(), place.writer()));
-                }
-                return found.add(new Awaited(place, writer, row));
-              });
+          rows.computeIfAbsent(rowKey, key -> logs.readRow(writer, place.position()));
+      all = all.thenCombine(read, (before, row) -> found.add(entryAt(place, writer, row, offset)));
     }
     return all.thenApply(done -> found);
+  }
+
+  private static Awaited entryAt(EntryPlace place, UUID writer, LogRow row, LogPositions offset) {
+    if (place.index() >= row.entries().size()) {
+      throw new ForeignOffsetException(
+          FeedPosition.of(offset),
+          "awaits entry %s in row %s of writer %s, but this feed has no such entry"
+              .formatted(place.index(), place.position(), place.writer()));
+    }
+    return new Awaited(place, writer, row);
   }
 
   boolean isEmpty() {
@@ -128,17 +126,17 @@ public final class AwaitedEntries {
         continue; // An entry's own row does not overtake it.
       }
       long awaitedSequenceNr = one.entry().lastSequenceNr();
-      Predicate<LogEntry> reaches =
+      Predicate<LogEntry> endsAtOrAfter =
           other ->
               other.lastSequenceNr() >= awaitedSequenceNr
                   && other.persistenceId().equals(one.entry().persistenceId());
-      Stream<LogEntry> withoutVoid = taken.entries().values().stream().filter(reaches);
-      Stream<LogEntry> withVoid =
-          Stream.concat(row.entries().stream(), row.adopted().stream()).filter(reaches);
-      if (withoutVoid.anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
-        remove(one);
-      } else if (withVoid.anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
-        due.add(one);
+      Stream<LogEntry> valid = taken.entries().values().stream().filter(endsAtOrAfter);
+      Stream<LogEntry> validOrVoid =
+          Stream.concat(row.entries().stream(), row.adopted().stream()).filter(endsAtOrAfter);
+      if (valid.anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
+        remove(one); // A batch of the row contains the awaited event.
+      } else if (validOrVoid.anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
+        due.add(one); // A batch of the row follows it.
       }
     }
     return due;

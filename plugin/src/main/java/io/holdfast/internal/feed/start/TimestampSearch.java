@@ -14,7 +14,6 @@ import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -51,27 +50,28 @@ public final class TimestampSearch {
     this.time = time;
   }
 
+  /** First completes the list of writers, because the node may not know the finished ones. */
   public CompletionStage<LogPositions> logPositions(KnownWriters writers) {
     return new EarlierWriters(storage, writers).readAll().thenCompose(this::searchAll);
   }
 
   private CompletionStage<LogPositions> searchAll(KnownWriters writers) {
-    long last = writers.last();
-    return Source.range(1, (int) last)
+    long lastWriter = writers.last();
+    return Source.range(1, (int) lastWriter)
         .map(writers::get)
         .mapAsyncUnordered(PARALLELISM, this::search)
         .runWith(Sink.seq(), system)
-        .thenApplyAsync(matches -> logPositions(matches, last), system.dispatcher());
+        .thenApplyAsync(matches -> logPositions(matches, lastWriter), system.dispatcher());
   }
 
-  private static LogPositions logPositions(List<Match> matches, long last) {
+  private static LogPositions logPositions(List<Match> matches, long lastWriter) {
     SortedMap<Long, Long> open = new TreeMap<>();
     for (Match match : matches) {
       if (match.position() < match.writer().end().orElse(Long.MAX_VALUE)) {
         open.put(match.writer().number(), match.position());
       }
     }
-    return LogPositions.of(last + 1, open);
+    return LogPositions.of(lastWriter + 1, open);
   }
 
   /** No row of the writer's log is later than this. */
@@ -101,13 +101,13 @@ public final class TimestampSearch {
   }
 
   private CompletionStage<Long> searchFrom(RegisteredWriter writer, long begin) {
-    OptionalLong retired = writer.end();
-    if (retired.isEmpty()) {
+    if (writer.end().isEmpty()) {
       return storage.readLogEnd(writer.id()).thenCompose(end -> bisect(writer, begin, end));
     }
-    long end = retired.getAsLong();
-    return bisect(writer, Math.max(begin, end - 1), end)
-        .thenCompose(last -> last == end ? completedFuture(last) : bisect(writer, begin, last));
+    long end = writer.end().getAsLong();
+    long lastRow = Math.max(begin, end - 1);
+    return bisect(writer, lastRow, end) // If the last row is too early, all rows are.
+        .thenCompose(found -> found == end ? completedFuture(found) : bisect(writer, begin, found));
   }
 
   /** The first position in the range whose row is late enough; else {@code high}, its end. */

@@ -51,7 +51,7 @@ public final class Hosting {
   private final BuildElection election;
   private final Instances instances;
 
-  /** A token for each reservation, because an answer may come when the next one has begun. */
+  /** By instance. The token keeps a late answer from deciding a newer reservation. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
 
   /**
@@ -61,7 +61,7 @@ public final class Hosting {
   private final Set<Integer> recentlyBegun = new HashSet<>();
 
   private Subscription definition;
-  private Set<?> removed = Set.of();
+  private Set<?> removedMembers = Set.of();
 
   /** When this node last learned of a removed member; the time of the removal is not known. */
   private @Nullable Moment lastRemoval;
@@ -92,7 +92,7 @@ public final class Hosting {
     if (!local.isClosed()) {
       loop.whenComplete(
           local.nextPoll(),
-          (read, failure) -> {
+          (latest, failure) -> {
             if (failure == null) {
               polled(local.definition());
             } else {
@@ -103,23 +103,23 @@ public final class Hosting {
     }
   }
 
-  private void polled(Subscription read) {
-    if (read.instances() != definition.instances()) {
+  private void polled(Subscription latest) {
+    if (latest.instances() != definition.instances()) {
       recentlyBegun.clear();
-      instances.counted(read.instances());
+      instances.counted(latest.instances());
     }
     // After interrupt(), the handler's present calls get one more poll interval to complete.
-    if (!Objects.equals(read.interruption(), definition.interruption())) {
-      loop.after(
-          local.settings().pollInterval(),
-          local.handling().calls().interruption("an operator has interrupted the handler"));
+    if (!Objects.equals(latest.interruption(), definition.interruption())) {
+      Runnable giveUpPresentCalls =
+          local.handling().calls().interruption("an operator has interrupted the handler");
+      loop.after(local.settings().pollInterval(), giveUpPresentCalls);
     }
-    definition = read;
+    definition = latest;
     local.meters().unattended(election.unattended()); // how overdue another build's reports are
     place();
     // The election may store this node's build. The next poll follows even if it throws.
     loop.whenComplete(
-        completedStage(read).thenCompose(election::follow), (isStored, failure) -> pollLater());
+        completedStage(latest).thenCompose(election::follow), (isStored, failure) -> pollLater());
   }
 
   /** Starts and stops instances. Should be called when the node's peers have changed. */
@@ -150,17 +150,20 @@ public final class Hosting {
           boolean noneRunsIt = Boolean.FALSE.equals(isTaken);
           // A node that was lost before or during the request was not asked, and may still run it.
           if (noneRunsIt && !(couldAskAll && canAskAll())) {
-            loop.whenComplete(
-                local.report(number),
-                (lastReport, readFailure) ->
-                    decided(number, token, lastReport != null && HostingRule.isFree(lastReport)));
+            beginIfLastReportAllows(number, token);
           } else {
-            decided(number, token, noneRunsIt);
+            beginOrStop(number, token, noneRunsIt);
           }
         });
   }
 
-  private void decided(int number, Object token, boolean mayBegin) {
+  private void beginIfLastReportAllows(int number, Object token) {
+    loop.whenComplete(
+        local.report(number),
+        (last, failure) -> beginOrStop(number, token, last != null && HostingRule.isFree(last)));
+  }
+
+  private void beginOrStop(int number, Object token, boolean mayBegin) {
     if (!token.equals(reserved.get(number))) {
       return;
     }
@@ -175,10 +178,10 @@ public final class Hosting {
   /** False while a member is unreachable, or a removed one may still run. Notes new removals. */
   private boolean canAskAll() {
     Members.View view = members.view();
-    if (!removed.containsAll(view.removed())) {
+    if (!removedMembers.containsAll(view.removed())) {
       lastRemoval = local.clocks().now();
     }
-    removed = view.removed();
+    removedMembers = view.removed();
     return view.isWhole()
         && (lastRemoval == null
             || local.clocks().remaining(members.downRemovalMargin(), lastRemoval).isZero());

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  */
 final class ParkedQueues {
   /** A long listing is costly, so one look is skipped for every 200 parked events. */
-  private static final int EVENTS_PER_LOOK = 200;
+  private static final int EVENTS_PER_SKIP = 200;
 
   /** Further looks to skip under a policy without order, where no event waits behind a row. */
   private static final int UNORDERED_LOOKS = 10;
@@ -81,11 +81,11 @@ final class ParkedQueues {
 
   private void updateStatusFields() {
     firstRetried = retried.values().stream().findFirst();
-    int aside =
+    int inRetriedStreams =
         retried.keySet().stream()
             .mapToInt(stream -> queues.getOrDefault(stream, new TreeSet<>()).size())
             .sum();
-    parkedCount = Math.max(0, rowCount.orElse(0) - aside);
+    parkedCount = Math.max(0, rowCount.orElse(0) - inRetriedStreams);
   }
 
   /** The count without one event. If that has a row already, it needs no more room. */
@@ -124,7 +124,7 @@ final class ParkedQueues {
     all.forEach(this::remember);
     addedIds.retainAll(all.stream().map(ParkedEvent::generation).collect(Collectors.toSet()));
     rowCount = hasFailed ? OptionalInt.empty() : OptionalInt.of(all.size());
-    int usualLooks = all.size() / EVENTS_PER_LOOK + (keepsOrder ? 0 : UNORDERED_LOOKS);
+    int usualLooks = all.size() / EVENTS_PER_SKIP + (keepsOrder ? 0 : UNORDERED_LOOKS);
     looksUntilListing = hasFailed ? LOOKS_AFTER_TOMBSTONES : usualLooks;
     updateStatusFields();
     return listing;
@@ -162,7 +162,7 @@ final class ParkedQueues {
     return rowCount.isEmpty() || (queue != null && queue.contains(event.version()));
   }
 
-  /** The rows of the event itself. */
+  /** The rows of one event, given as the parts into which an upcaster may have split it. */
   CompletionStage<List<ParkedEvent>> rowsOf(List<Delivery> parts) {
     Delivery event = parts.get(0);
     Predicate<ParkedEvent> isOwn = row -> parts.stream().anyMatch(part -> part.isParkedAs(row));
@@ -180,7 +180,7 @@ final class ParkedQueues {
     String stream = event.streamId();
     NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
     long from = rowCount.isEmpty() ? 1 : queue.first();
-    // Usually the first remembered version is still parked. If not, search on and prune the queue.
+    // Usually the first remembered version is still parked. If not, search up to the event.
     return rows.ofStream(stream, from, from)
         .thenCompose(
             found ->
@@ -190,8 +190,9 @@ final class ParkedQueues {
         .thenApply(
             found -> {
               Optional<ParkedEvent> first = found.stream().findFirst();
-              queue.headSet(first.map(ParkedEvent::version).orElse(event.version() + 1)).clear();
-              return first.filter(
+              long removedBelow = first.map(ParkedEvent::version).orElse(event.version() + 1);
+              queue.headSet(removedBelow).clear();
+              return first.filter( // An earlier version, or an earlier part of this one.
                   row -> row.version() < event.version() || row.part().orElse(0) < event.part());
             });
   }

@@ -12,9 +12,8 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Decides whether an event goes to the handler, is parked, or holds up its instance. Under an
- * ordered policy, no event goes to the handler while an earlier one of its stream is parked. A pure
- * function.
+ * Decides whether an event goes to the handler, is parked, or holds up its instance. Under each
+ * policy but {@code parkEvent}, no event overtakes a parked one of its stream. A pure function.
  *
  * @param parked how many other events the instance has parked; empty if they cannot be counted
  */
@@ -45,25 +44,25 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
           : new Handle();
     }
     ParkedEvent first = ahead.get().row();
-    WaitReason reason = ahead.get().reason().orElse(null);
-    WaitReason behind = new WaitReason.Behind(first.version());
-    if (reason == null) {
+    WaitReason whyFirstWaits = ahead.get().reason().orElse(null);
+    WaitReason behindFirst = new WaitReason.Behind(first.version());
+    if (whyFirstWaits == null) {
       return new ReplayFirst(first);
-    } else if (reason instanceof WaitReason.NewerBuild) {
-      return defer(behind, reason.text());
+    } else if (whyFirstWaits instanceof WaitReason.NewerBuild) {
+      return defer(behindFirst, whyFirstWaits.text());
+    } else if (hasRoomUnder(policy)) {
+      return new Park(behindFirst);
     }
-    return hasRoomUnder(policy)
-        ? new Park(behind)
-        : new Hold(
-            (reason instanceof WaitReason.Retried
-                    ? "event %s of stream '%s' is still retried, and the policy %s has no room for later ones"
-                    : "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it")
-                .formatted(first.version(), first.streamId(), policy));
+    String noRoom =
+        whyFirstWaits instanceof WaitReason.Retried
+            ? "event %s of stream '%s' is still retried, and the policy %s has no room for later ones"
+            : "event %s of stream '%s' is parked, and the policy %s has no room for later ones; replay or discard it";
+    return new Hold(noRoom.formatted(first.version(), first.streamId(), policy));
   }
 
   /** An event that waits for a newer build has not failed, so it is parked under every policy. */
   private Decision defer(WaitReason reason, String cause) {
-    boolean retriesForever = policy.maxParked() == 0;
+    boolean retriesForever = policy.maxParked() == 0; // It has no room, so borrows parkStream's.
     return hasRoomUnder(retriesForever ? FailurePolicy.parkStream() : policy)
         ? new Park(reason)
         : new Hold("the parked events leave no room, and its stream " + cause);
@@ -80,17 +79,17 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
     } else if (blame == Blame.HOPELESS || attempts >= settings.maxAttempts()) {
       return new Park(new WaitReason.Failed(attempts, error));
     }
-    Duration held =
+    Duration totalBackoff =
         IntStream.rangeClosed(1, attempts)
             .mapToObj(settings::backoff)
             .reduce(Duration.ZERO, Duration::plus);
-    return policy.keepsOrder() && held.compareTo(MAX_HOLD) > 0
+    return policy.keepsOrder() && totalBackoff.compareTo(MAX_HOLD) > 0
         ? new Park(new WaitReason.Retried(attempts, error))
         : new Hold(error);
   }
 
-  private boolean hasRoomUnder(FailurePolicy bound) {
-    boolean isUnbounded = !bound.keepsOrder(); // parkEvent
-    return isUnbounded || parked.orElse(Integer.MAX_VALUE) < bound.maxParked();
+  private boolean hasRoomUnder(FailurePolicy limit) {
+    boolean isUnbounded = !limit.keepsOrder(); // parkEvent
+    return isUnbounded || parked.orElse(Integer.MAX_VALUE) < limit.maxParked();
   }
 }

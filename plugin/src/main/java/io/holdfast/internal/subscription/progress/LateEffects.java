@@ -33,8 +33,8 @@ final class LateEffects {
   private final LocalSubscription local;
   private final ErasureHandling erasures;
 
-  /** The subjects whose check has failed. Their instance may never run here again. */
-  private final Set<String> retried = ConcurrentHashMap.newKeySet();
+  /** Failed checks are retried here, because their instance may never run on this node again. */
+  private final Set<String> subjectsToRetry = ConcurrentHashMap.newKeySet();
 
   LateEffects(LocalSubscription local, ErasureHandling erasures) {
     this.local = local;
@@ -44,18 +44,20 @@ final class LateEffects {
   /** Calls the handler, and then waits for the checks, which do not count towards its timeout. */
   CompletionStage<?> handle(Turn turn, List<FeedEvent> events) {
     Queue<CompletableFuture<?>> checks = new ConcurrentLinkedQueue<>();
-    FeedBatchHandler checked =
-        given -> {
-          CompletableFuture<Object> call = new CompletableFuture<>();
-          HandlerCalls.callHere(() -> local.handling().handler().handle(given), call);
-          // The checks begin when the call really ends, even if it was given up long before.
-          return call.whenComplete((done, failure) -> beginChecks(given, checks));
-        };
-    CompletionStage<?> handled = local.handling().handle(turn, events, checked);
-    return handled
+    FeedBatchHandler withChecks = given -> callThenCheck(given, checks);
+    CompletionStage<?> resultOrTimeout = local.handling().handle(turn, events, withChecks);
+    return resultOrTimeout
         .handle((done, failure) -> checks.toArray(CompletableFuture<?>[]::new))
         .thenCompose(CompletableFuture::allOf)
-        .thenCompose(done -> handled);
+        .thenCompose(done -> resultOrTimeout);
+  }
+
+  /** The checks begin when the call really ends, even if it was given up long before. */
+  private CompletionStage<Object> callThenCheck(
+      List<FeedEvent> events, Queue<CompletableFuture<?>> checks) {
+    CompletableFuture<Object> result = new CompletableFuture<>();
+    HandlerCalls.callHere(() -> local.handling().handler().handle(events), result);
+    return result.whenComplete((done, failure) -> beginChecks(events, checks));
   }
 
   private void beginChecks(List<FeedEvent> events, Queue<CompletableFuture<?>> checks) {
@@ -80,15 +82,15 @@ final class LateEffects {
   }
 
   private CompletionStage<Object> callOnErased(String subject) {
-    return local.handling().erase(Turn.NONE, subject, Optional.empty());
+    return local.handling().erase(Turn.NONE, subject, Optional.empty()); // waits for no other call
   }
 
   private void retryLater(String subject) {
-    if (!local.isClosed() && retried.add(subject)) {
+    if (!local.isClosed() && subjectsToRetry.add(subject)) {
       local
           .clocks()
           .pause(local.settings().heartbeatInterval())
-          .thenRun(() -> retried.remove(subject))
+          .thenRun(() -> subjectsToRetry.remove(subject))
           .thenCompose(due -> check(subject));
     }
   }

@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings as meant
  * for {@code NONE} instances, so that a late transaction fails its comparison. Then {@link #assign}
- * writes the 4 new ones.
+ * writes the 4 new ones. A string is <em>foreign</em> if it is for another number of instances.
  *
  * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
  *     reads would delay the next transaction
@@ -75,7 +75,7 @@ record TransactionalProgress(
     return true;
   }
 
-  private CompletionStage<Optional<String>> sharedText(int instance) {
+  private CompletionStage<Optional<String>> readStoredText(int instance) {
     return allowsOverlap
         ? transactions.offset(instance)
         : waitingReads
@@ -83,7 +83,7 @@ record TransactionalProgress(
             .get();
   }
 
-  /** The last handled erasure; none if the string is for other slices, or without a callback. */
+  /** The last handled erasure; none without {@code onErased}, or if the instances differ. */
   Mark markIn(Optional<String> text, Subscription definition) {
     OffsetText found = OffsetText.parse(text);
     return local.handling().erasures().isPresent() && found.instances() == definition.instances()
@@ -94,13 +94,13 @@ record TransactionalProgress(
   @Override
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
-    return sharedText(instance)
+    return readStoredText(instance)
         .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
   }
 
   @Override
   public CompletionStage<Mark> erased(Subscription definition, int instance) {
-    return sharedText(instance).thenApply(text -> markIn(text, definition));
+    return readStoredText(instance).thenApply(text -> markIn(text, definition));
   }
 
   /**
@@ -131,7 +131,7 @@ record TransactionalProgress(
         OffsetChain.Link before = chain.last();
         return reads
             .get()
-            .thenApply(before::leadsTo)
+            .thenApply(before::leadsTo) // Is it that string, or one that this session tried since?
             .thenApply(isOwn -> isOwn ? Optional.of(new Position(reported)) : Optional.empty());
       }
 
@@ -167,7 +167,7 @@ record TransactionalProgress(
     };
   }
 
-  /** A foreign offset is for another number of instances. Only a rescaling may cause one. */
+  /** Fails unless a rescaling explains the foreign offset that was found. */
   private CompletionStage<Optional<FeedOffset>> requireRescaled(Subscription known) {
     return local
         .read()
@@ -195,7 +195,7 @@ record TransactionalProgress(
     return replay(event, parts, /* withOffset= */ true);
   }
 
-  /** With an offset, the handler stores a receipt. A timeout does not count against the event. */
+  /** An offset records the replay. A timeout is blamed on an outage, and not on the event. */
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
     return parts.isEmpty()
@@ -236,13 +236,13 @@ record TransactionalProgress(
   /** Freezes an offset. If it is for another number of instances, {@code foreign} replaces it. */
   CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, Supplier<OffsetText> foreign) {
-    return replaceInHandover(
-            old,
-            instance,
-            found ->
-                found.instances() == OffsetText.NONE || found.of(old, instance).isPresent()
-                    ? new OffsetText(OffsetText.NONE, found.offset())
-                    : foreign.get())
+    UnaryOperator<OffsetText> toFrozen =
+        found -> {
+          boolean isFrozen = found.instances() == OffsetText.NONE;
+          boolean isForeign = !isFrozen && found.of(old, instance).isEmpty();
+          return isForeign ? foreign.get() : new OffsetText(OffsetText.NONE, found.offset());
+        };
+    return replaceInHandover(old, instance, toFrozen)
         .thenApply(
             stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
   }
@@ -250,14 +250,14 @@ record TransactionalProgress(
   /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
-    List<OffsetText> firsts =
+    List<OffsetText> newOffsets =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isHandoverOn = completedFuture(true);
-    for (int i = 0; i < firsts.size(); i++) {
+    for (int i = 0; i < newOffsets.size(); i++) {
       int instance = i;
-      UnaryOperator<OffsetText> toFirst = any -> firsts.get(instance);
+      UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
-          () -> replaceInHandover(old, instance, toFirst).thenApply(Optional::isPresent);
+          () -> replaceInHandover(old, instance, toNewOffset).thenApply(Optional::isPresent);
       isHandoverOn = isHandoverOn.thenCompose(on -> on ? replace.get() : completedFuture(false));
     }
     return isHandoverOn.thenApply(on -> on ? Optional.of(old.beginning()) : Optional.empty());
