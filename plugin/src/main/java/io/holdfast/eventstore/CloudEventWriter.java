@@ -80,9 +80,10 @@ public final class CloudEventWriter {
   private static final Pattern ATTRIBUTE = Pattern.compile("[a-z0-9]+");
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
   private static final String TOKEN = "[-\\w!#$%&'*+.^`{|}~]++";
+  private static final String QUOTED_STRING = "\"(?:[ -~&&[^\"\\\\]]|\\\\[ -~])*+\"";
+  private static final String PARAMETER = TOKEN + "=(?:" + TOKEN + "|" + QUOTED_STRING + ")";
   private static final Pattern MEDIA_TYPE =
-      Pattern.compile(
-          "T/T(?: *; *T=(?:T|\"(?:[ -~&&[^\"\\\\]]|\\\\[ -~])*+\"))*+".replace("T", TOKEN));
+      Pattern.compile(TOKEN + "/" + TOKEN + "(?: *; *" + PARAMETER + ")*+");
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*={0,2}");
 
   /** RFC 3986 allows only ASCII, and brackets only in the host. {@link URI} allows more. */
@@ -96,7 +97,7 @@ public final class CloudEventWriter {
   private static final Pattern LEAP_SECOND = Pattern.compile("(?<=:\\d\\d:)60");
   private static final Pattern BELOW_NANOS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 
-  /** Attributes whose values are strings in the metadata, but can have other types elsewhere. */
+  /** {@link EventMetadata} has these as strings. An entry may keep an imported number or flag. */
   private static final Set<String> IDS = Set.of("userid", "correlationid", "causationid");
 
   /** Attributes that a metadata entry of the same name would overwrite. */
@@ -136,24 +137,14 @@ public final class CloudEventWriter {
 
   /** The event as JSON, without the end of the line. */
   public ObjectNode write(StreamDomainEvent<?> event) {
-    EventMetadata metadata = event.metadata();
     JsonNode data =
         event.payload() instanceof ErasedPayload ? NullNode.getInstance() : tree(event.payload());
-    Map<String, @Nullable Object> entries = metadata.entries();
+    Map<String, @Nullable Object> entries = event.metadata().entries();
     boolean isBinary =
         data.isBinary() || (Boolean.TRUE.equals(entries.get(DATA_BASE64)) && isBase64(data));
     String stream = URLEncoder.encode(event.streamId(), UTF_8).replace("+", "%20");
     String place = "holdfast:" + stream + "/" + event.version();
-    ObjectNode json = mapper.createObjectNode();
-    json.put("specversion", "1.0");
-    json.put("id", event.id());
-    json.put(SOURCE, place);
-    json.put("subject", event.streamId());
-    json.put("type", event.type().isEmpty() ? "untyped" : event.type()); // An actor's may be empty.
-    json.put(TIME, Instant.ofEpochMilli(event.timestamp()).toString());
-    put(json, "userid", metadata.userId());
-    put(json, "correlationid", metadata.correlationId());
-    put(json, "causationid", metadata.causationId());
+    ObjectNode json = defaultAttributes(event, place);
     Map<String, @Nullable Object> others = putAttributes(json, entries, data);
     if (isBinary) {
       others.remove(DATA_BASE64);
@@ -163,7 +154,7 @@ public final class CloudEventWriter {
     if (source.equals("holdfast")) { // All streams of an imported export may share this one.
       json.put(SOURCE, place);
     } else if (!source.equals(place) && !cameAsCloudEvent) {
-      json.put("id", place + "/" + event.id());
+      json.put("id", place + "/" + event.id()); // Source and id together must be unique.
     }
     quoteForbidden(json);
     if (!others.isEmpty()) {
@@ -175,6 +166,20 @@ public final class CloudEventWriter {
     if (!data.isNull()) {
       json.set(isBinary ? DATA_BASE64 : "data", data);
     }
+    return json;
+  }
+
+  private ObjectNode defaultAttributes(StreamDomainEvent<?> event, String place) {
+    ObjectNode json = mapper.createObjectNode();
+    json.put("specversion", "1.0");
+    json.put("id", event.id());
+    json.put(SOURCE, place);
+    json.put("subject", event.streamId());
+    json.put("type", event.type().isEmpty() ? "untyped" : event.type()); // An actor's may be empty.
+    json.put(TIME, Instant.ofEpochMilli(event.timestamp()).toString());
+    put(json, "userid", event.metadata().userId());
+    put(json, "correlationid", event.metadata().correlationId());
+    put(json, "causationid", event.metadata().causationId());
     return json;
   }
 
@@ -247,14 +252,15 @@ public final class CloudEventWriter {
       if (name.equals(TIME)) {
         return value instanceof String time ? inRfc3339(time) : null;
       }
-      return isAttribute(name, value, data) ? value : null;
-    } catch (IllegalArgumentException | DateTimeException e) {
+      return isAllowed(name, value, data) ? value : null;
+    } catch (IllegalArgumentException | DateTimeException malformedUriOrTime) {
       return null;
     }
   }
 
-  private static boolean isAttribute(String name, @Nullable Object value, JsonNode data) {
+  private static boolean isAllowed(String name, @Nullable Object value, JsonNode data) {
     return switch (name) {
+      // Both must parse as a URI. Only a source may be relative, or have a fragment.
       case SOURCE, "dataschema" ->
           value instanceof String uri
               && !uri.isEmpty()
@@ -283,7 +289,7 @@ public final class CloudEventWriter {
     return RFC_3339.matcher(result).matches() ? result : null;
   }
 
-  /** Whether an entry says that an id was not a string where the event comes from. */
+  /** Whether an entry has one of the {@link #IDS} in its original type, such as 17 for "17". */
   private static boolean isTypedId(String name, @Nullable Object value, ObjectNode json) {
     return IDS.contains(name)
         && (value instanceof Integer || value instanceof Boolean)

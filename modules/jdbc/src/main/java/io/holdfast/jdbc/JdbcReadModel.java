@@ -92,6 +92,7 @@ public final class JdbcReadModel {
   public static CompletionStage<Void> delete(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
     requireValidName(name);
+    // Retiring makes the change in Cassandra and in SQL, and then stops the subscription here.
     return SubscriptionRegistry.get(system, store)
         .retire(name, rowsIn(dataSource), names -> names.delete(name));
   }
@@ -127,7 +128,8 @@ public final class JdbcReadModel {
    * @throws IllegalStateException if it is started already, or if a subscription with its name is
    */
   public JdbcReadModel start(ActorSystem<?> system) {
-    return startWith(system, PlainTransactions::run);
+    TransactionRunner withoutFramework = PlainTransactions::run;
+    return startWith(system, withoutFramework);
   }
 
   /**
@@ -136,10 +138,9 @@ public final class JdbcReadModel {
    */
   public JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
     requireNonNull(binding, "binding");
-    return start(
-        system,
-        PlainTransactions::run,
-        (connection, work) -> binding.run(definition.dataSource(), connection, work));
+    Transaction.Binding shareConnection =
+        (connection, work) -> binding.run(definition.dataSource(), connection, work);
+    return start(system, PlainTransactions::run, shareConnection);
   }
 
   /**
@@ -147,10 +148,10 @@ public final class JdbcReadModel {
    * transactions of the handler and of rebuilds.
    */
   public JdbcReadModel startWith(ActorSystem<?> system, TransactionRunner runner) {
-    return start(
-        system,
-        requireNonNull(runner, "runner"),
-        (connection, work) -> runner.call(definition.dataSource(), connection, work));
+    requireNonNull(runner, "runner");
+    Transaction.Binding shareConnection =
+        (connection, work) -> runner.call(definition.dataSource(), connection, work);
+    return start(system, runner, shareConnection);
   }
 
   /**
@@ -169,17 +170,22 @@ public final class JdbcReadModel {
     Database database = new Database(definition, runner, binding, memory);
     LedgerTransactions transactions = new LedgerTransactions(definition, database, memory);
     ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    if (definition.onErased().isPresent()) {
-      definition.subscription().onErasedInTransaction(transactions::erase);
-    }
-    DurableSubscription subscription =
-        definition
-            .subscription()
-            .startInTransactions(system, definition.store(), definition.batchSize(), transactions);
+    DurableSubscription subscription = startSubscription(system, transactions);
     started = new Started(subscription, transactions, blocking);
     // Polls the database, so that a node without instances learns of offsets and restores, too.
     memory.watch(database, system.scheduler(), blocking);
     return this;
+  }
+
+  /** The handler of the subscription is {@code transactions}, which calls the application's. */
+  private DurableSubscription startSubscription(
+      ActorSystem<?> system, LedgerTransactions transactions) {
+    var builder = definition.subscription();
+    if (definition.onErased().isPresent()) {
+      builder.onErasedInTransaction(transactions::erase);
+    }
+    return builder.startInTransactions(
+        system, definition.store(), definition.batchSize(), transactions);
   }
 
   /**
@@ -225,10 +231,17 @@ public final class JdbcReadModel {
     return Stages.translated(
         Stages.limited(START_TIMEOUT, subscriptionStart, blocking)
             .thenRunAsync(() -> running.transactions().rebuild(from, clear), blocking),
-        failure ->
-            failure instanceof TimeoutException
-                ? SubscriptionFailures.notStarted(definition.name(), failure)
-                : SubscriptionFailures.of(definition.name(), failure, /* isChange= */ false));
+        this::explainRebuildFailure);
+  }
+
+  /**
+   * Only a failed commit has an unknown outcome, and the transaction reports that itself. So any
+   * other failure is translated like that of an operation which changes nothing.
+   */
+  private RuntimeException explainRebuildFailure(Throwable failure) {
+    return failure instanceof TimeoutException
+        ? SubscriptionFailures.notStarted(definition.name(), failure)
+        : SubscriptionFailures.of(definition.name(), failure, /* isChange= */ false);
   }
 
   private Started started() {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  *
  * <p>{@code defaults.conf} has a section for each situation: {@code always}; {@code alone}, for a
  * node that forms its own cluster; {@code patient}, the long timeouts of tests; and {@code memory}.
- * The stores of tests put {@code alone} or {@code memory} before the application's settings.
+ * For a test, {@code alone} or {@code memory} overrides even the application's settings, so that
+ * the node joins no real cluster.
  */
 final class ActorSystemConfig {
   /** An extension of Pekko Management that finds the other nodes, and starts by itself. */
@@ -36,30 +37,35 @@ final class ActorSystemConfig {
     Config withDefaults = explicit.withFallback(defaults.getConfig("always"));
     Config resolved = withDefaults.withFallback(reference).resolve();
     return switch (store) {
-      case CASSANDRA ->
-          isAlone(resolved)
-              ? explicit
-                  .withFallback(defaults.getConfig("alone"))
-                  .withFallback(defaults.getConfig("always"))
-                  .withFallback(reference)
-                  .resolve()
-              : resolved;
+      case CASSANDRA -> isAlone(resolved) ? forLoneNode(explicit, defaults, reference) : resolved;
       case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
-      case TEST_CASSANDRA -> {
-        Config newTestKeyspace = TestStores.cassandra();
-        Config patient =
-            withDefaults.withFallback(defaults.getConfig("patient")).withFallback(reference);
-        // The one Cassandra node of tests has no TLS, and may be too few for the schema settings.
-        Config forOneNode =
-            withoutBootstrap(patient.resolve())
-                .withoutPath("holdfast.cassandra.schema")
-                .withoutPath("datastax-java-driver.advanced.ssl-engine-factory");
-        yield newTestKeyspace
-            .withFallback(defaults.getConfig("alone"))
-            .withFallback(forOneNode)
-            .withFallback(ConfigFactory.defaultReference(loader));
-      }
+      case TEST_CASSANDRA -> forTestCassandra(withDefaults, defaults, reference, loader);
     };
+  }
+
+  private static Config forLoneNode(Config explicit, Config defaults, Config reference) {
+    return explicit
+        .withFallback(defaults.getConfig("alone"))
+        .withFallback(defaults.getConfig("always"))
+        .withFallback(reference)
+        .resolve();
+  }
+
+  private static Config forTestCassandra(
+      Config application, Config defaults, Config reference, ClassLoader loader) {
+    Config newTestKeyspace = TestStores.cassandra();
+    Config patient =
+        application.withFallback(defaults.getConfig("patient")).withFallback(reference);
+    // The one Cassandra node of tests has no TLS, and may be too few for the schema settings.
+    Config forOneNode =
+        withoutBootstrap(patient.resolve())
+            .withoutPath("holdfast.cassandra.schema")
+            .withoutPath("datastax-java-driver.advanced.ssl-engine-factory");
+    Config defaultsOfRemovedPaths = ConfigFactory.defaultReference(loader);
+    return newTestKeyspace
+        .withFallback(defaults.getConfig("alone"))
+        .withFallback(forOneNode)
+        .withFallback(defaultsOfRemovedPaths);
   }
 
   /**

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * decided, so everything else that the stream does waits until then.
  */
 final class AppendGroup implements InFlight {
-  /** Answers an append whose events may have been stored already. */
+  /** Answers a possible duplicate: reads stored events, and compares them with the append's. */
   @FunctionalInterface
   interface Comparison {
     void start(PendingAppend append, StreamState.Compare compare, long version);
@@ -53,7 +53,7 @@ final class AppendGroup implements InFlight {
 
     /** Outside a transaction, an append with no events in the write is only told to try again. */
     void fail(StreamReply.ToWrite reply) {
-      send(isInTheWrite() || append.isInTransaction() ? reply : NOT_CONFIRMED);
+      send(isInTheWrite() || append.isInTransaction() ? reply : InFlight.NOT_CONFIRMED);
     }
 
     void send(StreamReply.ToAppend reply) {
@@ -133,14 +133,7 @@ final class AppendGroup implements InFlight {
       needsRecentIds = true;
       return false;
     }
-    boolean isStale =
-        append.part() != null && append.part().isStale(partTimeout, System.nanoTime());
-    Optional<StreamState.Decision> known = isStale ? Optional.of(STALE) : earlier.find();
-    StreamState.Decision decision =
-        known.orElseGet(
-            () ->
-                state.decide(
-                    append.events(), append.expectedVersion(), freshIds, append.searched()));
+    StreamState.Decision decision = decisionOf(append, earlier, state);
     if (decision instanceof StreamState.Search needed) {
       search = needed.stored();
       return false;
@@ -150,6 +143,18 @@ final class AppendGroup implements InFlight {
     }
     answers.add(new Answer(append, decision, state.version()));
     return true;
+  }
+
+  /** A retry is decided by its earlier attempts, unless these have certainly stored nothing. */
+  private StreamState.Decision decisionOf(
+      PendingAppend append, EarlierAttempts earlier, StreamState state) {
+    if (append.part() != null && append.part().isStale(partTimeout, System.nanoTime())) {
+      return STALE;
+    }
+    Optional<StreamState.Decision> byEarlierAttempts = earlier.find();
+    EventSearch.Result found = append.searched();
+    return byEarlierAttempts.orElseGet(
+        () -> state.decide(append.events(), append.expectedVersion(), append.freshIds(), found));
   }
 
   private void addToWrite(PendingAppend append, StreamState state) {
@@ -164,7 +169,7 @@ final class AppendGroup implements InFlight {
     return answers.isEmpty();
   }
 
-  /** The next append's search. It may concern this group's events, so it needs an empty group. */
+  /** The next append's search in storage. It may need this group's events, so write them first. */
   Optional<EventSearch> search() {
     return Optional.ofNullable(search);
   }
@@ -212,6 +217,7 @@ final class AppendGroup implements InFlight {
       } else if (answer.decision() instanceof StreamState.Refuse refuse) {
         answer.send(refuse.reply());
       } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
+        // A retry, of which the stream cannot tell whether an earlier attempt has stored it.
         append.answer(new AttemptReply.Untraceable(untraceable.reason()));
       } else if (append.part() != null && append.isTrial()) {
         append.part().fits(); // A trial has a part, but no transaction.
@@ -226,6 +232,7 @@ final class AppendGroup implements InFlight {
     answers.forEach(answer -> answer.fail(reply));
   }
 
+  /** Returns the appends without effect, to be searched and decided anew. Fails the others. */
   @Override
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();

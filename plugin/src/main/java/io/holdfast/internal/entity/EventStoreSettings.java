@@ -72,7 +72,7 @@ public record EventStoreSettings(
     return of(root, store, /* ofActors= */ false);
   }
 
-  /** For reads of persistent actors. Allows ids of 32 KiB, and ignores the journal's byte limit. */
+  /** Only reads actors' events, so it allows the journal's ids, and ignores its byte limit. */
   public static EventStoreSettings ofActors(Config root, String store) {
     return of(root, store, /* ofActors= */ true);
   }
@@ -92,8 +92,7 @@ public record EventStoreSettings(
               .formatted(store));
     }
     Section journal = Section.of(root, journalPath);
-    int minIdLimit = ofActors ? 32 << 10 : 0;
-    int journalBytes = ofActors ? Integer.MAX_VALUE : BatchSettings.maxBatchBytes(journal);
+    int byteCap = ofActors ? Integer.MAX_VALUE : BatchSettings.maxBatchBytes(journal);
     return new EventStoreSettings(
         store,
         journalPath,
@@ -105,8 +104,8 @@ public record EventStoreSettings(
         NodeLimits.of(section, store + ".event-store"),
         section.integer("max-pending-appends", 1, 1_000_000),
         section.bytes("max-pending-bytes", 1 << 10, 1 << 30),
-        limits(root, store, section, journal, minIdLimit, journalBytes),
-        section.bytes("max-batch-bytes", 1 << 10, journalBytes),
+        limits(root, store, section, journal, ofActors, byteCap),
+        section.bytes("max-batch-bytes", 1 << 10, byteCap),
         section.integer("max-read-events", 1, 1_000_000),
         ReadBytes.of(section, Section.of(root, store + ".cassandra")),
         recentIds(section),
@@ -152,7 +151,7 @@ public record EventStoreSettings(
     return appendTimeout.dividedBy(3);
   }
 
-  /** A stream waits two thirds of this in the {@link CallQueue} for its turn at the journal. */
+  /** The timeout of a request to the journal, from which the {@link CallQueue} limits its wait. */
   Duration turnTimeout() {
     return appendTimeout.compareTo(journalTimeout) < 0 ? appendTimeout : journalTimeout;
   }
@@ -189,40 +188,38 @@ public record EventStoreSettings(
     }
   }
 
+  private static BatchBound lowestBatchBound(Section section, Section journal, Section cassandra) {
+    return Stream.of(
+            BatchBound.of(section, "max-batch-events"),
+            new BatchBound(BatchSettings.maxBatchSize(journal), journal.pathOf("max-batch-size")),
+            BatchBound.of(cassandra, "partition-size"))
+        .min(Comparator.comparingInt(BatchBound::events))
+        .orElseThrow();
+  }
+
+  /** The configured limits, lowered so that a batch fits the journal, a partition and a message. */
   private static StreamLimits limits(
-      Config root,
-      String store,
-      Section section,
-      Section journal,
-      int minIdLimit,
-      int journalBytes) {
-    BatchBound batch =
-        Stream.of(
-                BatchBound.of(section, "max-batch-events"),
-                new BatchBound(
-                    BatchSettings.maxBatchSize(journal), journal.pathOf("max-batch-size")),
-                BatchBound.of(Section.of(root, store + ".cassandra"), "partition-size"))
-            .min(Comparator.comparingInt(BatchBound::events))
-            .orElseThrow();
-    int maxIdLength = Math.max(minIdLimit, section.integer("max-id-length", 1, 10_000));
-    int maxEventBytes = section.bytes("max-event-bytes", 1 << 10, journalBytes);
-    int maxBatchBytes = section.bytes("max-batch-bytes", 1 << 10, journalBytes);
-    String remedy = section.pathOf("max-event-bytes") + " and max-batch-bytes";
+      Config root, String store, Section section, Section journal, boolean ofActors, int byteCap) {
+    BatchBound batch = lowestBatchBound(section, journal, Section.of(root, store + ".cassandra"));
+    int maxIdLength = section.integer("max-id-length", 1, 10_000);
+    int maxEventBytes = section.bytes("max-event-bytes", 1 << 10, byteCap);
+    int maxBatchBytes = section.bytes("max-batch-bytes", 1 << 10, byteCap);
+    String sizeSetting = section.pathOf("max-event-bytes") + " and max-batch-bytes";
     Section artery = Section.of(root, "pekko.remote.artery.advanced");
     int frame = artery.bytes("maximum-frame-size", 1, Integer.MAX_VALUE) - MESSAGE_OVERHEAD;
     if (frame < Math.max(maxEventBytes, maxBatchBytes)) {
       maxEventBytes = Math.min(maxEventBytes, frame);
       maxBatchBytes = Math.min(maxBatchBytes, frame);
-      remedy = artery.pathOf("maximum-frame-size") + ", which bounds messages between nodes";
+      sizeSetting = artery.pathOf("maximum-frame-size") + ", which bounds messages between nodes";
     }
     return new StreamLimits(
         store + ".event-store",
-        maxIdLength,
+        ofActors ? 32 << 10 : maxIdLength, // The journal's limit for ids.
         maxEventBytes,
         maxBatchBytes,
         batch.events(),
         batch.setting(),
-        remedy);
+        sizeSetting);
   }
 
   /**
@@ -238,11 +235,11 @@ public record EventStoreSettings(
     static ReadBytes of(Section eventStore, Section cassandra) {
       if (!eventStore.text("max-read-bytes").equals("auto")) {
         int bytes = eventStore.bytes("max-read-bytes", 1 << 10, 1 << 30);
-        return new ReadBytes(bytes, bytes, false);
+        return new ReadBytes(bytes, bytes, /* isAuto= */ false);
       }
       // Events count twice, as bytes and as objects. So a result takes up to half of the budget.
-      return new ReadBytes(
-          AUTO_PAGE, Math.max(AUTO_PAGE, ReadSettings.maxReadBytes(cassandra) / 4), true);
+      long result = Math.max(AUTO_PAGE, ReadSettings.maxReadBytes(cassandra) / 4);
+      return new ReadBytes(AUTO_PAGE, result, /* isAuto= */ true);
     }
   }
 }

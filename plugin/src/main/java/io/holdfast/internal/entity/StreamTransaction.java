@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One try to append to several streams, all or none. It runs on the caller's node.
@@ -44,7 +45,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 final class StreamTransaction {
   interface Access {
-    /** Prepares a stream. Without a transaction, only asks whether the part fits. */
+    /** The reply names the waiting actor. Without a transaction, only asks if the part fits. */
     CompletionStage<StreamReply.ToPrepare> prepare(
         Part part, Optional<UUID> transaction, Duration timeout);
 
@@ -81,17 +82,13 @@ final class StreamTransaction {
     this.parts.sort(Comparator.comparing(Part::streamId));
   }
 
-  /** See {@link Streams#appendAll}. */
+  /** The answers by stream: of all streams with events, or else of those that have refused. */
   CompletionStage<Map<String, StreamReply.ToAppend>> run() {
     return askAll()
         .thenCompose(answers -> mayBeOutdated(answers) ? askAll() : completedFuture(answers))
-        .thenCompose(
-            answers -> {
-              var refusedOrStored = PartAnswers.result(parts, answers);
-              return refusedOrStored.isPresent()
-                  ? completedFuture(refusedOrStored.get())
-                  : prepareFrom(0);
-            });
+        // There is a result at once if a part is refused, or is stored already.
+        .thenApply(answers -> PartAnswers.result(parts, answers))
+        .thenCompose(result -> result.isPresent() ? completedFuture(result.get()) : prepareFrom(0));
   }
 
   /** Whether each part fits now. */
@@ -181,8 +178,8 @@ final class StreamTransaction {
   }
 
   /**
-   * The transaction is never committed, so a part whose write is unknown has no effect. But if a
-   * stream has its events already, the others may have theirs, too: the next try finds out.
+   * The answer after an abort. An unknown write of a part now has no effect, so it is unavailable.
+   * "Already appended" becomes unknown: the next try finds out if the other streams agree.
    */
   private static StreamReply.ToAppend refusal(StreamReply.ToPrepare reply) {
     if (reply instanceof StreamReply.Unknown unknown) {
@@ -264,20 +261,21 @@ final class StreamTransaction {
     prepared.forEach(
         (part, stream) -> {
           CompletionStage<StreamReply.ToAppend> answer =
-              access
-                  .tell(stream, id, committed)
-                  .handle(
-                      (reply, failure) ->
-                          reply instanceof StreamReply.Appended
-                              ? reply
-                              : new StreamReply.Unknown(
-                                  "the stream has not confirmed that it has its new events: "
-                                      + (failure == null ? reply : cause(failure))));
+              access.tell(stream, id, committed).handle(StreamTransaction::appendedOrUnknown);
           if (!part.events().isEmpty()) {
             told.put(part.streamId(), answer);
           }
         });
     return all(told);
+  }
+
+  private static StreamReply.ToAppend appendedOrUnknown(
+      StreamReply.ToAppend reply, @Nullable Throwable failure) {
+    return reply instanceof StreamReply.Appended
+        ? reply
+        : new StreamReply.Unknown(
+            "the stream has not confirmed that it has its new events: "
+                + (failure == null ? reply : cause(failure)));
   }
 
   private static <T> CompletionStage<Map<String, T>> all(Map<String, CompletionStage<T>> stages) {

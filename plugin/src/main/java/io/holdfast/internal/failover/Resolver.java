@@ -17,7 +17,11 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
   }
 
   private static final String PROVIDER = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider";
-  private static final Resolver UNKNOWN = new Resolver(Strategy.NONE, "", 0, false);
+  private static final Resolver UNKNOWN = withoutOptions(Strategy.NONE, /* role= */ "");
+
+  private static Resolver withoutOptions(Strategy strategy, String role) {
+    return new Resolver(strategy, role, /* quorumSize= */ 0, /* downIfAlone= */ false);
+  }
 
   static Resolver of(Config root) {
     if (!root.getString("pekko.cluster.downing-provider-class").equals(PROVIDER)) {
@@ -28,7 +32,7 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
     return switch (name) {
       // With a lease, the majority probably wins, too, because it asks for the lease first.
       case "keep-majority", "lease-majority" ->
-          new Resolver(Strategy.MAJORITY, section.getString(name + ".role"), 0, false);
+          withoutOptions(Strategy.MAJORITY, section.getString(name + ".role"));
       case "static-quorum" ->
           new Resolver(
               Strategy.QUORUM,
@@ -61,12 +65,12 @@ record Resolver(Strategy strategy, String role, int quorumSize, boolean downIfAl
       // If the cluster is large enough for two quorums, no side is kept.
       case QUORUM -> here >= quorumSize && counted.size() < 2L * quorumSize;
       case OLDEST -> {
-        Comparator<Node> oldestFirst = Comparator.comparingInt(Node::age);
-        Node oldest = counted.stream().min(oldestFirst).orElseThrow();
-        // The oldest member's side wins, unless down-if-alone finds it alone against several.
-        yield side.contains(oldest.id())
-            ? !(downIfAlone && here == 1 && there >= 2)
-            : downIfAlone && there == 1 && here >= 2;
+        // The age is a rank: the oldest member has the lowest.
+        Node oldest = counted.stream().min(Comparator.comparingInt(Node::age)).orElseThrow();
+        boolean hasOldest = side.contains(oldest.id());
+        boolean isOldestAlone = (hasOldest ? here : there) == 1;
+        boolean downsOldest = downIfAlone && isOldestAlone && counted.size() > 2;
+        yield downsOldest ? !hasOldest : hasOldest;
       }
       case NONE -> false;
     };

@@ -54,15 +54,15 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Boolean> announce(String persistenceId, Bid bid);
 
   /**
-   * Marks the stream's row as {@linkplain StreamOwnership#isContested contested} for as long as it
-   * has this claimed epoch, without a condition.
+   * Marks the stream's row as contested, without a condition, so that no bid wins. The mark counts
+   * while the row has this <em>claimed epoch</em>: the one that {@link #replaceRow} stored last.
    */
   CompletionStage<Void> contest(String persistenceId, long claimedEpoch);
 
   /**
-   * Replaces the stream's row unless a conditional write has changed it. The epoch alone is not
-   * enough: the owner may have deleted events meanwhile, and the new head may have been read from
-   * these. The bids may have changed.
+   * Replaces the stream's row if it equals {@code previous} in all that conditional writes change;
+   * bids are not compared. Comparing the epoch alone is not enough: the owner may have deleted
+   * events meanwhile, and the claimer may have computed its new head from those events.
    *
    * @param next the new row; its {@code checkedBy} is ignored
    */
@@ -100,14 +100,14 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
             });
   }
 
-  /** Sets {@code deleted_to} and the properties if the stream still has the expected epoch. */
+  /** Stores a deletion and the actor's opaque data, if the stream still has the expected epoch. */
   CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch);
 
   /**
-   * Records that a transaction has checked the stream, if the stream still has the expected epoch.
-   * From then on, the condition of {@link #takeOwnership} fails for everybody who does not know of
-   * the check.
+   * Records a <em>check</em>, if the stream still has the expected epoch: a transaction relies on
+   * the stream's version without appending to it. From then on, {@link #takeOwnership} is refused
+   * to everybody who has read the row before the check.
    */
   CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch);
@@ -184,9 +184,8 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<List<Revocation>> readRevocations(UUID writer);
 
   /**
-   * Reads the revocations of one stream of a writer, with the same guarantee, however many other
-   * streams the writer loses. The result may contain revocations that were deleted from the
-   * writer's inbox.
+   * Reads the revocations of one stream, with the same guarantee, without reading a long inbox. The
+   * result may contain revocations that were deleted from the writer's inbox.
    */
   CompletionStage<List<Revocation>> readRevocations(UUID writer, String persistenceId);
 
@@ -205,12 +204,9 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<Long> firstUndeleted(String persistenceId, long deletedTo);
 
-  /**
-   * Deletes the rows after {@code deletedTo} up to {@code toSequenceNr} whose epoch is at most
-   * {@code epoch}.
-   */
+  /** Deletes the rows in a range of sequence numbers whose epoch is at most {@code epoch}. */
   CompletionStage<Void> deleteEvents(
-      String persistenceId, long deletedTo, long toSequenceNr, long epoch);
+      String persistenceId, long afterSequenceNr, long toSequenceNr, long epoch);
 
   /**
    * Tells this node's journal that a reader waits for the claim that has revoked an epoch. Makes no

@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The revocations that other writers wrote for this one, as its {@link Fence} reads them.
- * Thread-safe.
+ * The revocations that other writers wrote for this one, as its {@link Fence} reads them. It also
+ * tells when the writer must be replaced: its log is closed, or its inbox is full. Thread-safe.
  *
  * <ol>
  *   <li>B begins to claim a stream that this writer owns in epoch 10, and stores a revocation.
@@ -116,9 +116,10 @@ final class RevocationInbox {
                     : completedFuture(null));
   }
 
+  /** A claim is complete when its conditional write has stored an epoch above the revoked one. */
   private CompletionStage<Void> releaseIfClaimed(UUID revocation, CachedStream stream, long epoch) {
-    if (stream.hasBatchUpTo(epoch)) {
-      // A batch in flight may still be acknowledged. A LogClosing finds it through the revocation.
+    if (stream.hasBatchUpTo(epoch)) { // A batch of a revoked epoch is in flight.
+      // It may still be acknowledged. A LogClosing finds it through the revocation.
       return completedFuture(null);
     }
     return storage
@@ -126,7 +127,7 @@ final class RevocationInbox {
         .thenAccept(
             row -> {
               if (row.isPresent() && row.get().claimedEpoch() > epoch) {
-                if (!row.get().names(writer)) {
+                if (!row.get().names(writer)) { // Its new owner settles any write in doubt.
                   stream.takenByOther(row.get().claimedEpoch());
                 }
                 release(revocation, stream);

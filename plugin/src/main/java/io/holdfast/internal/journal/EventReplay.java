@@ -24,9 +24,9 @@ import org.apache.pekko.persistence.PersistentRepr;
  */
 public record EventReplay(EventMapper mapper, Measurements measurements, Executor executor) {
   /**
-   * Passes events to the consumer, in order. The pages must have at most {@code max} rows.
+   * Passes at most {@code max} events to the consumer, in order. No page may begin after these.
    *
-   * @param pace waits for the actor after each page
+   * @param pace tells when the actor has taken a page, so that its mailbox holds only one
    * @return fails with the exception of the first event that cannot be deserialized, after the
    *     events before it
    */
@@ -62,15 +62,15 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
         .thenComposeAsync(done -> deliver(run, rows, events, remaining), executor);
   }
 
-  /** Sends a page, and goes on when the actor has taken it. Does not wait after the last page. */
+  /** Goes on when the actor has taken the page. After the last page, only the closing waits. */
   private CompletionStage<Void> deliver(
       Run run,
       List<EventRow> rows,
       List<CompletableFuture<PersistentRepr>> events,
       long remaining) {
-    int readable = readable(events);
-    CompletionStage<Void> taken =
-        run.pace().send(() -> pass(rows, events.subList(0, readable), run.consumer()));
+    int readable = countUntilFailed(events);
+    Runnable sendPage = () -> callConsumer(rows, events.subList(0, readable), run.consumer());
+    CompletionStage<Void> taken = run.pace().send(sendPage);
     if (readable < events.size()) {
       CompletableFuture<PersistentRepr> failed = events.get(readable);
       return taken.thenCompose(done -> failed.<Void>thenApply(never -> null)); // Rethrows.
@@ -82,8 +82,7 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
     return completedFuture(null);
   }
 
-  /** The number of events before the first one that could not be deserialized. */
-  private static int readable(List<CompletableFuture<PersistentRepr>> events) {
+  private static int countUntilFailed(List<CompletableFuture<PersistentRepr>> events) {
     int readable = 0;
     while (readable < events.size() && !events.get(readable).isCompletedExceptionally()) {
       readable++;
@@ -91,8 +90,8 @@ public record EventReplay(EventMapper mapper, Measurements measurements, Executo
     return readable;
   }
 
-  /** The consumer runs the actor's event adapter. If it throws, the failure names the event. */
-  private static void pass(
+  /** The consumer runs the event adapter, which may throw: {@code named} adds id and number. */
+  private static void callConsumer(
       List<EventRow> rows,
       List<CompletableFuture<PersistentRepr>> events,
       Consumer<PersistentRepr> consumer) {

@@ -55,12 +55,15 @@ public final class SettledEvents {
     return PageSource.of(
         () ->
             awaitSettled(persistenceId, to)
-                .thenCompose(
-                    settled ->
-                        open(persistenceId, SequenceNrRange.of(from, to, settled), Use.byConsumer())
-                            .thenApply(pages -> new CurrentPages(settled, pages))),
+                .thenCompose(settled -> openCurrent(persistenceId, from, to, settled)),
         current -> nextPage(persistenceId, to, current),
         current -> current.pages().close());
+  }
+
+  private CompletionStage<CurrentPages> openCurrent(
+      String persistenceId, long from, long to, SettledStream settled) {
+    return open(persistenceId, SequenceNrRange.undeleted(from, to, settled), Use.byConsumer())
+        .thenApply(pages -> new CurrentPages(settled, pages));
   }
 
   /** Emits the settled events, then fails if there are others. */
@@ -114,7 +117,7 @@ public final class SettledEvents {
       this.to = to;
     }
 
-    /** The next page; none after {@code to}. It has no rows after a range or a fruitless poll. */
+    /** Empty after {@code to}. A page without rows only means that the source must ask again. */
     CompletionStage<Optional<List<EventRow>>> next() {
       ReadAhead<EventRow> pages = rangePages();
       if (pages != null) {
@@ -126,7 +129,7 @@ public final class SettledEvents {
     }
 
     private CompletionStage<Optional<List<EventRow>>> openRange(SettledStream settled) {
-      SequenceNrRange range = SequenceNrRange.of(nextNr, to, settled);
+      SequenceNrRange range = SequenceNrRange.undeleted(nextNr, to, settled);
       nextNr = Math.max(nextNr, Math.min(to, settled.sequenceNr()) + 1);
       return range.isEmpty()
           ? completedFuture(Optional.of(List.of()))
@@ -149,6 +152,7 @@ public final class SettledEvents {
       }
     }
 
+    /** Returns the page without rows that follows each range. */
     private synchronized List<EventRow> closeRange() {
       if (rangePages != null) {
         rangePages.close();
@@ -196,6 +200,7 @@ public final class SettledEvents {
             });
   }
 
+  /** A result is <em>complete</em> unless a claim in progress leaves the last batch unsettled. */
   private static boolean isEnough(SettledStream settled, long to) {
     return settled.complete() || settled.sequenceNr() >= to;
   }
@@ -226,43 +231,42 @@ public final class SettledEvents {
    */
   private CompletionStage<SettledStream> poll(String persistenceId, long next) {
     // Listen before the read, or a write between the two would be noticed an interval later.
-    CompletableFuture<Void> written = storage.nextWrite(persistenceId);
+    CompletableFuture<Void> wakeUp = storage.nextWrite(persistenceId);
     return reads
         .read(persistenceId)
         .whenComplete(
             (settled, failure) -> {
               if (failure != null) {
-                written.complete(null); // Ends the listening.
+                wakeUp.complete(null); // Ends the listening.
               }
             })
         .thenCompose(
             settled -> {
               if (settled.sequenceNr() >= next) {
-                written.complete(null);
+                wakeUp.complete(null);
               } else {
-                clocks.onTimeout(written, settings.refreshInterval(), () -> written.complete(null));
+                clocks.onTimeout(wakeUp, settings.refreshInterval(), () -> wakeUp.complete(null));
               }
-              return written.thenApplyAsync(ended -> settled, system.dispatcher());
+              return wakeUp.thenApplyAsync(ended -> settled, system.dispatcher());
             });
   }
 
   private CompletionStage<ReadAhead<EventRow>> open(
       String persistenceId, SequenceNrRange range, Use use) {
-    return storage.readEvents(
-        persistenceId,
-        new EventPages.Range(
-            range.from(), range.to(), Long.MAX_VALUE, settings.pageSize(), /* reverse= */ false),
-        use);
+    long limit = Long.MAX_VALUE;
+    int pageSize = settings.pageSize();
+    var all = new EventPages.Range(range.from(), range.to(), limit, pageSize, /* reverse= */ false);
+    return storage.readEvents(persistenceId, all, use);
   }
 
   /** Sequence numbers to read, both inclusive. */
   private record SequenceNrRange(long from, long to) {
-    static SequenceNrRange of(long from, long to, SettledStream settled) {
-      long firstUndeleted = KeptDeletions.deletedTo(0, settled.properties()) + 1;
+    static SequenceNrRange undeleted(long from, long to, SettledStream settled) {
+      long firstUndeleted = KeptDeletions.deletedTo(/* erasedTo= */ 0, settled.properties()) + 1;
       return stored(Math.max(from, firstUndeleted), to, settled);
     }
 
-    /** Includes the deleted events that are kept for the feed. */
+    /** Includes deleted events that are kept for the feed; the stream's properties name these. */
     static SequenceNrRange stored(long from, long to, SettledStream settled) {
       return new SequenceNrRange(
           Math.max(Math.max(1, from), settled.deletedTo() + 1), Math.min(to, settled.sequenceNr()));

@@ -13,22 +13,20 @@ import java.util.concurrent.CompletionStage;
 /**
  * Finds out, for the claimer of a stream, which batches at the stream's end are in a log that
  * readers will read. The search goes back from the tail, batch by batch, to one that is <em>proved
- * logged</em>: it has an entry, not void, in a final row of its writer's log. A reader that has
- * read that row has received the whole stream up to that batch, because the row's writer made the
- * same search when it took the stream. All later batches are <em>unproved</em>. There are at most
- * two of them, unless claims were retried.
+ * logged</em>: its writer's log has an entry for it, which a later row shows as acknowledged. A
+ * reader that has read the entry has received the whole stream up to that batch, because its writer
+ * made the same search when it took the stream. All later batches are <em>unproved</em>. There are
+ * at most two of them, unless claims were retried.
  *
- * <p>For example, A logs event 4 in row 7. Row 8 shows it as acknowledged, which makes row 7 final,
- * and logs event 5. Then A dies. The result is {@code after = {A: 8}}, with event 5 unproved. The
- * claimer <em>adopts</em> event 5: it logs it again, in a row that readers take after A's row 7.
+ * <p>For example, A logs event 4 in row 7. Row 8 shows it as acknowledged, and logs event 5. Then A
+ * dies. The result is {@code after = {A: 8}}, with event 5 unproved. The claimer <em>adopts</em>
+ * event 5: it logs it again, in a row that readers take after A's row 7.
  *
- * <p>If the row where the search for a batch begins was {@linkplain LogDeletion deleted}, the
- * outcome of the batch was certain before that: it is proved logged, unless it is recorded as
- * unlogged.
+ * <p>There are two other proofs. Before log rows are {@linkplain LogDeletion deleted}, their failed
+ * batches are recorded as unlogged. So a batch of deleted rows is proved if it has no such record.
  *
- * <p>A batch without such a proof may be adopted already, in another log. That counts only if the
- * {@linkplain AdoptionPlace place} is recorded. Imports record it, or each claim would log their
- * batch again, after the offset that the import has printed.
+ * <p>A batch is also proved by the recorded {@link AdoptionPlace} in another log. Imports record
+ * it, or each claim would log their batch again, after the offset that the import has printed.
  */
 public final class LogProof {
 
@@ -84,7 +82,7 @@ public final class LogProof {
   private CompletionStage<Result> search(
       PreviousOwner previous, Optional<StoredBatch> candidate, List<LogEntry> unproved) {
     if (candidate.isEmpty()) {
-      return afterDeleted(previous, unproved);
+      return afterDeletedEvents(previous, unproved);
     }
     StoredBatch batch = candidate.get();
     if (batch.logPosition() == StoredBatch.UNLOGGED) { // It was written with the feed off.
@@ -95,13 +93,13 @@ public final class LogProof {
             found ->
                 found.isPresent() && found.get().isAcknowledged()
                     ? checkLimit(previous, batch, found.get(), unproved)
-                    : searchDeleted(previous, batch, unproved));
+                    : searchDeletedLogRows(previous, batch, unproved));
   }
 
   /**
    * Accepts an entry as proof if it is below its log's <em>limit</em>: readers may take no row from
-   * there on, because the log is being closed. A batch after the head is of the present epoch, and
-   * needs no check: before its log is closed, a sweep claims its stream.
+   * there on, because the log is being closed. A batch after the head needs no check: its writer
+   * still owns the stream, and a closing sweeps such streams before it records the log's end.
    */
   private CompletionStage<Result> checkLimit(
       PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<LogEntry> unproved) {
@@ -121,7 +119,7 @@ public final class LogProof {
                         : searchAdopted(previous, batch.entry(), unproved));
   }
 
-  private CompletionStage<Result> searchDeleted(
+  private CompletionStage<Result> searchDeletedLogRows(
       PreviousOwner previous, StoredBatch batch, List<LogEntry> unproved) {
     return logs.wasInDeletedRows(batch)
         .thenCompose(
@@ -136,18 +134,17 @@ public final class LogProof {
     return storage
         .readAdoption(batch)
         .thenCompose(
-            place ->
-                place.isEmpty()
-                    ? completedFuture(place)
-                    : isAdoptedAt(place.get(), batch)
-                        .thenApply(adopted -> place.filter(any -> adopted)))
+            recorded ->
+                recorded.isEmpty()
+                    ? completedFuture(recorded)
+                    : isAdoptedAt(recorded.get(), batch)
+                        .thenApply(adopted -> recorded.filter(any -> adopted)))
+        .thenApply(verified -> verified.map(place -> Map.of(place.writer(), place.position() + 1)))
         .thenCompose(
-            place ->
-                place.isEmpty()
+            afterAdoption ->
+                afterAdoption.isEmpty()
                     ? searchBefore(previous, batch, unproved)
-                    : completedFuture(
-                        new Result(
-                            Map.of(place.get().writer(), place.get().position() + 1), unproved)));
+                    : completedFuture(new Result(afterAdoption.get(), unproved)));
   }
 
   /**
@@ -168,23 +165,24 @@ public final class LogProof {
 
   private CompletionStage<Result> searchBefore(
       PreviousOwner previous, LogEntry batch, List<LogEntry> unproved) {
-    List<LogEntry> longer = new ArrayList<>(unproved.size() + 1);
-    longer.add(batch);
-    longer.addAll(unproved);
+    List<LogEntry> allUnproved = new ArrayList<>(unproved.size() + 1);
+    allUnproved.add(batch);
+    allUnproved.addAll(unproved);
     long before = batch.firstSequenceNr() - 1;
     return before <= previous.deletedTo()
-        ? afterDeleted(previous, longer)
+        ? afterDeletedEvents(previous, allUnproved)
         : storage
             .readBatch(batch.persistenceId(), before)
-            .thenCompose(found -> search(previous, found, longer));
+            .thenCompose(found -> search(previous, found, allUnproved));
   }
 
   /**
    * Any events before the unproved batches are deleted. But a reader may still be about to deliver
-   * them, from any row of the owner's log, final or not. It must not deliver them after the
+   * them, from any row of the owner's log, decided or not. It must not deliver them after the
    * unproved batches.
    */
-  private CompletionStage<Result> afterDeleted(PreviousOwner previous, List<LogEntry> unproved) {
+  private CompletionStage<Result> afterDeletedEvents(
+      PreviousOwner previous, List<LogEntry> unproved) {
     return previous.deletedTo() == 0
         ? completedFuture(new Result(Map.of(), unproved))
         : afterWholeLog(previous.writer(), unproved);

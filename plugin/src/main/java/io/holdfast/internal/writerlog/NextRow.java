@@ -12,12 +12,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The facts that a log's next row publishes beside its batches: the outcomes of earlier rows, and
- * how far readers must have come in other logs. Not thread-safe.
+ * The facts that a log's next row publishes beside its batches. Not thread-safe.
  *
- * <p>For example, row 7 has three batches, and the second fails. The {@link CommitLog} calls {@link
- * #decide}, and row 8 gets {@code settledTo = 8} and {@code voided = {7: [1]}}. If the writer has
- * taken over a stream whose last batch is in row 40 of log B, it also gets {@code after = {B: 41}}.
+ * <p><em>Outcomes:</em> the batches in rows below {@code decidedTo} are acknowledged, except the
+ * {@code voided} ones. If the second batch of row 7 fails, row 8 voids {@code {7: [1]}}.
+ *
+ * <p><em>Dependencies:</em> {@code after} says how far readers must first have come in other logs.
+ * After the takeover of a stream whose last batch is in row 40 of log B, it is {@code {B: 41}}.
  */
 final class NextRow {
 
@@ -55,7 +56,7 @@ final class NextRow {
     return after.size() <= MAX_AFTER;
   }
 
-  /** Notes the outcome of the earliest open row. */
+  /** Notes the outcome of a row whose batches have all ended. Rows must come in order. */
   void decide(OpenRow open) {
     assert open.isDecided() && open.row.position() >= decidedTo
         : WHOLE_FEED.violated(
@@ -73,7 +74,7 @@ final class NextRow {
     return decidedTo > publishedTo;
   }
 
-  /** Makes the row, and moves on. If it {@code adopts}, a claim logs the batches again. */
+  /** Makes the row, and moves on. It lets retention delete the rows below {@code deletableTo}. */
   LogRow make(List<LogEntry> batches, boolean adopts, long deletableTo, Instant now) {
     assert batches.isEmpty() || namesAllDependencies()
         : WHOLE_FEED.violated("a row with batches names all logs that precede them", this);
@@ -83,11 +84,11 @@ final class NextRow {
     LogRow row =
         new LogRow(
             position++,
-            adopts ? List.of() : batches,
-            decidedTo,
+            /* entries= */ adopts ? List.of() : batches,
+            /* settledTo= */ decidedTo,
             voided,
             takeAfter(),
-            adopts ? batches : List.of(),
+            /* adopted= */ adopts ? batches : List.of(),
             deletableTo,
             loggedAt);
     voided.clear();

@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The queue from which a {@link CommitLog} fills its next row. <em>Adoptions</em>, a former owner's
- * batches that are logged again, have rows of their own and go first. Not thread-safe.
+ * The queue from which a {@link CommitLog} fills its next row. A {@link Pending} is the entry of a
+ * new batch, or an <em>adoption</em>: the entries of a former owner's batches that are logged
+ * again. Adoptions have rows of their own, and go first. Not thread-safe.
  */
 final class WaitingEntries {
   private static final int MAX_ENTRIES = 1_000;
 
-  private final List<Pending> entries = new ArrayList<>();
+  private final List<Pending> newBatches = new ArrayList<>();
   private final List<Pending> adoptions = new ArrayList<>();
 
   /** How many of the first batches fit into a row; at least one. */
   static int fitting(List<LogEntry> batches) {
-    return count(
+    return countFitting(
         batches.stream().limit(MAX_ENTRIES).map(one -> new Pending(List.of(one))).toList());
   }
 
   void add(Pending batch) {
-    entries.add(batch);
+    newBatches.add(batch);
   }
 
   void addAdoption(Pending batches) {
@@ -30,12 +31,12 @@ final class WaitingEntries {
   }
 
   void remove(Pending batch) {
-    entries.remove(batch);
+    newBatches.remove(batch);
     adoptions.remove(batch);
   }
 
   boolean isEmpty() {
-    return entries.isEmpty() && adoptions.isEmpty();
+    return newBatches.isEmpty() && adoptions.isEmpty();
   }
 
   boolean hasAdoptions() {
@@ -43,19 +44,19 @@ final class WaitingEntries {
   }
 
   List<Pending> all() {
-    return Stream.concat(entries.stream(), adoptions.stream()).toList();
+    return Stream.concat(newBatches.stream(), adoptions.stream()).toList();
   }
 
+  /** Removes and returns the content of the next row. */
   List<Pending> take() {
-    List<Pending> waiting = hasAdoptions() ? adoptions : entries;
-    List<Pending> first = waiting.subList(0, count(waiting));
+    List<Pending> waiting = hasAdoptions() ? adoptions : newBatches;
+    List<Pending> first = waiting.subList(0, countFitting(waiting));
     List<Pending> taken = List.copyOf(first);
     first.clear();
     return taken;
   }
 
-  /** As many batches as a row has room for, and at least one. */
-  private static int count(List<Pending> waiting) {
+  private static int countFitting(List<Pending> waiting) {
     int count = 0;
     int entries = 0;
     long bytes = 0;
@@ -74,7 +75,7 @@ final class WaitingEntries {
   @Override
   public String toString() {
     StringBuilder state = new StringBuilder();
-    entries.forEach(
+    newBatches.forEach(
         one -> state.append(one.entries).append(one.fencePassed).append(one.awaitsRows));
     adoptions.forEach(one -> state.append(one.entries));
     return state.toString();

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Follows the list of all writers, which numbers them from 1. It begins with a stored summary of
- * the unfinished ones, so that its cost does not grow with the others. If rows were deleted, a
- * known number loses its writer: the list is then <em>replaced</em>, and read anew. Thread-safe.
+ * Follows the list of all writers, which numbers them from 1. The first read <em>begins</em> with a
+ * stored summary, so that its cost does not grow with the writers that have ended and need no
+ * sweep. The list only grows. So if a known number has lost its writer, the table's content was
+ * <em>replaced</em>, and is read anew. Thread-safe.
  */
 public final class WriterListReader {
 
@@ -30,8 +31,8 @@ public final class WriterListReader {
   /**
    * @param onEnded gets each writer whose log has ended
    * @param onReplaced is called when the stored list has been replaced
-   * @param onChanged is called after each change, also after one of these two. Only one read finds
-   *     a change, and its caller may fail before it acts on it
+   * @param onChanged is called after each change, including these two. A read's result could not
+   *     replace this call: only one read finds a change, and its caller may fail before it acts
    */
   public WriterListReader(
       WriterStorage storage, Consumer<UUID> onEnded, Runnable onReplaced, Runnable onChanged) {
@@ -56,10 +57,11 @@ public final class WriterListReader {
    */
   public CompletionStage<Void> read() {
     KnownWriters known = known();
-    if (!known.isBegun()) {
-      return readNew(known);
-    }
-    long last = known.last();
+    return known.isBegun() ? refresh(known) : readNew(known);
+  }
+
+  private CompletionStage<Void> refresh(KnownWriters known) {
+    long last = known.last(); // 0 for an empty list
     // The last entry shows a replaced list even if no writer lives; the next one, a new writer.
     Set<Long> numbers = new TreeSet<>(List.of(Math.max(FIRST_NUMBER, last), last + 1));
     known.living(FIRST_NUMBER, last + 1).forEach(writer -> numbers.add(writer.number()));

@@ -42,6 +42,9 @@ final class ImportRun {
   private static final int TOKEN_RANGES = 64;
   private static final int ATTEMPTS = 4;
 
+  /** Reads as a retry does: even the tables in which the listing has not found the id. */
+  private static final boolean ALL_TABLES = true;
+
   /** If this many ids fail one after the other, the cause is not in the ids. */
   private static final int MAX_FAILURES = 50;
 
@@ -112,7 +115,10 @@ final class ImportRun {
     }
   }
 
-  /** Whether the run has found that the application deletes events, and uses tags. */
+  /**
+   * Whether the run has found that the application deletes events, and uses tags. It then gets
+   * advice: the old {@code eventsByTag} delivers deleted events, and Holdfast's needs a setting.
+   */
   boolean hasTagsAndDeletions() {
     return hasDeletions && tables.hasTags();
   }
@@ -133,14 +139,16 @@ final class ImportRun {
     if (listed.deletedTo() > 0) {
       hasDeletions = true;
     }
-    if (choices.mode() != Mode.IMPORT
-        || !requireNonNull(target).fingerprints().isUnchanged(listed)) {
+    boolean isSkipped =
+        choices.mode() == Mode.IMPORT && requireNonNull(target).fingerprints().isUnchanged(listed);
+    if (!isSkipped) {
       listed.copyTo(toVisit);
     } else if (listed.isInSource()) {
       results.addUnchanged(IdResult.unchanged(listed));
     }
   }
 
+  /** A listing divides its ids into buckets by their hash. Each bucket is a part of the pass. */
   private void forEachBucket(
       PassRunner runner, String title, IdListing listing, Consumer<List<ListedId>> action) {
     int[] buckets = listing.buckets();
@@ -165,7 +173,6 @@ final class ImportRun {
     }
   }
 
-  /** Handles an id, with retries. The first retry follows at once, later ones after a pause. */
   private void visit(ListedId listed) {
     try {
       PersistenceIds.check(listed.id());
@@ -173,6 +180,11 @@ final class ImportRun {
       results.add(IdResult.failed(listed.id(), Kind.TOO_LARGE, String.valueOf(e.getMessage())));
       return;
     }
+    attemptWithRetries(listed);
+  }
+
+  /** The first retry follows at once, later ones after a pause. */
+  private void attemptWithRetries(ListedId listed) {
     for (int attempt = 1; ; attempt++) {
       try {
         attempt(listed, /* isRetry= */ attempt > 1).ifPresent(results::add);
@@ -183,16 +195,21 @@ final class ImportRun {
         throw e;
       } catch (RuntimeException e) {
         if (attempt == ATTEMPTS) {
-          String reason = e instanceof StorageException ? e.getMessage() : e.toString();
-          results.add(IdResult.failed(listed.id(), Kind.FAILED, String.valueOf(reason)));
-          if (consecutiveFailures.incrementAndGet() >= MAX_FAILURES) {
-            throw e;
-          }
+          giveUp(listed, e);
           return;
         } else if (attempt > 1 && target != null) {
           target.node().reads().waitAMoment();
         }
       }
+    }
+  }
+
+  /** Reports the id as failed. Ends the whole run if too many ids have failed in a row. */
+  private void giveUp(ListedId listed, RuntimeException failure) {
+    String reason = failure instanceof StorageException ? failure.getMessage() : failure.toString();
+    results.add(IdResult.failed(listed.id(), Kind.FAILED, String.valueOf(reason)));
+    if (consecutiveFailures.incrementAndGet() >= MAX_FAILURES) {
+      throw failure;
     }
   }
 
@@ -211,40 +228,40 @@ final class ImportRun {
     }
     boolean wasLastUsedByImport = copy.holder() == Holder.IMPORT;
     if (wasLastUsedByImport && Original.hasNoEvents(tables, listed)) {
-      return withoutEvents(Original.read(tables, listed, /* isRetry= */ true), copy);
+      return withoutEvents(Original.read(tables, listed, ALL_TABLES), copy);
     }
     boolean readsAllTables = isRetry || !listed.isInSource();
     Original original = Original.read(tables, listed, readsAllTables);
     return Optional.of(IdImport.run(tables, target, choices, original, copy));
   }
 
-  /**
-   * Handles an imported id that has no events in the source. Its copy is deleted only on request:
-   * emptied old tables must not empty the new ones. Empty if neither side has anything left.
-   */
+  /** Handles an imported id without events in the source. Empty if both sides have nothing. */
   private Optional<IdResult> withoutEvents(Original original, Copy copy) {
+    boolean hasOnlySnapshots = !copy.hasEvents() && !original.snapshots().isEmpty();
+    if (hasOnlySnapshots) {
+      return Optional.of(IdImport.run(tables, target, choices, original, copy));
+    }
+    if (copy.hasEvents() || !copy.snapshots().isEmpty()) {
+      return Optional.of(removedFromSource(original, copy));
+    }
+    if (choices.mode() == Mode.IMPORT) {
+      // The id was deleted on both sides. With this fingerprint, the next run skips it.
+      Fingerprints fingerprints = requireNonNull(target).fingerprints();
+      fingerprints.store(original.listed().id(), RowSum.NONE, /* deletedTo= */ 0, copy.owner());
+    }
+    return Optional.empty();
+  }
+
+  /** Deletes the copy, but only on request: emptied old tables must not empty the new ones. */
+  private IdResult removedFromSource(Original original, Copy copy) {
     String id = original.listed().id();
     boolean isAllGone = original.snapshots().isEmpty(); // The source has nothing of the id.
-    // If the copy has no events either, the id has only snapshots, or was deleted on both sides.
-    if (!copy.hasEvents() && !isAllGone) {
-      return Optional.of(IdImport.run(tables, target, choices, original, copy));
-    } else if (!copy.hasEvents() && copy.snapshots().isEmpty()) {
-      if (choices.mode() == Mode.IMPORT) {
-        // With this fingerprint, the next run skips the id.
-        Fingerprints fingerprints = requireNonNull(target).fingerprints();
-        fingerprints.store(id, RowSum.NONE, /* deletedTo= */ 0, copy.owner());
-      }
-      return Optional.empty();
-    }
     String detail =
         "it was imported, and the old tables have %s any more; "
             .formatted(isAllGone ? "nothing of it" : "none of its events");
     if (choices.mode() != Mode.IMPORT || !choices.deleteRemoved()) {
-      return Optional.of(
-          IdResult.failed(
-              id,
-              Kind.REMOVED,
-              detail + "import with --delete-removed to delete " + (isAllGone ? "it" : "them")));
+      String advice = "import with --delete-removed to delete " + (isAllGone ? "it" : "them");
+      return IdResult.failed(id, Kind.REMOVED, detail + advice);
     }
     StreamWrites writes =
         new StreamWrites(requireNonNull(target), id, copy, /* sourceDeletedTo= */ copy.highest());
@@ -253,9 +270,9 @@ final class ImportRun {
     ImportFinding note = new ImportFinding(id, Kind.REMOVED, /* problem= */ false, null, deleted);
     if (isAllGone) {
       copy.snapshots().keySet().forEach(writes::deleteSnapshot);
-      return Optional.of(IdResult.of(note));
+      return IdResult.of(note);
     }
-    Copy emptied = target.read(original.listed(), /* isRetry= */ true);
-    return Optional.of(IdImport.run(tables, target, choices, original, emptied).with(note));
+    Copy emptied = target.read(original.listed(), ALL_TABLES);
+    return IdImport.run(tables, target, choices, original, emptied).with(note);
   }
 }

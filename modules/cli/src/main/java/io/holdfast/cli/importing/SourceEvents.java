@@ -70,8 +70,8 @@ final class SourceEvents {
 
   /**
    * @param from the first sequence number to read
-   * @param compared the checksum of the rows that an earlier run has found equal, which end at
-   *     {@code from}; or {@link RowSum#NONE}
+   * @param compared the checksum of the rows that an earlier run has found equal, or {@link
+   *     RowSum#NONE}. The last of these rows may be read again, but is not added twice
    * @param importedTo the target's highest sequence number. No duplicate up to there is refused
    */
   SourceEvents(
@@ -122,13 +122,12 @@ final class SourceEvents {
 
   /** Reads rows until the filter releases an event, which no later row can then replace. */
   private @Nullable EventRow peek() {
-    while (next == null) {
-      next = filter.poll(allRowsRead);
-      if (allRowsRead) {
-        break;
-      } else if (next == null) {
-        readRow();
-      }
+    if (next == null) {
+      next = filter.poll(/* ended= */ allRowsRead);
+    }
+    while (next == null && !allRowsRead) {
+      readRow();
+      next = filter.poll(/* ended= */ allRowsRead);
     }
     return next;
   }
@@ -157,6 +156,11 @@ final class SourceEvents {
     if (isNewNumber) {
       advance(previousNr, sequenceNr);
     }
+    classify(row, sequenceNr, isNewNumber);
+  }
+
+  /** A row is unreadable, a certain duplicate, the first with its number, or a rival of that. */
+  private void classify(Row row, long sequenceNr, boolean isNewNumber) {
     try {
       EventRow event = tables.eventRows().event(id, row);
       if (sequenceNr <= highestOfEarlierPartitions) {
@@ -177,7 +181,9 @@ final class SourceEvents {
     rivals.forEach(this::offer);
     rivals.clear();
     checkGap(Math.max(previousNr, importedTo) + 1, sequenceNr - 1);
-    if (highestNr > 0 && original.hasSnapshot(highestNr, sequenceNr - 1)) {
+    boolean followsSnapshot =
+        highestNr > 0 && original.hasSnapshot(/* first= */ highestNr, /* last= */ sequenceNr - 1);
+    if (followsSnapshot) {
       // A recovery from that snapshot begins at this row, and has seen no earlier writer.
       filter.forgetWriters();
     }
@@ -207,6 +213,11 @@ final class SourceEvents {
     if (tables.deletedTo(id) > original.deletedTo()) {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
+    reportGap(first, last);
+  }
+
+  /** A gap is only a note if the latest snapshot covers it, or if the operator keeps gaps. */
+  private void reportGap(long first, long last) {
     String missing = "events %s to %s are missing".formatted(first, last);
     // After an event, each missing number costs a filler row. A gap at the beginning is skipped.
     boolean followsEvents = first > original.deletedTo() + 1;
@@ -233,7 +244,7 @@ final class SourceEvents {
     boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > importedTo;
     findings.add(
         Kind.DUPLICATE,
-        refused,
+        /* problem= */ refused,
         event.sequenceNr(),
         "two writers wrote at once; %s the event of writer %s from %s"
             .formatted(

@@ -63,6 +63,18 @@ public final class SchemaDiff {
     }
   }
 
+  /**
+   * The keyspace as it is.
+   *
+   * @param types has a key for each table, and the type of each column by {@code table.column}
+   * @param storedValues the rows of the table {@code settings}
+   */
+  private record Live(Map<String, String> types, Map<String, String> storedValues) {
+    boolean has(TableDefinition table) {
+      return types.containsKey(table.name());
+    }
+  }
+
   private final CqlSession session;
   private final Config config;
   private final CassandraSettings settings;
@@ -97,19 +109,13 @@ public final class SchemaDiff {
     try {
       // Explains an unknown data centre, in which no request would find a node.
       new DriverCheck(session, given).run();
-      SchemaDiff provisional = new SchemaDiff(session, config, given);
-      // The names of the live tables, and the types of their columns by "table.column".
-      Map<String, String> existing = await(provisional.setup.existing());
-      Map<String, String> stored =
-          existing.containsKey(SettingsTable.DEFINITION.name())
-              ? await(provisional.settingsTable.read())
-              : Map.of();
+      Live live = new SchemaDiff(session, config, given).readLive();
       // Begin anew with the keyspace's own settings, which are known only now.
-      Config agreed = KeyspaceSession.agreeing(config, store, stored);
+      Config agreed = KeyspaceSession.agreeing(config, store, live.storedValues());
       CassandraSettings settings = CassandraSettings.of(agreed, store);
       SchemaDiff diff = new SchemaDiff(session, agreed, settings);
       Optional<String> datacenter = new DriverCheck(session, settings).run();
-      diff.compareAll(existing, stored, datacenter);
+      diff.compareAll(live, datacenter);
       return diff.differences;
     } catch (RuntimeException e) {
       throw KeyspaceSession.explained(given, Stages.unwrap(e));
@@ -148,24 +154,38 @@ public final class SchemaDiff {
     return answer.toCompletableFuture().join(); // The requests have a timeout.
   }
 
-  private void compareAll(
-      Map<String, String> existing, Map<String, String> storedValues, Optional<String> datacenter) {
+  private Live readLive() {
+    Map<String, String> types = await(setup.existing());
+    boolean hasSettings = types.containsKey(SettingsTable.DEFINITION.name());
+    return new Live(types, hasSettings ? await(settingsTable.read()) : Map.of());
+  }
+
+  private void compareAll(Live live, Optional<String> datacenter) {
     SchemaCheck check = new SchemaCheck(settings);
     // This fills the check with the refusals, warnings and tunings that are reported below.
     SchemaSetup.Keyspace keyspace = await(setup.check(check, datacenter));
-    if (!existing.containsKey(SettingsTable.DEFINITION.name())) {
+    if (!live.has(SettingsTable.DEFINITION)) {
       add(Kind.MISSING, "the tables in keyspace " + settings.keyspace(), schema.createKeyspace());
     }
-    if (agrees(storedValues, datacenter)) {
-      compareWithLatestVersion(existing, storedValues, keyspace);
+    if (agrees(live.storedValues(), datacenter)) {
+      compareWithLatestVersion(live, keyspace);
     }
-    if (existing.containsKey(StoreLockTable.DEFINITION.name())) {
-      await(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
-          .refusalOfStart(settings.keyspace(), Schema.VERSION, /* held= */ null)
-          .ifPresent(refusal -> add(Kind.REFUSED, refusal, null));
+    if (live.has(StoreLockTable.DEFINITION)) {
+      checkStoreLock();
     }
-    check.refusals().forEach(refusal -> add(Kind.REFUSED, refusal, null));
-    check.warnings().forEach(warning -> add(Kind.WARNING, warning, null));
+    addFindings(check);
+  }
+
+  /** Reports if the store's lock would refuse the start of an ordinary node, which holds none. */
+  private void checkStoreLock() {
+    await(StoreLockTable.readAtStart(new SetupRequests(session, settings), settings.keyspace()))
+        .refusalOfStart(settings.keyspace(), Schema.VERSION, /* held= */ null)
+        .ifPresent(refusal -> add(Kind.REFUSED, refusal));
+  }
+
+  private void addFindings(SchemaCheck check) {
+    check.refusals().forEach(refusal -> add(Kind.REFUSED, refusal));
+    check.warnings().forEach(warning -> add(Kind.WARNING, warning));
     for (Map.Entry<String, String> tuning : check.tunings().entrySet()) {
       String text = "table %s has %s".formatted(tuning.getKey(), SchemaCheck.UNTUNED);
       add(Kind.WARNING, text, tuning.getValue());
@@ -173,10 +193,8 @@ public final class SchemaDiff {
   }
 
   /** Reports what a start would add, and the changes of version that need an operator. */
-  private void compareWithLatestVersion(
-      Map<String, String> existing,
-      Map<String, String> storedValues,
-      SchemaSetup.Keyspace keyspace) {
+  private void compareWithLatestVersion(Live live, SchemaSetup.Keyspace keyspace) {
+    Map<String, String> storedValues = live.storedValues();
     int version =
         storedValues.containsKey(Schema.SCHEMA_VERSION)
             ? SchemaVersion.of(storedValues).number()
@@ -184,15 +202,17 @@ public final class SchemaDiff {
     if (version == Schema.FIRST_VERSION) {
       add(
           Kind.WARNING,
-          "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first",
-          null);
+          "the keyspace has schema version 1, whose nodes would take new events for rejected ones: stop all of them first");
     }
+    var replicationToRecord = keyspace.unrecorded();
     List<Addition> missing =
-        Addition.missing(settings, existing.keySet(), storedValues, keyspace.unrecorded());
-    missing.forEach(one -> addMissing(one, existing.containsKey(EventsTable.DEFINITION.name())));
-    compareColumns(existing, missing.stream().map(Addition::name).toList());
+        Addition.missing(settings, live.types().keySet(), storedValues, replicationToRecord);
+    missing.forEach(one -> addMissing(one, /* mayHaveEvents= */ live.has(EventsTable.DEFINITION)));
+    compareColumns(live, missing.stream().map(Addition::name).toList());
+    addUnknown(live);
     if (version < Schema.VERSION) {
-      // The additions run first, and raise an earlier version to CLAIMING_VERSION.
+      // The statement names the version that it replaces. The additions run before it, and raise an
+      // earlier version to CLAIMING_VERSION, the latest that needs no operator.
       add(
           Kind.WARNING,
           "for nodes of earlier builds, the keyspace has schema version %s, so %s; if none runs any more, change it"
@@ -207,7 +227,7 @@ public final class SchemaDiff {
       settingsTable.checkFound(storedValues, datacenter);
       return true;
     } catch (IllegalStateException refusal) {
-      add(Kind.REFUSED, String.valueOf(refusal.getMessage()), null);
+      add(Kind.REFUSED, String.valueOf(refusal.getMessage()));
       return false;
     }
   }
@@ -226,27 +246,28 @@ public final class SchemaDiff {
    * <p>With several data centres, the same holds for the consistency.
    */
   private void addMissing(Addition missing, boolean mayHaveEvents) {
-    long datacenters =
-        session.getMetadata().getNodes().values().stream()
-            .map(Node::getDatacenter)
-            .distinct()
-            .count();
-    List<String> neverGuessed =
-        datacenters > 1
-            ? List.of(Schema.PARTITION_SIZE, Schema.CONSISTENCY)
-            : List.of(Schema.PARTITION_SIZE);
-    for (String name : neverGuessed) {
+    for (String name : settingsNeverGuessed()) {
       String path = settings.path(requireNonNull(Schema.CONFIGURED.get(name)));
       if (mayHaveEvents && missing.name().equals(Addition.nameOfSetting(name)) && isDefault(path)) {
         add(
             Kind.MISSING,
             "%s, which must not be guessed: set %s in the file of --config to the value with which the events were written"
-                .formatted(missing.name(), path),
-            null);
+                .formatted(missing.name(), path));
         return;
       }
     }
     add(Kind.MISSING, missing.text(), missing.statement());
+  }
+
+  private List<String> settingsNeverGuessed() {
+    long datacenters =
+        session.getMetadata().getNodes().values().stream()
+            .map(Node::getDatacenter)
+            .distinct()
+            .count();
+    return datacenters > 1
+        ? List.of(Schema.PARTITION_SIZE, Schema.CONSISTENCY)
+        : List.of(Schema.PARTITION_SIZE);
   }
 
   private boolean isDefault(String path) {
@@ -254,34 +275,37 @@ public final class SchemaDiff {
   }
 
   /**
-   * Reports columns that are missing or have another type, and unknown tables and columns.
+   * Reports columns that are missing or have another type.
    *
    * @param additions the names that a start would add, which are reported already
    */
-  private void compareColumns(Map<String, String> existing, List<String> additions) {
-    Set<String> known = new HashSet<>();
+  private void compareColumns(Live live, List<String> additions) {
     for (TableDefinition table : Schema.TABLES) {
-      known.add(table.name());
       for (Map.Entry<String, String> column : table.columns().entrySet()) {
         String name = table.name() + "." + column.getKey();
         String type = column.getValue();
-        known.add(name);
-        String live = existing.get(name);
-        if (live == null) {
-          if (existing.containsKey(table.name()) && !additions.contains(name)) {
-            add(Kind.REFUSED, "column %s %s is missing".formatted(name, type), null);
+        String liveType = live.types().get(name);
+        if (liveType == null) {
+          if (live.has(table) && !additions.contains(name)) {
+            add(Kind.REFUSED, "column %s %s is missing".formatted(name, type));
           }
-        } else if (!withoutFrozen(live).equals(withoutFrozen(type))) {
-          add(
-              Kind.REFUSED,
-              "column %s is a %s, and must be a %s".formatted(name, live, type),
-              null);
+        } else if (!withoutFrozen(liveType).equals(withoutFrozen(type))) {
+          add(Kind.REFUSED, "column %s is a %s, and must be a %s".formatted(name, liveType, type));
         }
       }
     }
-    existing.keySet().stream()
+  }
+
+  /** Reports unknown tables, and the unknown columns of known tables. */
+  private void addUnknown(Live live) {
+    Set<String> known = new HashSet<>();
+    for (TableDefinition table : Schema.TABLES) {
+      known.add(table.name());
+      table.columns().keySet().forEach(column -> known.add(table.name() + "." + column));
+    }
+    live.types().keySet().stream()
         .filter(name -> !known.contains(name) && (isTable(name) || known.contains(tableOf(name))))
-        .forEach(name -> add(Kind.UNKNOWN, name, null));
+        .forEach(name -> add(Kind.UNKNOWN, name));
   }
 
   private static boolean isTable(String name) {
@@ -295,6 +319,10 @@ public final class SchemaDiff {
   /** A type without what Cassandra adds to its name: inner types are always frozen. */
   private static String withoutFrozen(String type) {
     return type.replaceAll("frozen<|>|\\s", "");
+  }
+
+  private void add(Kind kind, String text) {
+    add(kind, text, /* statement= */ null);
   }
 
   private void add(Kind kind, String text, @Nullable String statement) {

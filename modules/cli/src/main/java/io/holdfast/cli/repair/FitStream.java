@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,15 +42,10 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     return "make the stream's row fit its events, and take the stream over";
   }
 
-  /**
-   * Returns why nothing was changed; empty after the change. {@link WritingNode#change} sends reads
-   * as well as writes, at a limited rate, and waits for the answer.
-   */
+  /** Returns why nothing was changed; empty after the change. */
   @Override
   public Optional<String> apply(WritingNode node) {
-    String persistenceId = subject();
-    CassandraStorage storage = node.storage();
-    if (!node.reads().owner(persistenceId).equals(found)) {
+    if (!node.reads().owner(persistenceId()).equals(found)) {
       return Optional.of("the stream was used meanwhile");
     }
     OptionalLong fittingDeletedTo = findDeletedTo(node);
@@ -56,40 +53,61 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
       return Optional.of("the missing events are neither the first nor the last ones");
     }
     long deletedTo = fittingDeletedTo.getAsLong();
-    // Find the real end without the row's head, which may be wrong. The last batch stays only if it
-    // is found, and is not a part of an uncommitted transaction.
-    Tail tail = node.change(() -> storage.readTail(persistenceId, /* head= */ 0, deletedTo));
-    Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
-    boolean keepsLastBatch = last.isPresent() && isCommitted(node, last.get().transaction());
-    long lastKept = keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1;
-    long head = Math.max(deletedTo, lastKept);
-    Owner owner = latestOwner(last);
+    End end = findEnd(node, deletedTo);
+    Owner owner = end.owner();
     StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
     StreamOwnership fitting =
-        new StreamOwnership(owner.writer(), owner.epoch(), head, deletedTo, before.properties());
-    if (!node.change(() -> storage.takeOwnership(persistenceId, fitting, before))) {
+        new StreamOwnership(
+            owner.writer(), owner.epoch(), end.head(), deletedTo, before.properties());
+    if (!node.change(() -> node.storage().takeOwnership(persistenceId(), fitting, before))) {
       return Optional.of("the stream was used meanwhile");
     }
     takeOver(node, fitting);
     return Optional.empty();
   }
 
+  /** The stream that all findings are about. */
+  private String persistenceId() {
+    return subject();
+  }
+
   /** Up to where events count as deleted; empty if some are missing in the stream's middle. */
   private OptionalLong findDeletedTo(WritingNode node) {
     long deletedTo = found.map(StreamOwnership::deletedTo).orElseGet(this::beforeFirstEvent);
-    for (Finding finding : findings) {
-      if (finding.kind() == FindingKind.MISSING_EVENTS
-          || finding.kind() == FindingKind.PARTIAL_BATCH) {
-        if (finding.first() <= deletedTo + 1) {
-          // Missing first events count as deleted, even if lost. Their numbers are not used again.
-          deletedTo = Math.max(deletedTo, finding.last());
-        } else if (finding.kind() == FindingKind.PARTIAL_BATCH
-            || readBatch(node, finding.last() + 1).isPresent()) {
-          return OptionalLong.empty();
-        }
+    for (Finding gap : findings.stream().filter(FitStream::isGap).toList()) {
+      boolean isAtBeginning = gap.first() <= deletedTo + 1;
+      if (isAtBeginning) {
+        // Missing first events count as deleted, even if lost. Their numbers are not used again.
+        deletedTo = Math.max(deletedTo, gap.last());
+      } else if (!isAtEnd(node, gap)) {
+        return OptionalLong.empty();
       }
     }
     return OptionalLong.of(deletedTo);
+  }
+
+  private static boolean isGap(Finding finding) {
+    return finding.kind() == FindingKind.MISSING_EVENTS
+        || finding.kind() == FindingKind.PARTIAL_BATCH;
+  }
+
+  /** Whether whole batches are missing, and none follows. A lower head mends that. */
+  private boolean isAtEnd(WritingNode node, Finding gap) {
+    return gap.kind() == FindingKind.MISSING_EVENTS && readBatch(node, gap.last() + 1).isEmpty();
+  }
+
+  private record End(long head, Owner owner) {}
+
+  /**
+   * Finds the real end without the row's head, which may be wrong. The last batch stays only if it
+   * is found, and is not a part of an uncommitted transaction.
+   */
+  private End findEnd(WritingNode node, long deletedTo) {
+    Tail tail = read(node, storage -> storage.readTail(persistenceId(), /* head= */ 0, deletedTo));
+    Optional<StoredBatch> last = readBatch(node, tail.sequenceNr());
+    boolean keepsLastBatch = last.isPresent() && survivesAbort(node, last.get().transaction());
+    long lastKept = keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1;
+    return new End(Math.max(deletedTo, lastKept), latestOwner(last));
   }
 
   private Owner latestOwner(Optional<StoredBatch> lastBatch) {
@@ -104,13 +122,13 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
   private void takeOver(WritingNode node, StreamOwnership fitting) {
     // Read the row back first. If the write had no effect, the takeover would use the old row.
     if (node.reads()
-        .owner(subject())
+        .owner(persistenceId())
         .filter(row -> row.owner().equals(fitting.owner()) && row.epoch() == fitting.epoch())
         .filter(row -> row.head() == fitting.head() && row.deletedTo() == fitting.deletedTo())
         .isEmpty()) {
       throw new HiddenChangeException("the stream's row still does not fit");
     }
-    node.change(() -> node.writer().recover(subject()));
+    node.change(() -> node.writer().recover(persistenceId()));
     ReadBack.takenOver(node.reads(), findings, fitting);
   }
 
@@ -125,11 +143,16 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
   }
 
   private Optional<StoredBatch> readBatch(WritingNode node, long sequenceNr) {
-    return node.change(() -> node.storage().readBatch(subject(), sequenceNr));
+    return read(node, storage -> storage.readBatch(persistenceId(), sequenceNr));
   }
 
-  /** Aborts the transaction if it is undecided, as a claim does. */
-  private static boolean isCommitted(WritingNode node, @Nullable UUID transaction) {
+  /** Sends a read like a change: at a limited rate, with retries, and waits for the answer. */
+  private static <T> T read(WritingNode node, Function<CassandraStorage, CompletionStage<T>> read) {
+    return node.change(() -> read.apply(node.storage()));
+  }
+
+  /** Aborts the transaction if it is undecided, as a claim does. A committed one stays. */
+  private static boolean survivesAbort(WritingNode node, @Nullable UUID transaction) {
     return transaction == null
         || node.change(() -> node.storage().decide(transaction, Decision.ABORT)) == Decision.COMMIT;
   }

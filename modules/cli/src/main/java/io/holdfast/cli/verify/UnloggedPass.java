@@ -44,8 +44,8 @@ final class UnloggedPass {
 
   /** Repeats {@link #find} for a moment while it finds something, to rule out writes in flight. */
   private List<Finding> findLasting() {
-    List<UnloggedPass> onlySuspect = List.of(this);
-    return reads.confirm(onlySuspect, UnloggedPass::find);
+    // The batches are judged together, so they count as one suspect.
+    return reads.confirm(List.of(this), all -> find());
   }
 
   /** Looks again for batches that were in no log. They may have been logged since. */
@@ -78,21 +78,20 @@ final class UnloggedPass {
       String id = batch.persistenceId();
       long after = batch.lastSequenceNr() + 1;
       boolean onlyUnadoptedFollow = unadoptedFrom.getOrDefault(id, 0L) == after;
-      Optional<StoredEvent> next = onlyUnadoptedFollow ? Optional.empty() : read(id, after, after);
-      boolean isAtEnd = next.isEmpty();
-      if (isAtEnd) {
+      Optional<StoredEvent> next = onlyUnadoptedFollow ? Optional.empty() : readEventAfter(batch);
+      if (next.isEmpty()) {
         unadoptedFrom.put(id, batch.firstSequenceNr());
-      } else if (mayBeAdopted(batch, next.get())) {
-        continue;
+        found.add(finding(FindingKind.UNADOPTED_BATCH, batch));
+      } else if (!mayBeAdopted(batch, next.get())) {
+        found.add(finding(FindingKind.UNLOGGED_BATCH, batch));
       }
-      found.add(
-          new Finding(
-              isAtEnd ? FindingKind.UNADOPTED_BATCH : FindingKind.UNLOGGED_BATCH,
-              id,
-              batch.firstSequenceNr(),
-              batch.lastSequenceNr()));
     }
     return found;
+  }
+
+  private static Finding finding(FindingKind kind, Batch batch) {
+    return new Finding(
+        kind, batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr());
   }
 
   /**
@@ -130,12 +129,19 @@ final class UnloggedPass {
    */
   private boolean mayBeAdopted(Batch batch, StoredEvent next) {
     UUID writer = next.writer();
-    return writer != null
-        && next.epoch() != batch.epoch()
-        && begins.isDeleted(writer, LogRow.FIRST_POSITION);
+    return writer != null && next.epoch() != batch.epoch() && hasDeletedLogRows(writer);
   }
 
-  /** Reads a row of the batch that begins with a sequence number. */
+  private boolean hasDeletedLogRows(UUID writer) {
+    return begins.isDeleted(writer, LogRow.FIRST_POSITION);
+  }
+
+  private Optional<StoredEvent> readEventAfter(Batch batch) {
+    long next = batch.lastSequenceNr() + 1;
+    return read(batch.persistenceId(), /* batchBegins= */ next, /* sequenceNr= */ next);
+  }
+
+  /** Reads one event. A whole batch lies in one partition, which its first number determines. */
   private Optional<StoredEvent> read(String id, long batchBegins, long sequenceNr) {
     long partitionNr = reads.keyspace().partitions().after(batchBegins - 1);
     return reads

@@ -39,16 +39,13 @@ public final class RestoreCheck {
   private static final Set<String> CONDITIONAL =
       Schema.TABLES.stream()
           .filter(table -> table != SubjectKeysTable.DEFINITION) // A restore keeps its rows.
-          .filter(
-              table ->
-                  table == SettingsTable.DEFINITION
-                      || table.statements().stream().anyMatch(TableStatement::isConditional))
+          .filter(table -> table.statements().stream().anyMatch(TableStatement::isConditional))
           .map(TableDefinition::name)
           .collect(Collectors.toUnmodifiableSet());
 
   private RestoreCheck() {}
 
-  /** Adds its findings to {@code check}. The tables are rows of {@code system_schema.tables}. */
+  /** Adds refusals and warnings to {@code check}, given rows of {@code system_schema.tables}. */
   static CompletionStage<Void> run(SetupRequests requests, List<Row> tables, SchemaCheck check) {
     if (tables.stream().anyMatch(row -> PLAN.equals(name(row)))) {
       check.unfinishedPreparation();
@@ -72,6 +69,7 @@ public final class RestoreCheck {
             });
   }
 
+  /** This setting decides whether old conditional writes expire, and the warning with them. */
   private static CompletionStage<String> paxosStatePurging(SetupRequests requests) {
     return requests
         .rows("SELECT value FROM system_views.settings WHERE name = 'paxos_state_purging'")

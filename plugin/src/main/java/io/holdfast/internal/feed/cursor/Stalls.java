@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.cursor;
 
-import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.StorageException;
@@ -49,17 +48,18 @@ public final class Stalls {
   }
 
   void inDoubt(UUID writer, LogRow row, int index) {
-    inDoubt(
-        row.entries().get(index).persistenceId(), "its events in " + name(writer, row.position()));
+    String stream = row.entries().get(index).persistenceId();
+    inDoubt(stream, "its events in " + name(writer, row.position()));
   }
 
-  /** An unfinished claim may still keep or clear the events. */
-  public void inDoubt(String stream, String events) {
+  /** For a reader, events are in doubt while an unfinished claim may still keep or clear them. */
+  public void inDoubt(String stream, String whichEvents) {
     reportIfLasting(
         "stream '%s' has been claimed by another writer, and whether %s are part of its history is not decided. A node that reads the stream completes that claim within a minute, if it can write; try again"
-            .formatted(stream, events));
+            .formatted(stream, whichEvents));
   }
 
+  /** An entry without events may be skipped only after its writer's epoch is revoked. */
   void unrevoked(UUID writer, LogRow row, int index) {
     reportIfLasting(
         "%s names events of stream '%s' that are not stored, and Cassandra refuses this node's write that would rule them out; check Cassandra's disks and this role's permissions"
@@ -83,11 +83,9 @@ public final class Stalls {
   }
 
   private void reportIfLasting(String cause) {
-    Clocks clocks = node.clocks();
     Duration timeout = node.settings().settleTimeout();
-    Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(clocks.now(), null));
-    boolean hasLasted = clocks.remaining(timeout, stall.since()).isZero();
-    if (!hasLasted) {
+    Stall stall = stalls.computeIfAbsent(cause, first -> new Stall(node.clocks().now(), null));
+    if (!node.clocks().remaining(timeout, stall.since()).isZero()) {
       return;
     }
     String problem =
@@ -99,15 +97,18 @@ public final class Stalls {
             cause);
     if (hasEnd) {
       fail.accept(new StorageException(problem, Effect.NONE));
-      return;
+    } else {
+      listener.waits(problem, node.settings().settleDelay()); // The delay until the next try.
+      tellOperators(cause, stall, problem);
     }
-    listener.waits(problem, /* interval= */ node.settings().settleDelay());
+  }
+
+  private void tellOperators(String cause, Stall stall, String problem) {
     Moment reported = stall.reported();
-    if (reported != null && !clocks.remaining(REPORT_INTERVAL, reported).isZero()) {
-      return;
+    if (reported == null || node.clocks().remaining(REPORT_INTERVAL, reported).isZero()) {
+      stalls.put(cause, new Stall(stall.since(), node.clocks().now()));
+      node.measurements().report(Problem.FEED_STUCK, problem);
     }
-    stalls.put(cause, new Stall(stall.since(), clocks.now()));
-    node.measurements().report(Problem.FEED_STUCK, problem);
     if (reported == null) {
       LOG.warn("The feed waits: {}", problem);
     }

@@ -27,7 +27,7 @@ final class CatchUpReads {
 
   private final Clocks clocks;
 
-  /** For each position, the rows of its page from there on. */
+  /** For each position, the rest of its page. These overlap, so each weighs only its first row. */
   private final SharedPages<Key, List<LogRow>> pages;
 
   CatchUpReads(Clocks clocks, long maxBytes) {
@@ -47,28 +47,27 @@ final class CatchUpReads {
   }
 
   /**
-   * The rows of a log from a position on. Joins only reads that began after {@code readerBegan}. If
-   * another reader's read fails or finds the log's end, this reader makes its own.
+   * The rows of a log from a position on. Joins a read that began after {@code readerBegan}; an
+   * earlier one may show rows deleted since. If the joined read fails or is empty, makes its own.
    */
   CompletionStage<List<LogRow>> read(
       UUID writer, long from, Moment readerBegan, Supplier<CompletionStage<List<LogRow>>> ownRead) {
     AtomicBoolean isOwn = new AtomicBoolean();
+    Supplier<CompletionStage<List<LogRow>>> readIfNoneToJoin =
+        () -> {
+          isOwn.set(true);
+          Moment began = clocks.now();
+          return ownRead.get().thenApply(rows -> shareSuffixes(writer, from, began, rows));
+        };
     return pages
-        .share(
-            new Key(writer, from),
-            readerBegan,
-            () -> {
-              isOwn.set(true);
-              Moment began = clocks.now();
-              return ownRead.get().thenApply(rows -> shareSuffixes(writer, from, began, rows));
-            })
+        .share(new Key(writer, from), readerBegan, readIfNoneToJoin)
         .exceptionallyCompose(
             failure -> isOwn.get() ? failedFuture(failure) : completedFuture(List.<LogRow>of()))
         .thenCompose(
             rows -> rows.isEmpty() && !isOwn.get() ? ownRead.get() : completedFuture(rows));
   }
 
-  /** Lets readers join in the middle of a page. Each suffix weighs only its first row. */
+  /** Lets readers join in the middle of a page. */
   private List<LogRow> shareSuffixes(UUID writer, long from, Moment began, List<LogRow> rows) {
     for (int i = 1; i < rows.size(); i++) {
       pages.add(new Key(writer, from + i), began, completedFuture(rows.subList(i, rows.size())));

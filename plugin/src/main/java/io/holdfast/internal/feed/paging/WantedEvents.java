@@ -28,8 +28,9 @@ import java.util.function.LongConsumer;
 
 /**
  * The events that one reader has taken from the logs, as pages. {@link FeedPages} adds rows, and
- * asks for the pages. Events come from cached copies ({@link CopyReads}), or else from their
- * streams. Rows may be added while a page is read.
+ * asks for the pages. Most events come from <em>copies</em>, a cache of each log row's batches. A
+ * {@link Window} plans the reads of streams for the others, and puts all into the feed's order.
+ * Rows may be added while a page is read.
  *
  * <p>The sizes of events are unknown before the read. So a page takes as many batches as the {@link
  * Estimate} allows, and reserves memory for them, its <em>room</em>. If they do not fit, the page
@@ -37,25 +38,26 @@ import java.util.function.LongConsumer;
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
-   * The sizes to expect, judging by the previous page. An empty page halves {@code eventBytes}.
+   * The sizes to expect, judging by the previous page. Sizes that it does not confirm are halved.
    *
    * @param eventBytes the average size of an event
    * @param maxEvents after a cut, only twice the events that did fit. Streams are read in parallel,
    *     but used in the order of the logs, so everything behind a cut is read again
+   * @param largestRow the bytes of the largest row
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
     static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);
 
     Estimate after(List<WantedBatch> batches, Window.Page page, Found found) {
-      long read = events(batches) - events(page.rest());
-      return new Estimate(
-          1 + (page.events().isEmpty() ? eventBytes / 2 : page.bytes() / page.events().size()),
-          page.rest().isEmpty() ? Math.max(maxEvents, 2 * read) : 2 * read,
-          Math.max(found.largestRow(), largestRow / 2));
+      int delivered = page.events().size();
+      long averageBytes = 1 + (delivered == 0 ? eventBytes / 2 : page.bytes() / delivered);
+      long fitted = events(batches) - events(page.rest());
+      long nextMax = page.rest().isEmpty() ? Math.max(maxEvents, 2 * fitted) : 2 * fitted;
+      return new Estimate(averageBytes, nextMax, Math.max(found.largestRow(), largestRow / 2));
     }
   }
 
-  private final CopyReads copies;
+  private final CopyReads copyReads;
   private final EntryReads streams;
   private final FeedFilter filter;
   private final Moment readerBegan;
@@ -69,8 +71,8 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   private volatile Estimate estimate = Estimate.FIRST;
   private volatile LongConsumer onDeleted = events -> {};
 
-  public WantedEvents(CopyReads copies, EntryReads streams, FeedFilter filter, Moment began) {
-    this.copies = copies;
+  public WantedEvents(CopyReads copyReads, EntryReads streams, FeedFilter filter, Moment began) {
+    this.copyReads = copyReads;
     this.streams = streams;
     this.filter = filter;
     this.readerBegan = began;
@@ -83,7 +85,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
 
   synchronized void add(WantedRow row) {
     // A read fetches all copies of a row, wanted or not. Its wanted batches share that cost.
-    double copiesPerBatch = (double) copies.copiesOf(row) / row.parts().size();
+    double copiesPerBatch = (double) copyReads.copiesOf(row) / row.parts().size();
     for (EntryPart part : row.parts()) {
       unread.add(new WantedBatch(row, part, part.entry().copy() == null ? 0 : copiesPerBatch));
       size += unread.getLast().size();
@@ -103,7 +105,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   @Override
   public synchronized Request<FeedRow> next() {
     long maxEvents = Math.min(estimate.maxEvents(), PageSize.BYTES / estimate.eventBytes());
-    long maxCopies = copies.copiesAtOnce();
+    long maxCopies = copyReads.copiesAtOnce();
     List<WantedBatch> batches = new ArrayList<>();
     long events = 0;
     double toFetch = 0;
@@ -115,30 +117,32 @@ public final class WantedEvents implements PageCursor<FeedRow> {
       toFetch += batch.copies();
       batches.add(batch);
     }
-    String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
-    if (toFetch > 0) {
-      return new Request<>(
-          operation,
-          copies.need((long) toFetch, batches.size()),
-          room -> withCopies(take(batches), room));
-    }
-    Window window = new Window(batches, /* copies= */ List.of());
-    return new Request<>(
-        operation,
-        streams.need(window.ranges(), estimate.largestRow()),
-        room -> read(take(batches), window, room, /* heldByCopies= */ 0));
+    return requestFor(batches, toFetch);
   }
 
-  private CompletionStage<List<FeedRow>> withCopies(List<WantedBatch> batches, Reservation room) {
+  /** A request names the memory that it needs. Its batches stay queued until it has that room. */
+  private Request<FeedRow> requestFor(List<WantedBatch> batches, double copiesToFetch) {
+    String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
+    if (copiesToFetch > 0) {
+      Need need = copyReads.need((long) copiesToFetch, /* decoded= */ batches.size());
+      return new Request<>(operation, need, room -> readCopies(take(batches), room));
+    }
+    Window window = new Window(batches, /* copies= */ List.of());
+    Need need = streams.need(window.ranges(), estimate.largestRow());
+    return new Request<>(
+        operation, need, room -> read(take(batches), window, room, /* heldByCopies= */ 0));
+  }
+
+  private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation room) {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
-    return copies
+    return copyReads
         .read(batches, lanes, readerBegan)
         .thenCompose(
             copied -> {
               Window window = new Window(batches, copied.batches());
               long held = PageSize.held(copied.events(), copied.bytes());
-              Need rest = streams.need(window.ranges(), estimate.largestRow());
-              return room.resize(new Need(held + rest.least(), held + rest.most()))
+              Need uncopied = streams.need(window.ranges(), estimate.largestRow());
+              return room.resize(new Need(held + uncopied.least(), held + uncopied.most()))
                   ? read(batches, window, room, held)
                   : completedFuture(retryFromStreams(batches, room));
             });
@@ -164,7 +168,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
 
   /** Queues the whole batches again, without their copies: only reads of streams fit any room. */
   private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation room) {
-    putBack(batches.stream().map(batch -> batch.inStreamFrom(0)).toList());
+    putBack(batches.stream().map(batch -> batch.inStreamFrom(/* sequenceNr= */ 0)).toList());
     room.resize(0);
     return List.of();
   }

@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
@@ -50,13 +49,11 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>No event is missed. If the entry of a batch is after the positions, the reader gets the batch
  * from the logs. If it is before them, the batch was in its stream before any stream was read
- * ({@link StartingPoint}), and {@link SettledReads#readBeforeLogs} decides it. The positions never
- * move back.
+ * ({@link StartingPoint}), and the reader waits until it is settled. The positions never move back.
+ * Events that are logged meanwhile are found twice; {@link SeenStreams} skips the recent ones.
  *
- * <p>{@link StreamGroups} reads most streams. If it does not find all events of a stream, or cannot
- * show that they are settled, the rest of that stream is read by itself.
- *
- * <p>Events that are logged while the streams are read are found in their stream and in a log.
+ * <p>{@link StreamGroups} <em>scans</em> many streams at once. If it does not find all events of a
+ * stream, or cannot show that they are settled, the rest of that stream is read by itself.
  *
  * <p>Only {@link #rows} needs Pekko. A simulation calls the same steps in the same order.
  */
@@ -70,8 +67,8 @@ public final class StreamReads {
   /**
    * A stream that the scan has found.
    *
-   * @param scanned the part of the stream that was read with its group
-   * @param settled the whole stream
+   * @param scanned its first events, and how far the scan could show them to be settled
+   * @param settled how far the stream is settled in all, which may be further
    */
   public record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
@@ -133,10 +130,8 @@ public final class StreamReads {
 
   private CompletionStage<SettledStream> awaitSettled(String persistenceId, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
-    pollUntilSettled(
-        persistenceId,
-        new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits),
-        result);
+    var stalls = new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits);
+    pollUntilSettled(persistenceId, stalls, result);
     return result;
   }
 
@@ -151,7 +146,7 @@ public final class StreamReads {
                 return;
               }
               stalls.inDoubt(persistenceId, "its last events");
-              if (!result.isDone()) {
+              if (!result.isDone()) { // A lasting stall fails a reader that has an end.
                 node.clocks()
                     .pause(PAUSE)
                     .thenRun(() -> pollUntilSettled(persistenceId, stalls, result));
@@ -193,26 +188,25 @@ public final class StreamReads {
       return;
     }
     // Later stages take log entries, so make one up. Nobody asks for its epoch, types and tags.
-    LogEntry events = new LogEntry(id, first, last, 0, Set.of(), Set.of());
-    reader.seen().add(events);
-    LongFunction<FeedOffset> offsets =
-        sequenceNr ->
-            FeedPosition.of(range.begin().withStreams(new StreamPlace(id, sequenceNr)))
-                .in(range.storeId());
+    LogEntry entry = new LogEntry(id, first, last, 0, Set.of(), Set.of());
+    reader.seen().add(entry); // The reader then skips these events in the logs.
     for (EventRow event : stream.scanned().events()) {
       if (event.sequenceNr() >= first
           && event.sequenceNr() <= scannedTo
           && reader.filter().includes(id, event.type(), event.tags())) {
-        read.add(new FeedRow(event, offsets.apply(event.sequenceNr())));
+        read.add(new FeedRow(event, offsetAfter(id, event.sequenceNr())));
       }
     }
     if (scannedTo < last) {
-      unread.add(
-          new WantedRow(
-              (part, sequenceNr) -> offsets.apply(sequenceNr),
-              offsets.apply(last),
-              List.of(new EntryPart(events, /* index= */ 0, Math.max(first, scannedTo + 1)))));
+      EntryPart unscanned = new EntryPart(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
+      WantedRow.Offsets offsets = (part, sequenceNr) -> offsetAfter(id, sequenceNr);
+      unread.add(new WantedRow(offsets, offsetAfter(id, last), List.of(unscanned)));
     }
+  }
+
+  private FeedOffset offsetAfter(String persistenceId, long sequenceNr) {
+    StreamPlace place = new StreamPlace(persistenceId, sequenceNr);
+    return FeedPosition.of(range.begin().withStreams(place)).in(range.storeId());
   }
 
   /** The range in the logs that follows the last stream. */

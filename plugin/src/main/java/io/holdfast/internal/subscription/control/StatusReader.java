@@ -8,6 +8,7 @@ import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
+import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
@@ -34,20 +35,19 @@ public record StatusReader(LocalSubscription local) {
   /** The part of an instance's status that needs no counting. */
   private record Summary(FeedOffset offset, State state, int attempts, Optional<String> error) {
     private InstanceStatus withCounts(
-        int instance, RangeReads reads, OptionalLong parked, Lag lag) {
-      return new InstanceStatus(
-          instance, reads.slices(), state, offset, attempts, error, parked, lag);
+        int instance, SliceRange slices, OptionalLong parked, Lag lag) {
+      return new InstanceStatus(instance, slices, state, offset, attempts, error, parked, lag);
     }
   }
 
   public CompletionStage<SubscriptionStatus> read() {
-    return local
-        .read()
-        .thenCompose(
-            row ->
-                Stages.results(row.instances(), instance -> readInstance(instance, row))
-                    .thenCompose(all -> withBlindSpot(all, row))
-                    .thenApply(all -> new SubscriptionStatus(local.name(), row.paused(), all)));
+    return local.read().thenCompose(this::readInstances);
+  }
+
+  private CompletionStage<SubscriptionStatus> readInstances(Subscription definition) {
+    return Stages.results(definition.instances(), instance -> readInstance(instance, definition))
+        .thenCompose(all -> withBlindSpot(all, definition))
+        .thenApply(all -> new SubscriptionStatus(local.name(), definition.paused(), all));
   }
 
   /**
@@ -55,55 +55,60 @@ public record StatusReader(LocalSubscription local) {
    * events it never gets. The explanation then appears as the error of each instance.
    */
   private CompletionStage<List<InstanceStatus>> withBlindSpot(
-      List<InstanceStatus> all, Subscription row) {
+      List<InstanceStatus> all, Subscription definition) {
     if (all.stream().anyMatch(one -> one.error().isPresent() || one.lag().events() > 0)) {
       return completedFuture(all);
     }
-    CompletableFuture<Optional<String>> found = Stages.unwrapped(local.selection(row).blindSpot());
+    var found = Stages.unwrapped(local.selection(definition).blindSpot());
     local.clocks().onTimeout(found, STORE_TIMEOUT, () -> found.complete(Optional.empty()));
     return found.handle(
         (spot, failure) ->
             failure != null ? all : all.stream().map(one -> withError(one, spot)).toList());
   }
 
-  private static InstanceStatus withError(InstanceStatus of, Optional<String> error) {
-    return new InstanceStatus(
-        of.instance(), of.slices(), of.state(), of.offset(), 0, error, of.parkedEvents(), of.lag());
+  private static InstanceStatus withError(InstanceStatus idle, Optional<String> error) {
+    return new Summary(idle.offset(), idle.state(), /* attempts= */ 0, error)
+        .withCounts(idle.instance(), idle.slices(), idle.parkedEvents(), idle.lag());
   }
 
-  private CompletionStage<InstanceStatus> readInstance(int instance, Subscription subscription) {
-    RangeReads reads = local.reads(subscription, instance);
+  private CompletionStage<InstanceStatus> readInstance(int instance, Subscription definition) {
+    RangeReads feed = local.reads(definition, instance);
     return local
         .report(instance)
-        .thenCompose(reported -> summarize(instance, subscription, reported))
+        .thenCompose(reported -> summarize(instance, definition, reported))
         .thenCompose(
             summary ->
-                EventsAhead.read(reads, summary.offset())
+                EventsAhead.read(feed, summary.offset())
                     .thenApply(EventsAhead::lag)
                     .exceptionallyCompose(failure -> uncounted(summary, failure))
                     .thenCombine(
-                        local.parked(subscription).count(instance),
-                        (lag, parked) -> summary.withCounts(instance, reads, parked, lag)));
+                        local.parked(definition).count(instance),
+                        (lag, parked) -> summary.withCounts(instance, feed.slices(), parked, lag)));
   }
 
-  /**
-   * Prefers the offset in the handler's store to the copy in the report. But that read may wait
-   * behind a call of the handler that hangs. If the handler is busy after one poll interval, or at
-   * the timeout, the copy is used. Otherwise the timeout shows as the instance's error.
-   */
+  /** Prefers the offset in the handler's store to the reported one, which is only a copy. */
   private CompletionStage<Summary> summarize(
-      int instance, Subscription subscription, Optional<Progress> reported) {
+      int instance, Subscription definition, Optional<Progress> reported) {
     State state = reported.map(this::state).orElse(State.UNKNOWN);
     Optional<Progress> failing = reported.filter(any -> state == State.RETRYING);
-    Summary copy =
-        new Summary(
-            subscription.offsetOf(instance, reported),
-            state,
-            failing.map(Progress::attempts).orElse(0),
-            failing.map(Progress::error));
-    CompletableFuture<Optional<Position>> stored =
-        Stages.unwrapped(local.progress().read(subscription, instance, reported));
-    Runnable copyIfHandling =
+    FeedOffset reportedOffset = definition.offsetOf(instance, reported);
+    int attempts = failing.map(Progress::attempts).orElse(0);
+    var stored = Stages.unwrapped(local.progress().read(definition, instance, reported));
+    limitWait(stored, instance);
+    return stored.handle(
+        (position, failure) -> {
+          if (failure == null) {
+            FeedOffset offset = position.map(Position::offset).orElse(reportedOffset);
+            return new Summary(offset, state, attempts, failing.map(Progress::error));
+          }
+          var error = Optional.of("its offset cannot be read: " + FailureText.of(failure));
+          return new Summary(reportedOffset, State.RETRYING, Math.max(1, attempts), error);
+        });
+  }
+
+  /** A read may wait behind a call of the handler that hangs. It then ends empty, without error. */
+  private void limitWait(CompletableFuture<Optional<Position>> stored, int instance) {
+    Runnable endIfHandlerIsBusy =
         () -> {
           if (local.handling().calls().isHandling(instance)) {
             stored.complete(Optional.empty());
@@ -111,21 +116,11 @@ public record StatusReader(LocalSubscription local) {
         };
     Runnable giveUp =
         () -> {
-          copyIfHandling.run();
-          stored.completeExceptionally(new TimeoutException());
+          endIfHandlerIsBusy.run();
+          stored.completeExceptionally(new TimeoutException()); // Unless it has just ended.
         };
-    local.clocks().onTimeout(stored, local.settings().pollInterval(), copyIfHandling);
+    local.clocks().onTimeout(stored, local.settings().pollInterval(), endIfHandlerIsBusy);
     local.clocks().onTimeout(stored, STORE_TIMEOUT, giveUp);
-    return stored.handle(
-        (position, failure) -> {
-          if (failure == null) {
-            FeedOffset offset = position.map(Position::offset).orElse(copy.offset());
-            return new Summary(offset, state, copy.attempts(), copy.error());
-          }
-          String error = "its offset cannot be read: " + FailureText.of(failure);
-          int attempts = Math.max(1, copy.attempts());
-          return new Summary(copy.offset(), State.RETRYING, attempts, Optional.of(error));
-        });
   }
 
   /**

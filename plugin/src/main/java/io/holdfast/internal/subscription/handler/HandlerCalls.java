@@ -115,21 +115,24 @@ public final class HandlerCalls {
     return submit(new Call<T>(turn, /* isRead= */ true, read));
   }
 
-  /** Whether a read of the instance's offset has to wait for more than other reads. */
+  /** Whether a call that is no read has the instance's turn, or waits for it. */
   public boolean isHandling(int instance) {
     return turns.hasAny(instance, call -> !call.isRead);
   }
 
   private <T> CompletionStage<T> submit(Call<T> call) {
-    givenUp.removeIf(earlier -> !earlier.occupiesThread);
-    if (givenUp.size() >= MAX_LOST_THREADS) {
-      return failedFuture(
-          HandlerException.of(
-              new GivenUpException(
-                  "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
-                      .formatted(MAX_LOST_THREADS))));
+    givenUp.removeIf(earlier -> !earlier.occupiesThread); // The others have lost threads.
+    if (givenUp.size() < MAX_LOST_THREADS) {
+      return enqueue(call);
     }
-    boolean hasTurn = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
+    String reason =
+        "%s earlier calls of the handler ignore their interrupts; end what blocks them, or restart the node"
+            .formatted(MAX_LOST_THREADS);
+    return failedFuture(HandlerException.of(new GivenUpException(reason)));
+  }
+
+  private <T> CompletionStage<T> enqueue(Call<T> call) {
+    boolean isFirstInQueue = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
     // The turn passes on before the caller's callbacks run, because those may block.
     CompletableFuture<T> reply = new CompletableFuture<>();
     CompletionStage<T> result = call.result;
@@ -140,7 +143,7 @@ public final class HandlerCalls {
           return failure == null ? reply.complete(value) : reply.completeExceptionally(failure);
         });
     track(call);
-    if (hasTurn) {
+    if (isFirstInQueue) {
       call.begin();
     }
     return reply;
@@ -186,9 +189,9 @@ public final class HandlerCalls {
     final boolean isRead;
     final CompletableFuture<T> result = new CompletableFuture<>();
     final FutureTask<Boolean> task;
-    volatile boolean occupiesThread;
+    volatile boolean occupiesThread; // In the handler's method, or in callbacks after it.
 
-    /** Set before {@link #enter} checks the result, so a call that lost its turn never begins. */
+    /** Set before the result is checked: a give-up either sees this, or the method never runs. */
     private volatile boolean isInMethod;
 
     Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {
@@ -237,8 +240,9 @@ public final class HandlerCalls {
     }
 
     void passTurnIfOver() {
-      if (!turn.equals(Turn.NONE) && result.isDone() && !(isInMethod && turn.awaitsReturn())) {
-        turns.remove(turn.instance(), this).ifPresent(Call::begin);
+      boolean isOver = result.isDone() && !(isInMethod && turn.awaitsReturn());
+      if (isOver && !turn.equals(Turn.NONE)) {
+        turns.remove(turn.instance(), this).ifPresent(next -> next.begin());
       }
     }
 

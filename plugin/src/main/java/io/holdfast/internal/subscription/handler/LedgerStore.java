@@ -74,15 +74,15 @@ public interface LedgerStore extends TransactionalFeedHandler {
     CompletionStage<List<String>> beginnings(Optional<FeedOffset> from);
 
     /**
-     * Must complete before a rebuild commits, while it has locked all offsets. Fails with a {@code
-     * RejectedException} if the number of instances is changing, or has changed.
+     * Removes parked events from Cassandra, while a rebuild has locked all offsets and before its
+     * commit. Fails with a {@code RejectedException} if the number of instances changes meanwhile.
      *
      * @param instances the size of {@link #beginnings}
      * @param parked the events that the rebuild removes from the list
      */
     CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked);
 
-    /** A stamp that changes with each resume, which may confirm a restore. Empty while paused. */
+    /** Changes with each resume, by which an operator ends a restore. Empty while paused. */
     CompletionStage<OptionalLong> lastResume();
 
     /**
@@ -95,7 +95,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
     boolean isClosed();
   }
 
-  /** The number of instances that share the streams when an offset is stored; 0 in a handover. */
+  /** The number of instances that the change's new offset is meant for; 0 in a handover. */
   static int instancesOf(OffsetChange change) {
     return OffsetText.parse(Optional.of(change.after())).instances();
   }
@@ -117,7 +117,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
   /** Is called once, before all transactions. */
   void attach(Host host);
 
-  /** Lets the store ask if other nodes have seen offsets. Is called once, before {@link #open}. */
+  /** Witnesses tell a new database from one that lost its offsets. Set once, before any open. */
   default void meet(OffsetWitnesses witnesses) {}
 
   /**
@@ -160,14 +160,15 @@ public interface LedgerStore extends TransactionalFeedHandler {
    */
   CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) throws Exception;
 
-  /** Like {@link #replay}, but may lock only the offset of the stream's instance, like a batch. */
+  /** An automatic {@link #replay}. Of all {@code instances}, it need only lock the stream's own. */
   default CompletionStage<?> retry(
       int instances, String stream, long version, List<FeedEvent> parts) throws Exception {
     return replay(stream, version, parts);
   }
 
   /**
-   * Locks all offsets, fails unless they equal {@code before}, and stores those in {@code changed}.
+   * For a handover: locks all offsets, fails unless they equal {@code before}, and stores those in
+   * {@code changed}.
    */
   CompletionStage<?> replaceOffsets(Map<Integer, String> before, Map<Integer, String> changed)
       throws Exception;

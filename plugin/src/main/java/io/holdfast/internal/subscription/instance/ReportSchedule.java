@@ -29,6 +29,7 @@ record ReportSchedule(
   /** The row is not the instance's to write: it is not taken yet, or has the final report. */
   static final ReportSchedule OFF = new ReportSchedule(Mode.OFF, null, Optional.empty(), 0);
 
+  /** No report counts as stored, so the next call writes one. */
   static final ReportSchedule FIRST = new ReportSchedule(Mode.WRITTEN, null, Optional.empty(), 0);
 
   /** An idle instance learns after this many beats that it was replaced. */
@@ -69,21 +70,26 @@ record ReportSchedule(
     }
     boolean isIdle = isWaiting && current.error() == null && current.equals(stored);
     boolean mayBeat = isIdle && pulse.isPresent() && count < SubscriptionSettings.IDLE_HEARTBEATS;
-    if (isTimerDue && mayBeat && mode == Mode.PULSE) {
-      boolean checksOwner = (count + 1) % BEATS_PER_OWNER_CHECK == 0;
-      effects.accept(new Effect.Beat(pulse.orElseThrow(), checksOwner));
-    } else if (isTimerDue) {
-      return write(current, isIdle, effects);
+    if (isTimerDue) {
+      boolean beats = mayBeat && mode == Mode.PULSE;
+      return beats ? beat(settings, effects) : write(current, isIdle, effects);
     }
     Mode withoutEvents = mayBeat ? Mode.PULSE : Mode.HEARTBEAT;
     Mode next = current.events() > stored.events() ? Mode.EVENTS : withoutEvents;
-    if (next == mode && !isTimerDue) {
-      return this;
+    if (next == mode) {
+      return this; // Its timer is running.
     }
     var delay = next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval();
     effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, delay));
-    int beats = isTimerDue ? count + 1 : count;
-    return new ReportSchedule(next, stored, mayBeat ? pulse : Optional.empty(), beats);
+    return new ReportSchedule(next, stored, mayBeat ? pulse : Optional.empty(), count);
+  }
+
+  private ReportSchedule beat(SubscriptionSettings settings, Consumer<Effect> effects) {
+    int beats = count + 1;
+    boolean checksOwner = beats % BEATS_PER_OWNER_CHECK == 0;
+    effects.accept(new Effect.Beat(pulse.orElseThrow(), checksOwner));
+    effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, settings.heartbeatInterval()));
+    return new ReportSchedule(Mode.PULSE, stored, pulse, beats);
   }
 
   ReportSchedule write(InstanceProgress current, boolean isIdle, Consumer<Effect> effects) {

@@ -115,19 +115,24 @@ final class HandlerTransactions {
       return completedFuture(stored);
     }
     ParkedRows rows = local.parked(local.definition());
-    List<ParkedEvent> found = new ArrayList<>();
+    List<ParkedEvent> applied = new ArrayList<>();
+    return collectRows(receipt, rows, applied)
+        .thenCompose(done -> applied.isEmpty() ? completedFuture(stored) : readStored(instance))
+        .thenCompose(
+            now ->
+                now.equals(stored)
+                    ? rows.removeRows(applied).thenApply(removed -> stored)
+                    : removeAppliedRows(instance, now));
+  }
+
+  private static CompletionStage<Void> collectRows(
+      Receipt receipt, ParkedRows rows, List<ParkedEvent> into) {
     Predicate<ParkedEvent> isNamed =
         event -> receipt.part().isEmpty() || event.part().equals(receipt.part());
     return rows.ofStream(receipt.stream(), receipt.version(), receipt.version())
         .thenApply(events -> events.stream().filter(isNamed).toList())
         .thenCompose(
-            named -> Stages.oneByOne(named, event -> rows.rowsOf(event).thenAccept(found::addAll)))
-        .thenCompose(read -> found.isEmpty() ? completedFuture(stored) : readStored(instance))
-        .thenCompose(
-            now ->
-                now.equals(stored)
-                    ? rows.removeRows(found).thenApply(removed -> stored)
-                    : removeAppliedRows(instance, now));
+            named -> Stages.oneByOne(named, event -> rows.rowsOf(event).thenAccept(into::addAll)));
   }
 
   private CompletionStage<Void> queued(int instance, Supplier<CompletionStage<Void>> change) {
@@ -178,7 +183,7 @@ final class HandlerTransactions {
         .thenAccept(cleared -> {});
   }
 
-  /** Tries again if only the receipt has changed, as after a replay on another node. */
+  /** Only {@code before} and {@code after} have receipts. Retries if a replay has left another. */
   private CompletionStage<Void> tryCommit(
       OffsetChange change,
       Function<OffsetChange, CompletionStage<Void>> transaction,
@@ -234,39 +239,35 @@ final class HandlerTransactions {
       ParkedEvent event,
       List<FeedEvent> parts,
       int racesLeft) {
+    Supplier<CompletionStage<Void>> retry =
+        () -> replayWithReceipt(definition, instance, event, parts, racesLeft - 1);
     return ifStillParked(
         instance,
         event,
         stored -> {
-          if (racesLeft == 0 || isRescaled(stored, definition, instance)) {
+          // A stored offset is empty for a definition with another number of instances.
+          if (racesLeft == 0 || OffsetText.parse(stored).of(definition, instance).isEmpty()) {
             throw new OutageException(
                 "the offset of instance %s keeps changing; pause the subscription, and replay again"
                     .formatted(instance),
                 null);
           }
-          String after =
-              new Receipt(event.streamId(), event.version(), event.part())
-                  .addTo(Receipt.without(stored), definition.instances());
+          Receipt receipt = new Receipt(event.streamId(), event.version(), event.part());
+          String after = receipt.addTo(Receipt.without(stored), definition.instances());
           OffsetChange change = new OffsetChange(instance, stored, after);
           return local
               .handling()
-              .requireUnerased(parts)
+              .requireUnerased(parts) // Fails if the callback for their erasure may have run.
               .thenCompose(unerased -> call(instance, parts, Optional.of(change)))
-              .exceptionallyCompose(
-                  failure ->
-                      readStored(instance)
-                          .exceptionallyCompose(unread -> failedFuture(outage(unread)))
-                          .thenCompose(
-                              now ->
-                                  now.equals(stored)
-                                      ? failedFuture(failure)
-                                      : replayWithReceipt(
-                                          definition, instance, event, parts, racesLeft - 1)));
+              .exceptionallyCompose(failure -> retryIfOffsetMoved(change, failure, retry));
         });
   }
 
-  private static boolean isRescaled(Optional<String> stored, Subscription known, int instance) {
-    return OffsetText.parse(stored).of(known, instance).isEmpty();
+  private CompletionStage<Void> retryIfOffsetMoved(
+      OffsetChange tried, Throwable failure, Supplier<CompletionStage<Void>> retry) {
+    return readStored(tried.instance())
+        .exceptionallyCompose(unread -> failedFuture(outage(unread)))
+        .thenCompose(now -> now.equals(tried.before()) ? failedFuture(failure) : retry.get());
   }
 
   /**
@@ -275,15 +276,15 @@ final class HandlerTransactions {
    */
   private CompletionStage<Void> ifStillParked(
       int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
+    record Found(Optional<String> offset, boolean isParked) {}
     return readStored(instance)
         .thenCompose(stored -> removeAppliedRows(instance, stored))
         .thenCompose(
-            stored ->
-                local
-                    .parked(local.definition())
-                    .rowsOf(event)
-                    .thenApply(rows -> Optional.of(stored).filter(any -> !rows.isEmpty())))
+            stored -> {
+              ParkedRows parked = local.parked(local.definition());
+              return parked.rowsOf(event).thenApply(rows -> new Found(stored, !rows.isEmpty()));
+            })
         .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-        .thenCompose(offsetIfParked -> offsetIfParked.map(apply).orElse(completedFuture(null)));
+        .thenCompose(now -> now.isParked() ? apply.apply(now.offset()) : completedFuture(null));
   }
 }

@@ -15,6 +15,8 @@ import io.holdfast.internal.subscription.node.ProgressStore.Position;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -43,7 +45,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
       Subscription definition, int instance, Supplier<CompletionStage<Optional<Position>>> open) {
     return local
         .parked(definition)
-        .ofInstance(instance) // Empty if there are too many tombstones to read the rows.
+        .ofInstance(instance) // Empty with too many tombstones; then no row is removed.
         .thenCompose(
             existing ->
                 open.get()
@@ -60,20 +62,19 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
         existing.stream()
             .filter(row -> !position.lists(row.streamId(), row.version(), row.version()))
             .toList();
-    return Stages.oneByOne(surplus, row -> rows().rowsOf(row).thenCompose(rows()::removeRows))
-        .thenCompose(
-            removed ->
-                Stages.oneByOne(
-                    position.lacking(existing).entrySet(),
-                    stream ->
-                        Stages.oneByOne(
-                            stream.getValue(),
-                            version -> parkAgain(stream.getKey(), version, position.offset()))))
+    return Stages.oneByOne(surplus, event -> rows().rowsOf(event).thenCompose(rows()::removeRows))
+        .thenApply(removed -> position.lacking(existing).entrySet())
+        .thenCompose(withoutRows -> Stages.oneByOne(withoutRows, one -> parkAll(one, position)))
         .thenApply(restored -> Optional.of(position.offset()));
   }
 
-  /** The new row has no attempts, so the instance replays it by itself. */
-  private CompletionStage<Void> parkAgain(String stream, long version, FeedOffset passed) {
+  private CompletionStage<Void> parkAll(Map.Entry<String, NavigableSet<Long>> stream, Position at) {
+    return Stages.oneByOne(
+        stream.getValue(), version -> parkAgain(stream.getKey(), version, at.offset()));
+  }
+
+  /** Adds a row unless the event has one or is discarded. With 0 attempts, it needs no operator. */
+  private CompletionStage<Void> parkAgain(String stream, long version, FeedOffset offset) {
     String reason = "waits for a replay, because the database lacks it";
     return rows()
         .ofStream(stream, version, version)
@@ -84,10 +85,10 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
                 needsNoRow
                     ? completedFuture(null)
                     : rows()
-                        .park(local.newRow(stream, version, passed, /* attempts= */ 0, reason)));
+                        .park(local.newRow(stream, version, offset, /* attempts= */ 0, reason)));
   }
 
-  /** Removes an event from the ledger if an operator has discarded it. */
+  /** Removes an event from the ledger if an operator has discarded it. Returns whether it did. */
   CompletionStage<Boolean> dropIfDiscarded(String stream, long version) {
     return rows()
         .ofStream(stream, version, version)
@@ -95,14 +96,14 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
             found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(false));
   }
 
-  /** A discard leaves a mark. That tells it from a replay which a restore has undone. */
+  /** A missing row may also mean a replay that a restore has undone, so discards are marked. */
   private CompletionStage<Boolean> dropIfMarked(String stream, long version) {
     return new Discards(rows())
         .isMarked(stream, version)
         .thenCompose(isMarked -> isMarked ? drop(stream, version) : completedFuture(false));
   }
 
-  /** A replay without parts only takes the event off the ledger's list. */
+  /** A replay without parts only unlists the event. It waits for no other call of the handler. */
   private CompletionStage<Boolean> drop(String stream, long version) {
     HandlerCalls calls = local.handling().calls();
     return calls

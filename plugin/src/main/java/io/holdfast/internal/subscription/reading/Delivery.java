@@ -10,7 +10,8 @@ import io.holdfast.internal.feed.offset.FeedPosition;
 /**
  * An item that the feed delivers to a subscription. Usually it is one stored event. If an upcaster
  * splits an event into three <em>parts</em>, there are three items with the same stream and
- * version, and only the third is {@link #last}.
+ * version, and only the third is {@link #last}. The offsets of the first two usually <em>name their
+ * part</em>: they count the used parts, so that a reader can resume within the event.
  */
 public sealed interface Delivery {
   String streamId();
@@ -38,7 +39,7 @@ public sealed interface Delivery {
     return last() || FeedPosition.of(offset()).usedParts(streamId()) > 0;
   }
 
-  /** The offset for parking this part alone. A last part's own offset means the whole event. */
+  /** Names the part, to park it alone. A last part's own offset would mean the whole event. */
   default FeedOffset offsetOfPart() {
     return last() && part() > 0
         ? FeedPosition.of(offset()).afterPart(streamId(), part())
@@ -49,7 +50,7 @@ public sealed interface Delivery {
   default boolean isParkedAs(ParkedEvent parked) {
     return version() == parked.version()
         && streamId().equals(parked.streamId())
-        && (!(this instanceof Given) || parked.part().orElse(part()) == part());
+        && (!(this instanceof Given) || parked.part().stream().allMatch(named -> named == part()));
   }
 
   /** An event that only a newer build can handle; see {@code Selection}. */
