@@ -70,7 +70,7 @@ public final class ScannedStreams {
       StreamOwnership before = scan.before();
       long end = before.deletedTo();
       long settledTo = end;
-      Row last = null; // The present owner's last row so far; null if it has written none.
+      Row last = null; // The present owner's last row so far; null if none has been met.
       for (Row row : scan.rows()) {
         boolean isAfterHead = row.sequenceNr() > before.head();
         // Any of several bids may have won. The first row after the head shows which one has.

@@ -36,7 +36,7 @@ public record ActorRecoveries(
    * Returns the sequence number after which the actor writes.
    *
    * @param snapshotSequenceNr the sequence number of the actor's snapshot; 0 for none
-   * @param request the last one that the journal got. It names the actor, which paces the replay
+   * @param request the last one that the journal got. If it has this id, its actor paces the replay
    */
   public CompletionStage<Long> recover(
       String persistenceId, long snapshotSequenceNr, @Nullable ReplayRequest request) {

@@ -207,7 +207,7 @@ public final class LogCache {
   /**
    * Reads the rows of a log from a position on. The list is empty only if there is no row at that
    * position. Fails with an {@link ExpiredOffsetException} if there was one. Reads at the end of
-   * the cached tail share one request, which extends the tail. All others are sent alone.
+   * the cached tail may share one request, which extends the tail. All others are sent alone.
    *
    * @param isKnownStored whether a row is known to be at that position. A read that is in flight
    *     may have begun before the row was stored
