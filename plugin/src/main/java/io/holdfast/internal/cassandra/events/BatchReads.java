@@ -257,7 +257,7 @@ public final class BatchReads {
     return table.read("read a batch of stream '" + persistenceId + "'", memory, onePage);
   }
 
-  /** The epoch of the row that follows the head; 0 if there is none. */
+  /** The epoch of the row that follows the head; 0 if it is missing or has no header. */
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
     return readRowAfter("read the epoch of", persistenceId, head)
         .thenApply(

@@ -120,7 +120,7 @@ public final class FirstRows {
 
     CompletionStage<List<Found>> readRest() {
       long budgetBytes = table.budget().maxBytes();
-      PageSize size = table.pageSize(/* seen= */ 0, /* maxRows= */ Long.MAX_VALUE);
+      PageSize size = table.pageSize(/* largestOfReader= */ 0, /* maxRows= */ Long.MAX_VALUE);
       long rowBytes = size.rowBytes();
       // At most a quarter of the budget, which may admit a larger read even if it does not fit.
       long maxRequestBytes = Math.min(size.rows() * rowBytes, budgetBytes / 4);
