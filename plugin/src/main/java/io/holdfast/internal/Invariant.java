@@ -24,7 +24,10 @@ public enum Invariant {
   NOTHING_LOST,
   /** A row that a takeover has not kept never becomes a part of the stream. */
   NO_LEFTOVERS,
-  /** Readers get only settled events, and a linearizable answer lacks no acknowledged one. */
+  /**
+   * Readers get only settled events, and a linearizable answer lacks no acknowledged one. If a
+   * writer says that nothing was stored, that stays true.
+   */
   TRUE_ANSWERS,
   /** Each batch that a stream keeps reaches the feed, and each of its readers. */
   WHOLE_FEED,

@@ -305,7 +305,11 @@ public final class EmbeddedCassandra implements AutoCloseable {
         launcher.awaitAnswer(started);
         return started;
       } catch (EmbeddedCassandraException e) {
-        if (closed || start == MAX_STARTS || !launcher.hasMissedOthers()) {
+        if (closed) {
+          throw new EmbeddedCassandraException(
+              e.reason(), this + " was closed during its start, as by Ctrl-C");
+        }
+        if (start == MAX_STARTS || !launcher.hasMissedOthers()) {
           throw e;
         }
         log.info("{} did not hear from the other nodes in time, and is started again", this);

@@ -11,7 +11,9 @@ import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.embedded.EmbeddedCassandraException.Reason;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +49,7 @@ class DataFolderTest {
 
   @Test
   @Tag("slow")
-  void keepsDataAndPortsOverStopKillAndClose() {
+  void keepsDataAndPortsOverStopKillAndClose() throws Exception {
     Path folder = parent.resolve("it's a folder");
     InetSocketAddress contactPoint;
     try (EmbeddedCassandra node = node(folder).start()) {
@@ -57,6 +59,7 @@ class DataFolderTest {
         session.execute("INSERT INTO k.t (id) VALUES (1)");
       }
       long firstPid = node.pid();
+      assertHoldsItsLockAfterACollection(node);
       node.stop();
       assertThat(node.isRunning()).isFalse();
       node.restart();
@@ -127,5 +130,15 @@ class DataFolderTest {
     }
     logger.detachAppender(reports);
     assertThat(folder).doesNotExist();
+  }
+
+  private static void assertHoldsItsLockAfterACollection(EmbeddedCassandra node) throws Exception {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    assertThat(new ProcessBuilder(jcmd, Long.toString(node.pid()), "GC.run").start().waitFor())
+        .isZero();
+    try (FileChannel file =
+        FileChannel.open(node.dataFolder().resolve("node.lock"), StandardOpenOption.WRITE)) {
+      assertThat(file.tryLock()).isNull();
+    }
   }
 }

@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  * several may run at once: at worst, a deadline is delivered again, which {@link ProcessStreams}
  * allows. After an exception, make a new runner.
  *
- * <p>The {@link DeadlineThread} calls {@link #turn}, which blocks; the other methods are
- * thread-safe. The first turns load all slots. Afterwards the runner makes no request until it is
- * told that a slot has {@link #grown}, or until a deadline comes close.
+ * <p>The {@link DeadlineThread} calls {@link #turn}, which blocks, and {@link #isFiring}; the other
+ * methods are thread-safe. The first turns load all slots. Afterwards the runner makes no request
+ * until it is told that a slot has {@link #grown}, or until a deadline comes close.
  *
  * <p>An entry goes through these steps:
  *

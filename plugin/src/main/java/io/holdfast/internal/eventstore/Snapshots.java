@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Saves and reads snapshots of streams. Their states are serialized like payloads. {@link
- * SnapshotFields} finds states of which an earlier build may have lost a field, and such states
- * are ignored. {@code reject} throws if a check of the input has found a problem, and {@code
- * checked} turns that into a failed stage. Thread-safe.
+ * SnapshotFields} finds states of which an earlier build may have lost a field, and such states are
+ * ignored. {@code reject} throws if a check of the input has found a problem, and {@code checked}
+ * turns that into a failed stage. Thread-safe.
  */
 record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);

@@ -183,7 +183,7 @@ public final class Feed {
   private CompletionStage<MergedReads> resolveMerged(
       String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
-    return findMerged(FeedPosition.of(from).merged().orElseThrow().within(slices))
+    return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
         .thenApply(begin -> rangesOf(FeedPosition.of(begin), slices))
         .thenCompose(
             ranges -> logEnds.get().thenCompose(end -> mergeAt(end, storeId, filter, ranges)));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * One writer per stream: two live owners of a stream never lose, double or replace an acknowledged
- * event. The protocol, its reasons and its limits are in {@code docs/internals/fencing.md}. This
- * package uses the terms of that page.
+ * event. The protocol and its limits are in {@code docs/internals/fencing.md}. This package uses
+ * the terms of that page.
  *
  * <p>A <em>writer</em> ({@link Writer}) is one journal instance in one actor system. An
  * <em>epoch</em> ({@link Epochs}) is one writer's uninterrupted ownership of one stream, and the

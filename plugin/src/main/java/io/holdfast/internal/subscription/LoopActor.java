@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -17,7 +18,9 @@ public abstract class LoopActor extends AbstractBehavior<LoopActor.Message> impl
   /** A message to such an actor. */
   public interface Message {}
 
-  private record Callback(Runnable action) implements Message, NoSerializationVerificationNeeded {}
+  /** An answer may arrive after the actor has stopped, which is no fault. */
+  private record Callback(Runnable action)
+      implements Message, NoSerializationVerificationNeeded, DeadLetterSuppression {}
 
   private final ActorRef<Message> self;
   private final TimerScheduler<Message> timers;

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
  * recorded} as unlogged. The last row of a log is never deleted, so its end can always be found.
  *
  * <p>There are two steps, with a pause between them. {@link #moveBegin} says where the log will
- * begin. From then on, no reader begins with an earlier row. {@link #delete} then deletes rows,
- * but keeps those that are still needed by readers which started before the move.
+ * begin. From then on, no reader begins with an earlier row. {@link #delete} then deletes rows, but
+ * keeps those that are still needed by readers which started before the move.
  *
  * <p>For example, a subscription starts at row 60 just before {@code LogRetention} moves the
  * beginning to 100. During the pause it stores an offset at row 70, so only rows below 70 are

@@ -45,13 +45,16 @@ public final class NodeMain {
    */
   private static final long LOCK_WAIT_MILLIS = 15_000;
 
+  /** Outlives {@code main}: a garbage collection would close an unreachable lock's file. */
+  private static FileLock folderLock;
+
   private NodeMain() {}
 
   public static void main(String[] arguments) throws Exception {
     new ParentWatch(Long.parseLong(System.getProperty(PARENT_PID))).start();
     ignoreCtrlC();
-    FileLock lock = lockFolder(Path.of(System.getProperty(LOCK_FILE)));
-    if (lock == null) {
+    folderLock = lockFolder(Path.of(System.getProperty(LOCK_FILE)));
+    if (folderLock == null) {
       System.err.println("Another node runs on this data folder.");
       Runtime.getRuntime().halt(FOLDER_IN_USE);
     }

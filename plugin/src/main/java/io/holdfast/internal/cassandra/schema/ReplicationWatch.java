@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Notices while a node runs that the keyspace was dropped, or that its replication was changed to
  * one that a start would refuse. All requests of the session are refused from then on, even if the
- * change is undone or the keyspace is created again: only a new start claims all streams again.
- * The store's lock shuts a node out in the same way, through {@link #refuse}. Thread-safe.
+ * change is undone or the keyspace is created again: only a new start claims all streams again. The
+ * store's lock shuts a node out in the same way, through {@link #refuse}. Thread-safe.
  */
 public final class ReplicationWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationWatch.class);

@@ -280,8 +280,8 @@ public final class DurableStates
   }
 
   /**
-   * A page of the ids. The pages include each state that was acknowledged before the source ran.
-   * An id remains when its state is deleted. The order has no meaning, but is always the same.
+   * A page of the ids. The pages include each state that was acknowledged before the source ran. An
+   * id remains when its state is deleted. The order has no meaning, but is always the same.
    *
    * @param afterId the last id of the previous page; empty for the first page
    * @param limit the maximum number of ids, from 0

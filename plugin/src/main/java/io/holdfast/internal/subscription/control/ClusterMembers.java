@@ -30,8 +30,8 @@ import org.apache.pekko.pattern.Patterns;
 /**
  * The members of Pekko's cluster. A node shows that it has a build or an instance by running an
  * actor with an agreed name, and others ask by looking that name up. With a store in memory, or in
- * an actor system without Pekko Cluster, the node is alone. A further actor shows that a node
- * is one of the {@link OffsetWitnesses}. Thread-safe.
+ * an actor system without Pekko Cluster, the node is alone. A further actor shows that a node is
+ * one of the {@link OffsetWitnesses}. Thread-safe.
  */
 final class ClusterMembers implements Members, OffsetWitnesses {
   // Earlier releases ran instances as a Sharded Daemon Process, whose settings still apply.
