@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The main class of the node's JVM. Public only because the main class of a JVM must be public; do
@@ -46,7 +47,7 @@ public final class NodeMain {
   private static final long LOCK_WAIT_MILLIS = 15_000;
 
   /** Outlives {@code main}: a garbage collection would close an unreachable lock's file. */
-  private static FileLock folderLock;
+  private static @Nullable FileLock folderLock;
 
   private NodeMain() {}
 
