@@ -45,7 +45,7 @@ final class ApplicationLifecycle implements SmartLifecycle {
 
   private final ApplicationContext context;
 
-  /** For the two callbacks that run when the actor system has no threads any more. */
+  /** For the callbacks that run when the actor system has no threads any more. */
   private final Executor afterEnd = new SimpleAsyncTaskExecutor("holdfast-end-");
 
   private final ActorSystem<?> system;
@@ -90,7 +90,8 @@ final class ApplicationLifecycle implements SmartLifecycle {
             });
     system
         .getWhenTerminated()
-        .whenComplete((done, failure) -> subscriptionsDone.complete(Done.getInstance()));
+        .whenCompleteAsync(
+            (done, failure) -> subscriptionsDone.complete(Done.getInstance()), afterEnd);
   }
 
   /**

@@ -60,6 +60,7 @@ import org.apache.pekko.dispatch.MessageDispatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The session of one store in an actor system. It is opened on first use, unless the application
@@ -111,7 +112,7 @@ final class CassandraConnection {
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
 
-  /** Identifies the last warning, so that a lasting problem is logged only once a minute. */
+  /** Identifies the last warning, so that a lasting problem gets one only once a minute. */
   private volatile List<?> warnedOf = List.of();
 
   private volatile long beganNanos;
@@ -349,14 +350,14 @@ final class CassandraConnection {
       publish(CompletableFuture.failedFuture(notReady), /* willRetry= */ true);
     }
     List<?> warning = List.of(failure.getClass(), advice, passed.toMinutes());
-    if (attempt == 1 || !warning.equals(warnedOf)) {
-      warnedOf = warning;
-      LOG.warn(
-          "Cassandra at {} is not ready (attempt {}; others follow): {}",
-          contactPoints,
-          attempt,
-          error);
-    }
+    boolean isNew = attempt == 1 || !warning.equals(warnedOf);
+    warnedOf = warning;
+    LOG.atLevel(isNew ? Level.WARN : Level.DEBUG)
+        .log(
+            "Cassandra at {} is not ready (attempt {}; others follow): {}",
+            contactPoints,
+            attempt,
+            error);
     system.scheduler().scheduleOnce(pause, () -> attempt(attempt + 1), blocking);
   }
 

@@ -6,6 +6,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -71,6 +72,9 @@ class LateCassandraTest {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
+    Logger attempts =
+        (Logger) LoggerFactory.getLogger("io.holdfast.internal.cassandra.CassandraConnection");
+    attempts.setLevel(Level.DEBUG);
     try (TestCluster cluster =
         TestCluster.start(CASSANDRA, CASSANDRA.newKeyspaceName(), 1, settings)) {
       EventStore store = cluster.store(0);
@@ -117,6 +121,7 @@ class LateCassandraTest {
           .as("one line for each cause, not for each attempt")
           .hasSizeBetween(1, 3);
     } finally {
+      attempts.setLevel(null);
       logger.detachAppender(log);
     }
   }
