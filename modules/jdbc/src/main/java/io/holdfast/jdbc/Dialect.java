@@ -30,9 +30,15 @@ import javax.sql.DataSource;
  * </ul>
  */
 class Dialect {
+  /** Sends the transaction's statements in order. It may hold one back, to share a round trip. */
   final Pipeline pipeline;
+
+  /** The knowledge that outlasts this transaction, such as the schema of Holdfast's tables. */
   final DatabaseFacts facts;
 
+  /**
+   * @param joinsStatements whether the driver takes several statements in one string
+   */
   Dialect(Connection connection, DatabaseFacts facts, boolean joinsStatements) {
     this.pipeline = new Pipeline(connection, joinsStatements, facts::qualify);
     this.facts = facts;
@@ -56,6 +62,7 @@ class Dialect {
         : new Dialect(connection, facts, /* joinsStatements= */ false);
   }
 
+  /** The connection, after the pipeline has sent all statements that it has held back. */
   final Connection connection() throws SQLException {
     return pipeline.connection();
   }
@@ -68,12 +75,19 @@ class Dialect {
         : Optional.empty();
   }
 
-  /** Remembers the schema of Holdfast's tables, once a query has found them. */
+  /**
+   * Looks for the schema of Holdfast's tables, unless the {@link #facts} have it already.
+   *
+   * @param query returns the schema's name, if it finds the tables
+   * @param quote the character with which this database quotes names
+   */
   final void findSchema(String query, String quote) throws SQLException {
     if (facts.schema().isEmpty()) {
       column(query).forEach(name -> facts.foundTablesIn(name, quote));
     }
   }
+
+  // Waits for locks, and silent nodes
 
   /** Bounds the waits. It is the first statement of a transaction of the named read model. */
   void begin(String name, WaitLimits limits) throws SQLException {}
@@ -87,27 +101,64 @@ class Dialect {
   /** Lets the remaining statements fail if they would wait for a lock. */
   void waitForNoLock() throws SQLException {}
 
-  /** Counts the waits on the server that {@link #waitForNoLock} may not have prevented. */
+  /**
+   * The server's count of waits for locks, for a database in which {@link #waitForNoLock} cannot
+   * prevent them all. If a statement times out while the count stays the same, it is slow itself.
+   */
   long unpreventedLockWaits() throws SQLException {
     return 0;
   }
 
-  /** A statement without an effect; empty if no transaction is ended for its silence. */
+  /**
+   * A statement without an effect, which is sent while a handler pauses, so that the database does
+   * not take the node for silent. Empty if the database ends no transaction for its silence.
+   */
   Optional<String> signOfLife() {
     return Optional.empty();
   }
 
-  /** The {@link #repairs}, if an earlier release has created the tables with these faults. */
-  List<String> upgrades() throws SQLException {
+  /**
+   * Describes the sessions that have long held offsets of a read model, and ends those of silent
+   * nodes.
+   */
+  List<String> confrontHolders(String name, WaitLimits limits) throws SQLException {
     return List.of();
   }
 
-  /** The statements that the ledger's tables need before they can work. */
+  /**
+   * Ends the transaction from another thread, also if a framework runs a statement in it.
+   *
+   * @param own the transaction's connection
+   * @param others lends a second connection, from which a subclass stops the running statement
+   */
+  void abort(Connection own, DataSource others) throws SQLException {
+    own.abort(Runnable::run);
+  }
+
+  /** Aborts a connection, so that its pool has room for the next one. */
+  static void free(Connection own) {
+    try (own) {
+      own.abort(Runnable::run);
+    } catch (SQLException ignored) {
+      // A pool reports that the connection is broken.
+    }
+  }
+
+  // The definitions of the tables
+
+  /** The statements that would mend faults of Holdfast's tables, such as a missing key. */
   List<String> repairs() throws SQLException {
     return List.of();
   }
 
-  /** Reads the present stamp from the catalog. */
+  /** The {@link #repairs} that Holdfast runs itself, because an earlier release made the faults. */
+  List<String> upgrades() throws SQLException {
+    return List.of();
+  }
+
+  // Restores
+
+  /** Reads the identity of Holdfast's tables, with their present stamp, from the catalog. */
   Tables tables() throws SQLException {
     return Tables.UNSTAMPED;
   }
@@ -137,40 +188,21 @@ class Dialect {
     return false;
   }
 
-  /**
-   * Describes the sessions that have long held offsets of a read model, and ends those of silent
-   * nodes.
-   */
-  List<String> confrontHolders(String name, WaitLimits limits) throws SQLException {
-    return List.of();
-  }
+  // Statements for subclasses and for the ledger
 
-  /** Ends the transaction from another thread, also if a framework runs a statement in it. */
-  void abort(Connection own, DataSource others) throws SQLException {
-    own.abort(Runnable::run);
-  }
-
-  /** Aborts a connection, so that its pool has room for the next one. */
-  static void free(Connection own) {
-    try (own) {
-      own.abort(Runnable::run);
-    } catch (SQLException ignored) {
-      // A pool reports that the connection is broken.
-    }
-  }
-
+  /** Runs a statement in this transaction. */
   final void execute(String sql) throws SQLException {
     pipeline.update(sql, List.of());
   }
 
-  /** The first column of a query's rows. */
+  /** Runs a query in this transaction, and returns the first column of its rows. */
   final List<String> column(String query, Object... values) throws SQLException {
     List<String> found = new ArrayList<>();
     pipeline.query(query, List.of(values), row -> found.add(row.getString(1)));
     return found;
   }
 
-  /** The first column of a statement's rows; empty if it is no query. */
+  /** Like {@link #column}, but on any connection, past the pipeline. Empty if it is no query. */
   static List<String> run(Connection connection, String sql, Object... values) throws SQLException {
     List<String> found = new ArrayList<>();
     try (PreparedStatement statement = connection.prepareStatement(sql)) {

@@ -37,6 +37,11 @@ import java.util.stream.Stream;
  * carries one out when it is due. Each call may be repeated at any time, also by several nodes at
  * once. Thread-safe.
  *
+ * <p>All writes to a process's stream are calls of its {@link ProcessDecider}. A {@link Take} gives
+ * it any input: an event, a deadline or a refusal. An {@link Accept} says that a command was
+ * accepted by its <em>target</em>, the stream to which it goes. Stages complete with a meaningless
+ * value.
+ *
  * <p><b>The problem.</b> A command that is refused, or has no events, leaves no id in its target.
  * Suppose that node A freezes before it sends a command. B sends it, gets a refusal, and the
  * process compensates. Then A wakes and sends the command, which the target might now accept.
@@ -48,12 +53,13 @@ import java.util.stream.Stream;
  */
 final class ProcessStreams {
   private static final List<String> TRACE_ENTRIES = List.of("traceparent", "tracestate");
+  private static final Object DONE = new Object();
 
   private final ProcessManager<?, ?> manager;
   private final Targets targets;
   private final InstantSource clock;
   private final TypedStreams<Object> streams;
-  private final CommandService<ProcessDecider.Call, ?, Object> service;
+  private final CommandService<ProcessDecider.Call, ?, Object> processes;
 
   /** The last transaction of each target that has one in flight. */
   private final Map<String, CompletableFuture<?>> lastSent = new ConcurrentHashMap<>();
@@ -67,7 +73,7 @@ final class ProcessStreams {
     this.targets = targets;
     this.clock = clock;
     this.streams = store.streams(manager.name() + ".process", Object.class);
-    this.service = CommandService.of(streams, new ProcessDecider<>(manager, targets));
+    this.processes = CommandService.of(streams, new ProcessDecider<>(manager, targets));
     for (Class<?> type : manager.commandTypes()) {
       requireSharedTransactions(type);
     }
@@ -79,7 +85,7 @@ final class ProcessStreams {
    */
   private void requireSharedTransactions(Class<?> type) {
     var unused =
-        service.command("any", new Accept("")).and(targets.serviceFor(type).command("any", type));
+        processes.command("any", new Accept("")).and(targets.serviceFor(type).command("any", type));
   }
 
   TypedStreams<Object> streams() {
@@ -91,13 +97,14 @@ final class ProcessStreams {
     String id = ProcessDecider.idOf(event.streamId(), event.version(), event.id());
     Optional<String> processId = manager.processIdOf(input);
     return processId.isEmpty()
-        ? completedFuture(event)
-        : storeStep(new Take(processId.get(), id, input, event.recordedAt()), following(event));
+        ? completedFuture(DONE)
+        : storeStep(new Take(processId.get(), id, input, event.recordedAt()), causedBy(event));
   }
 
+  /** Lets the process react to an input. Its id keeps a repeated input from having an effect. */
   private CompletionStage<?> storeStep(Take take, EventMetadata metadata) {
     return ignoringClosed(
-        service.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
+        processes.handleOnce(take.processId(), "input-" + take.id(), take, metadata));
   }
 
   /**
@@ -109,12 +116,12 @@ final class ProcessStreams {
   CompletionStage<?> deliver(String processId, long version) {
     ReadStreamOptions messageAndEnvelope =
         ReadStreamOptions.all().fromVersion(version - 1).toVersion(version);
-    return read(streams.streamId(processId), messageAndEnvelope)
-        .thenCompose(read -> deliverRead(processId, read));
+    return readAll(streams.streamId(processId), messageAndEnvelope)
+        .thenCompose(events -> deliverStored(processId, events));
   }
 
   /** Reads a whole range. Even two events may take two pages, if the first one is large. */
-  private CompletionStage<List<StreamDomainEvent<?>>> read(String id, ReadStreamOptions range) {
+  private CompletionStage<List<StreamDomainEvent<?>>> readAll(String id, ReadStreamOptions range) {
     return streams
         .store()
         .readStream(id, range)
@@ -122,36 +129,37 @@ final class ProcessStreams {
             page ->
                 page.continueFrom().isEmpty()
                     ? completedFuture(page.events())
-                    : read(id, range.fromVersion(page.continueFrom().getAsLong()))
+                    : readAll(id, range.fromVersion(page.continueFrom().getAsLong()))
                         .thenApply(
                             rest -> Stream.concat(page.events().stream(), rest.stream()).toList()));
   }
 
-  private CompletionStage<?> deliverRead(String processId, List<StreamDomainEvent<?>> read) {
-    boolean isDeletedOrDropped = read.size() < 2;
-    if (isDeletedOrDropped || read.get(0).payload() instanceof ErasedPayload) {
-      return completedFuture(read);
-    } else if (read.size() > 2) {
+  /** The events should be a message and its envelope, but an upcaster may drop or split one. */
+  private CompletionStage<?> deliverStored(String processId, List<StreamDomainEvent<?>> events) {
+    boolean isDeletedOrDropped = events.size() < 2;
+    if (isDeletedOrDropped || events.get(0).payload() instanceof ErasedPayload) {
+      return completedFuture(DONE);
+    } else if (events.size() > 2) {
       throw new IllegalStateException(
           "an upcaster has split message %s of stream '%s' into %s parts; a message must stay one, so convert or drop it"
-              .formatted(read.get(0).version(), read.get(0).streamId(), read.size() - 1));
+              .formatted(events.get(0).version(), events.get(0).streamId(), events.size() - 1));
     }
-    StreamDomainEvent<?> message = read.get(0);
-    StreamDomainEvent<?> envelope = read.get(1);
+    StreamDomainEvent<?> message = events.get(0);
+    StreamDomainEvent<?> envelope = events.get(1);
     CompletionStage<?> delivered =
         envelope.payload() instanceof ProcessDeadlineSet deadline
-            ? fire(processId, deadline, message.payload(), following(message))
-            : send(
+            ? deliverTimed(processId, deadline, message.payload(), causedBy(message))
+            : deliverQueued(
                 processId,
                 envelope.payloadAs(ProcessCommandQueued.class),
                 message.payload(),
-                following(message));
+                causedBy(message));
     // A message with a subject has personal data, which the text of a failure might quote.
     return message.subject() == null ? delivered : StageFailures.withheld(delivered);
   }
 
   /** Delivers a timed message: as a command to its target, or without one to the process itself. */
-  private CompletionStage<?> fire(
+  private CompletionStage<?> deliverTimed(
       String processId, ProcessDeadlineSet deadline, Object message, EventMetadata metadata) {
     if (!deadline.target().isEmpty()) {
       return ignoringClosed(
@@ -159,7 +167,7 @@ final class ProcessStreams {
               .serviceFor(message.getClass())
               .tryHandleOnce(deadline.target(), deadline.id(), message, metadata));
     }
-    manager.requireDeadline(message);
+    manager.requireDeadline(message); // Throws unless the manager has a rule for it.
     Instant due = Instant.ofEpochMilli(deadline.dueMillis());
     return storeStep(
         new Take(processId, deadline.id(), new Input.Deadline(message), due), metadata);
@@ -170,18 +178,18 @@ final class ProcessStreams {
     return StageFailures.caught(() -> call)
         .exceptionallyCompose(
             failure ->
-                StageFailures.unwrap(failure) instanceof StreamClosedException closed
-                    ? completedFuture(closed)
+                StageFailures.unwrap(failure) instanceof StreamClosedException
+                    ? completedFuture(DONE)
                     : failedFuture(failure));
   }
 
   /**
    * Sends a command in a transaction with its answer. A refusal becomes an input of the process.
    */
-  private CompletionStage<?> send(
+  private CompletionStage<?> deliverQueued(
       String processId, ProcessCommandQueued queued, Object command, EventMetadata metadata) {
     Commands transaction =
-        service
+        processes
             .command(processId, new Accept(queued.id()))
             .and(targets.serviceFor(command.getClass()).command(queued.target(), command))
             .withId(queued.id())
@@ -190,7 +198,7 @@ final class ProcessStreams {
         .thenCompose(
             reason -> {
               if (reason.isEmpty() || reason.get() instanceof AnsweredException) {
-                return completedFuture(reason); // This call or an earlier one has stored an answer.
+                return completedFuture(DONE); // This call or an earlier one has stored an answer.
               }
               Input refusal = new Input.Refusal<>(queued.target(), command, reason.get());
               return StageFailures.caught(
@@ -200,7 +208,10 @@ final class ProcessStreams {
             });
   }
 
-  /** Runs the transaction; empty if it is accepted. A closed target counts as a refusal. */
+  /**
+   * Runs the transaction; empty if it is accepted. A closed target counts as a refusal. A closed
+   * stream of the process remains a failure: the target has not refused.
+   */
   private static CompletionStage<Optional<CommandRefusedException>> refusalOf(
       Commands transaction, String processStream) {
     return transaction
@@ -227,7 +238,7 @@ final class ProcessStreams {
   private <T> CompletionStage<T> inTurn(String target, Supplier<CompletionStage<T>> transaction) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
     CompletableFuture<?> before = lastSent.put(target, ended);
-    CompletableFuture<?> turn = before == null ? completedFuture(target) : before;
+    CompletableFuture<?> turn = before == null ? completedFuture(DONE) : before;
     return turn.thenCompose(free -> transaction.get())
         .whenComplete(
             (result, failure) -> {
@@ -237,7 +248,7 @@ final class ProcessStreams {
   }
 
   /** Continues the conversation and the trace of an event. */
-  private static EventMetadata following(StreamDomainEvent<?> cause) {
+  private static EventMetadata causedBy(StreamDomainEvent<?> cause) {
     EventMetadata metadata = EventMetadata.causedBy(cause);
     for (String name : TRACE_ENTRIES) {
       Object value = cause.metadata().entries().get(name);

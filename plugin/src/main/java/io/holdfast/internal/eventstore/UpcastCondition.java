@@ -40,7 +40,6 @@ import java.util.concurrent.CompletionStage;
  * <p>An instance serves one stream of one append. Call one method after the other.
  */
 final class UpcastCondition {
-
   private static final int PAGE_EVENTS = 1_000;
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -49,7 +48,7 @@ final class UpcastCondition {
   private final StreamLimits limits;
   private final String streamId;
   private final NoneMatching condition;
-  private final TypeSelection types;
+  private final TypeSelection types; // Its stored() is the widened query.
 
   /** No event up to this version matches. */
   private long checkedTo;
@@ -73,7 +72,8 @@ final class UpcastCondition {
   /** The widened condition. If it has too many types for a message, it asks for tags only. */
   ExpectedVersion toSend() {
     ExpectedVersion wide = ExpectedVersion.noneMatching(types.stored(), checkedTo);
-    if (limits.checkExpectedVersion(wide).isEmpty()) {
+    boolean isWithinLimits = limits.checkExpectedVersion(wide).isEmpty();
+    if (isWithinLimits) {
       return wide;
     } else if (limits.checkExpectedVersion(condition).isPresent()) {
       return condition; // It is invalid itself, and will be rejected.
@@ -114,7 +114,7 @@ final class UpcastCondition {
               return search(first, last, /* onlyLast= */ true, conflict.actualVersion())
                   .thenApply(
                       refusal -> {
-                        checkedTo = last;
+                        checkedTo = last; // It matters only if the append is sent again.
                         return refusal;
                       });
             });
@@ -127,14 +127,9 @@ final class UpcastCondition {
       return completedFuture(Optional.empty());
     }
     long from = onlyLast ? last : first;
-    Range range =
-        new Range(
-            from,
-            last,
-            /* reverse= */ true,
-            /* oldestMillis= */ Long.MIN_VALUE,
-            KeptEvents.filter(types.stored()),
-            SizeBound.NONE);
+    long anyAge = Long.MIN_VALUE;
+    var widened = KeptEvents.filter(types.stored());
+    Range range = new Range(from, last, /* reverse= */ true, anyAge, widened, SizeBound.NONE);
     return streams
         .stored()
         .readPage(streamId, range, onlyLast ? 1 : PAGE_EVENTS, PAGE_BYTES)
@@ -145,14 +140,14 @@ final class UpcastCondition {
                   .thenCompose(
                       match ->
                           match.isPresent()
-                              ? completedFuture(Optional.of(conflict(match.get(), streamVersion)))
+                              ? completedFuture(Optional.of(conflictAt(match.get(), streamVersion)))
                               : search(first, next, /* onlyLast= */ false, streamVersion));
             });
   }
 
   private CompletionStage<Optional<VersionedEvent>> firstMatch(List<VersionedEvent> events) {
     return codec
-        .toDecode(events)
+        .toDecode(events) // loads their encryption keys
         .thenApply(decoder -> events.stream().filter(event -> matches(decoder, event)).findFirst());
   }
 
@@ -165,10 +160,14 @@ final class UpcastCondition {
     } else if (types.isDeclared(data)) {
       // Its upcaster declares a wanted type, so it also matches if it is erased or unreadable.
       return types.includes(decoder, streamId, event);
-    } else if (!types.decode(decoder, streamId, event, /* offset= */ null).isEmpty()) {
-      return true; // An upcaster that declares nothing has produced a wanted type.
-    } else if (decoder.decode(streamId, event, null).stream()
-        .anyMatch(part -> part.payload() instanceof ErasedPayload)) {
+    }
+    // Its upcaster declares nothing, so only the result can tell.
+    var wantedParts = types.decode(decoder, streamId, event, /* offset= */ null);
+    if (!wantedParts.isEmpty()) {
+      return true;
+    }
+    var allParts = decoder.decode(streamId, event, /* offset= */ null);
+    if (allParts.stream().anyMatch(part -> part.payload() instanceof ErasedPayload)) {
       throw new RejectedException(
           streamId,
           "event %s of stream '%s' (type '%s') is erased, so it is not known whether it would become an event %s; %s"
@@ -182,12 +181,9 @@ final class UpcastCondition {
     return false;
   }
 
-  private EventStoreException conflict(VersionedEvent event, long streamVersion) {
+  private EventStoreException conflictAt(VersionedEvent event, long streamVersion) {
     EventData data = event.event().data();
-    return new ConcurrencyException(
-        streamId,
-        condition,
-        streamVersion,
-        new Reason.Matches(event.version(), data.type(), data.id()).encode());
+    Reason.Matches reason = new Reason.Matches(event.version(), data.type(), data.id());
+    return new ConcurrencyException(streamId, condition, streamVersion, reason.encode());
   }
 }

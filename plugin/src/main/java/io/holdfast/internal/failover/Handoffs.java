@@ -2,6 +2,7 @@
 package io.holdfast.internal.failover;
 
 import static io.holdfast.internal.pekko.EndedActors.hasEnded;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.OpenRequests.Request;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
@@ -87,7 +87,7 @@ public final class Handoffs {
    */
   public org.apache.pekko.actor.typed.ActorRef<ShardingEnvelope<Object>> regionFor(
       Request request, @Nullable Duration maxSilence) {
-    ShardStay stay = stayOf(request.streamId());
+    ShardStay stay = findOrBeginStay(request.streamId());
     request.sent = new ShardStay.Sent(stay, System.nanoTime(), maxSilence);
     return Adapter.toTyped((ActorRef) stay.region);
   }
@@ -124,14 +124,14 @@ public final class Handoffs {
   }
 
   /**
-   * Sends this node's region to the coordinator's node, once for each {@linkplain
-   * ReadyAllocation#nextStep step} of emptying it. Ends early if a step gets no answer, as from an
-   * earlier release. The region then gives up the rest at once.
+   * Has the coordinator's node empty this node's region, {@linkplain ReadyAllocation#nextStep step}
+   * by step. The request for a step is just the region's reference. Ends early if a step gets no
+   * answer, as from an earlier release. The region then gives up the rest at once.
    */
   private CompletionStage<Done> giveShardsAway() {
     List<Member> hosts = hosts();
     if (hosts.size() < 2 || !hosts.contains(Cluster.get(system).selfMember())) {
-      return CompletableFuture.completedFuture(Done.getInstance());
+      return completedFuture(Done.getInstance());
     }
     Member oldest = Collections.min(hosts, Member.ageOrdering()); // It runs the coordinator.
     String path = oldest.address() + "/system/" + failover.settings.readinessName();
@@ -139,12 +139,10 @@ public final class Handoffs {
     CompletionStage<Object> step = Patterns.ask(system.actorSelection(path), ownRegion, timeout);
     return Stages.on(system.dispatcher(), step)
         .handle((goesOn, failure) -> Boolean.TRUE.equals(goesOn))
-        .thenCompose(
-            goesOn ->
-                goesOn ? giveShardsAway() : CompletableFuture.completedFuture(Done.getInstance()));
+        .thenCompose(goesOn -> goesOn ? giveShardsAway() : completedFuture(Done.getInstance()));
   }
 
-  private ShardStay stayOf(String streamId) {
+  private ShardStay findOrBeginStay(String streamId) {
     ActorRef other = hasEnded(ownRegion) ? otherRegion() : null;
     ActorRef region = other == null ? ownRegion : other;
     String shard = failover.settings.shardOf(streamId);
@@ -206,10 +204,12 @@ public final class Handoffs {
       if (sent == null) {
         return;
       }
-      ShardStay stay = stayOf(request.streamId());
+      ShardStay stay = findOrBeginStay(request.streamId());
+      // Gives up if the stay is newer than the request and has found its actor, or at maxSilence.
       ShardStay.Step step = stay.next(sent, System.nanoTime());
       if (step == ShardStay.Step.PROBE) {
         // Probe with Identify: an actor that only StartEntity has started would never be evicted.
+        // The answer repeats this id, so that it cannot end a later stay of the shard.
         String stayId = failover.settings.shardOf(request.streamId()) + " " + stay.beganNanos;
         ((ActorRef) stay.region)
             .tell(new ShardingEnvelope<>(request.streamId(), new Identify(stayId)), getSelf());
@@ -219,7 +219,7 @@ public final class Handoffs {
       }
     }
 
-    /** Uses {@code compute} to wait for {@link #stayOf}, which may not have stored the stay yet. */
+    /** {@code compute} waits for {@link #findOrBeginStay}, which may still be storing the stay. */
     private void onFirstAnswer(String shard, ActorRef actor) {
       ShardStay stay = stays.compute(shard, (id, known) -> known);
       if (stay != null) {
@@ -228,7 +228,7 @@ public final class Handoffs {
       }
     }
 
-    /** Ends the probe's stay unless the same node has already answered its first probe. */
+    /** Ends the probe's stay if another node answers now, or the first probe got no answer. */
     private void onFurtherAnswer(ActorIdentity answer) {
       String stayId = (String) answer.correlationId(); // "shard beganNanos", from probeOrGiveUp
       String shard = stayId.substring(0, stayId.indexOf(' '));

@@ -34,7 +34,7 @@ import scala.util.Try;
  * can use the keyspace. It takes shards from nodes that are known not to be. While no node is
  * ready, the others get shards, so that callers learn the cause. Thread-safe.
  *
- * <p>It also empties a node that is about to stop. The coordinator stores two changes for each
+ * <p>It also <em>evacuates</em> a node before it stops. The coordinator stores two changes for each
  * shard that moves, one after the other. If a region gave up 30 shards at once, calls to each would
  * wait for nearly 60 changes. So the stopping node calls {@link #nextStep} again and again, and
  * each {@link #rebalance} moves three shards, once the previous three have new homes.
@@ -48,7 +48,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private final BiConsumer<ActorRef, String> locate;
   private final Function<ActorRef, CompletionStage<State>> readiness;
 
-  /** The last answer about each region. A ready region is not asked again. */
+  /** The last known readiness of each region. A ready region is not asked again. */
   @GuardedBy("this")
   private final Map<ActorRef, State> states = new HashMap<>();
 
@@ -65,12 +65,12 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   @GuardedBy("this")
   private int openAllocations;
 
-  /** The regions of stopping nodes, each with the answer to its last {@link #nextStep}. */
+  /** The regions of stopping nodes, each with the result of its last {@link #nextStep}. */
   @GuardedBy("this")
   private final Map<ActorRef, CompletableFuture<Boolean>> stopping = new HashMap<>();
 
   @GuardedBy("this")
-  private List<String> lastEvacuated = List.of();
+  private List<String> lastEvacuated = List.of(); // The shards of the previous step.
 
   @GuardedBy("this")
   private long rebalancedAtNanos;
@@ -113,7 +113,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     return choose(requester, shard, regions).transform(home -> noteHome(shard, home), DIRECT);
   }
 
-  /** Waits for the chosen region's first answer, so that nodes that start together share shards. */
+  /** Lets the usual strategy choose among the most ready regions, with their promised shards. */
   private synchronized Future<ActorRef> choose(
       ActorRef requester, String shard, Map<ActorRef, IndexedSeq<String>> regions) {
     Map<ActorRef, IndexedSeq<String>> candidates = mostReady(regions);
@@ -122,10 +122,11 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
             candidates.computeIfPresent(home, (region, shards) -> plus(shards, other)));
     return usual
         .allocateShard(requester, shard, toScala(candidates))
-        .flatMap(chosen -> onceAnswered(chosen, () -> choose(requester, shard, regions)), DIRECT);
+        .flatMap(chosen -> keepOrRetry(chosen, () -> choose(requester, shard, regions)), DIRECT);
   }
 
-  private synchronized Future<ActorRef> onceAnswered(
+  /** Awaits a region's first answer, so that nodes that start together share the shards. */
+  private synchronized Future<ActorRef> keepOrRetry(
       ActorRef region, Supplier<Future<ActorRef>> chooseAgain) {
     CompletableFuture<Void> request = readinessRequests.get(region);
     boolean hasAnswered = states.containsKey(region);
@@ -161,7 +162,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     }
     rebalancedAtNanos = System.nanoTime();
     askReadiness(regions);
-    return after(Stages.all(readinessRequests.values()), () -> shardsToMove(regions, inProgress));
+    CompletionStage<Void> allAnswered = Stages.all(readinessRequests.values());
+    return after(allAnswered, () -> rescueOrBalance(regions, inProgress));
   }
 
   /**
@@ -179,7 +181,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   private List<String> nextToEvacuate(Map<ActorRef, IndexedSeq<String>> regions) {
     List<String> placed = shardsOf(regions, region -> true);
     if (!placed.containsAll(lastEvacuated)) {
-      return List.of();
+      return List.of(); // Some are still on their way.
     }
     List<ActorRef> hosts =
         regions.keySet().stream().filter(region -> stateOf(region) == State.READY).toList();
@@ -187,13 +189,13 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         hosts.isEmpty()
             ? List.of()
             : shardsOf(regions, region -> stateOf(region) == State.STOPPING);
-    answerStopping(/* hasMore= */ !remaining.isEmpty(), hosts, placed);
+    completeSteps(/* hasMore= */ !remaining.isEmpty(), hosts, placed);
     lastEvacuated = remaining.stream().limit(SHARDS_PER_STEP).toList();
     return lastEvacuated;
   }
 
   @GuardedBy("this")
-  private void answerStopping(boolean hasMore, List<ActorRef> hosts, List<String> placed) {
+  private void completeSteps(boolean hasMore, List<ActorRef> hosts, List<String> placed) {
     stopping.forEach(
         (region, goesOn) -> {
           boolean wasWaiting = goesOn.complete(hasMore);
@@ -213,7 +215,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         .toList();
   }
 
-  private synchronized Future<Set<String>> shardsToMove(
+  private synchronized Future<Set<String>> rescueOrBalance(
       Map<ActorRef, IndexedSeq<String>> regions, Set<String> inProgress) {
     List<String> stranded = shardsOf(regions, region -> stateOf(region) == State.UNREADY);
     return !stranded.isEmpty() && states.containsValue(State.READY)
@@ -228,18 +230,17 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     readinessRequests.values().removeIf(CompletableFuture::isDone);
     for (ActorRef region : regions.keySet()) {
       if (states.get(region) != State.READY && !readinessRequests.containsKey(region)) {
-        readinessRequests.put(
-            region,
-            readiness.apply(region).thenAccept(state -> note(region, state)).toCompletableFuture());
+        var noted = readiness.apply(region).thenAccept(state -> noteState(region, state));
+        readinessRequests.put(region, noted.toCompletableFuture());
       }
     }
   }
 
-  private synchronized void note(ActorRef region, State state) {
+  private synchronized void noteState(ActorRef region, State state) {
     states.put(region, state);
   }
 
-  /** A region may be chosen before its first answer; the shard then waits for that. */
+  /** Until its first answer, a region counts as ready; {@link #keepOrRetry} then waits for it. */
   private synchronized State stateOf(ActorRef region) {
     return stopping.containsKey(region) ? State.STOPPING : states.getOrDefault(region, State.READY);
   }
@@ -259,11 +260,8 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   private static IndexedSeq<String> plus(IndexedSeq<String> shards, String shard) {
-    List<String> all =
-        Stream.concat(CollectionConverters.asJava(shards).stream(), Stream.of(shard))
-            .distinct()
-            .toList();
-    return CollectionConverters.asScala(all).toIndexedSeq();
+    var all = Stream.concat(CollectionConverters.asJava(shards).stream(), Stream.of(shard));
+    return CollectionConverters.asScala(all.distinct().toList()).toIndexedSeq();
   }
 
   private static Set<String> setOf(List<String> shards) {

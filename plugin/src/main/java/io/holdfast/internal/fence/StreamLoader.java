@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *       follows. It takes no stream from another node: the actor has decided on its own state, and
  *       must recover first.
  * </ul>
+ *
+ * <p>The writer's cache may <em>forget</em> a stream that it still owns. It then <em>resumes</em>
+ * its epoch by reads alone. {@code asked} is when a request began; the fence limits its age.
  */
 final class StreamLoader {
   private final FenceStorage<?> storage;
@@ -74,7 +77,8 @@ final class StreamLoader {
 
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     return isStillOwned(stream, asked)
-        .thenCompose(mine -> mine ? completedFuture(stream) : load(stream, /* isRecovery= */ true));
+        .thenCompose(
+            mine -> mine ? completedFuture(stream) : refresh(stream, /* isRecovery= */ true));
   }
 
   CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
@@ -129,7 +133,7 @@ final class StreamLoader {
     if (mustBeClaimed(stream)) {
       return refuse(stream);
     }
-    return stream.isKnown() ? completedFuture(stream) : load(stream, /* isRecovery= */ false);
+    return stream.isKnown() ? completedFuture(stream) : refresh(stream, /* isRecovery= */ false);
   }
 
   /**
@@ -140,7 +144,7 @@ final class StreamLoader {
   CompletionStage<CachedStream> reloaded(CachedStream stream) {
     return StorageException.withoutEffect(
         stream.epoch() == 0 && !stream.isInDoubt()
-            ? load(stream, /* isRecovery= */ false)
+            ? refresh(stream, /* isRecovery= */ false)
             : loaded(stream));
   }
 
@@ -153,22 +157,23 @@ final class StreamLoader {
     return stream.isInDoubt() || (stream.isKnown() && stream.isLost(stream.epoch()));
   }
 
-  private CompletionStage<CachedStream> load(CachedStream stream, boolean isRecovery) {
+  /** Goes by the stream's row, not the memory. Only a recovery may claim from another node. */
+  private CompletionStage<CachedStream> refresh(CachedStream stream, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(row -> resumeOrClaim(stream, row, isRecovery));
   }
 
   private CompletionStage<CachedStream> resumeOrClaim(
-      CachedStream stream, Optional<StreamOwnership> row, boolean isRecovery) {
-    if (row.isEmpty()) {
-      return completedFuture(stream.foundNew());
+      CachedStream stream, Optional<StreamOwnership> found, boolean isRecovery) {
+    if (found.isEmpty()) {
+      return completedFuture(stream.foundNew()); // Nothing is claimed until its first write.
     }
-    StreamOwnership current = row.get();
-    if (current.isOwnedBy(writerId) && !stream.isInDoubt() && !stream.isLost(current.epoch())) {
-      return resumeEpoch(stream, current, isRecovery);
+    StreamOwnership row = found.get();
+    if (row.isOwnedBy(writerId) && !stream.isInDoubt() && !stream.isLost(row.epoch())) {
+      return resumeEpoch(stream, row, isRecovery);
     }
-    return isRecovery ? claim.run(stream, current) : takeFromPredecessor(stream, current);
+    return isRecovery ? claim.run(stream, row) : takeFromPredecessor(stream, row);
   }
 
   /**
@@ -176,20 +181,20 @@ final class StreamLoader {
    * nothing has happened to the stream meanwhile. Fails for all other streams.
    */
   private CompletionStage<CachedStream> takeFromPredecessor(
-      CachedStream stream, StreamOwnership current) {
+      CachedStream stream, StreamOwnership row) {
     StreamLoader former = predecessor;
-    if (former == null || stream.isInDoubt() || !current.isOwnedBy(former.writerId)) {
+    if (former == null || stream.isInDoubt() || !row.isOwnedBy(former.writerId)) {
       return refuse(stream);
     }
     return former
         .stateAfterOperations(stream.persistenceId)
-        .thenCompose(known -> claimIfAsKnown(stream, current, known));
+        .thenCompose(before -> claimUnnoticed(stream, row, before));
   }
 
-  private CompletionStage<CachedStream> claimIfAsKnown(
-      CachedStream stream, StreamOwnership current, RecoveredStream known) {
-    return known.epoch() == current.epoch()
-        ? claim.run(stream, current).thenCompose(claimed -> unchanged(claimed, known, listener))
+  private CompletionStage<CachedStream> claimUnnoticed(
+      CachedStream stream, StreamOwnership row, RecoveredStream before) {
+    return before.epoch() == row.epoch()
+        ? claim.run(stream, row).thenCompose(claimed -> unchanged(claimed, before, listener))
         : refuse(stream);
   }
 
@@ -204,8 +209,8 @@ final class StreamLoader {
 
   /** After a claim that the stream's actor must not notice: fails unless its state still holds. */
   static CompletionStage<CachedStream> unchanged(
-      CachedStream stream, RecoveredStream known, WriterListener listener) {
-    if (stream.continues(known)) {
+      CachedStream stream, RecoveredStream before, WriterListener listener) {
+    if (stream.continues(before)) {
       return completedFuture(stream);
     }
     stream.putInDoubt();
@@ -213,23 +218,19 @@ final class StreamLoader {
   }
 
   private <T> CompletionStage<T> refuse(CachedStream stream) {
+    String text =
+        "an earlier request to stream '%s' has an unknown outcome; recover the stream first";
     return stream.isInDoubt()
-        ? failedFuture(
-            new StorageException(
-                "an earlier request to stream '%s' has an unknown outcome; recover the stream first"
-                    .formatted(stream.persistenceId),
-                Effect.NONE))
+        ? failedFuture(new StorageException(text.formatted(stream.persistenceId), Effect.NONE))
         : lost(stream, listener);
   }
 
   /** Fails, because another writer has taken the stream. */
   static <T> CompletionStage<T> lost(CachedStream stream, WriterListener listener) {
     listener.lost(stream.persistenceId);
-    return failedFuture(
-        new StreamTakenException(
-            "stream '%s' was taken by another writer; recover it first"
-                .formatted(stream.persistenceId),
-            Effect.NONE));
+    String message =
+        "stream '%s' was taken by another writer; recover it first".formatted(stream.persistenceId);
+    return failedFuture(new StreamTakenException(message, Effect.NONE));
   }
 
   /**
@@ -237,31 +238,32 @@ final class StreamLoader {
    * if that has changed: the tail may then be another writer's, and need not be settled.
    */
   private CompletionStage<CachedStream> resumeEpoch(
-      CachedStream stream, StreamOwnership current, boolean isRecovery) {
-    if (stream.isKnown() && stream.epoch() == current.epoch()) {
+      CachedStream stream, StreamOwnership row, boolean isRecovery) {
+    if (stream.isKnown() && stream.epoch() == row.epoch()) {
       return completedFuture(stream);
     }
     return stream
-        .readTail(storage, current)
-        .thenCompose(tail -> resumeIfUnchanged(tail, stream, current, isRecovery));
+        .readTail(storage, row)
+        .thenCompose(tail -> resumeIfUnchanged(tail, stream, row, isRecovery));
   }
 
   private CompletionStage<CachedStream> resumeIfUnchanged(
-      Tail tail, CachedStream stream, StreamOwnership current, boolean isRecovery) {
+      Tail tail, CachedStream stream, StreamOwnership row, boolean isRecovery) {
     return storage
         .readOwnership(stream.persistenceId)
         .thenCompose(
             rowAfterTail -> {
-              if (!rowAfterTail.equals(Optional.of(current))) {
-                return load(stream, isRecovery);
+              if (!rowAfterTail.equals(Optional.of(row))) {
+                return refresh(stream, isRecovery);
               }
               if (tail.hasHeaderlessRows()) {
                 // The next batch would merge with these incomplete rows, unless it has a new epoch.
-                return isRecovery ? claim.run(stream, current) : refuse(stream);
+                return isRecovery ? claim.run(stream, row) : refuse(stream);
               }
-              long highest = Math.max(tail.sequenceNr(), current.settledTo());
-              return completedFuture(
-                  stream.foundOwned(Tenure.of(current), StreamContent.of(current, highest)));
+              // The tail may be deleted, so the row's head and deletion count, too.
+              long highest = Math.max(tail.sequenceNr(), row.settledTo());
+              StreamContent content = StreamContent.of(row, highest);
+              return completedFuture(stream.foundOwned(Tenure.of(row), content));
             });
   }
 }

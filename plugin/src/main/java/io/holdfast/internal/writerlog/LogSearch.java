@@ -31,7 +31,7 @@ public final class LogSearch {
   /** The further rows that are read to find a successor. */
   private static final int LOOK_AHEAD_ROWS = 8;
 
-  /** The look ahead is left out after a row with more bytes of entries. */
+  /** A row is small if its entries have at most this many bytes. */
   private static final int SMALL_ROW_BYTES = 512;
 
   /** The outcome of an entry, as far as the log shows it. */
@@ -53,12 +53,16 @@ public final class LogSearch {
       return outcome == Outcome.ACKNOWLEDGED;
     }
 
+    private boolean getsOutcomeFrom(LogRow row) {
+      return outcome == Outcome.OPEN && row.settledTo() > position;
+    }
+
     private Found decidedBy(LogRow row) {
       boolean isVoid = row.voided().getOrDefault(position, Set.of()).contains(index);
       return new Found(entry, position, index, isVoid ? Outcome.VOID : Outcome.ACKNOWLEDGED, page);
     }
 
-    private Found with(List<LogRow> more) {
+    private Found withRows(List<LogRow> more) {
       return new Found(
           entry, position, index, outcome, Stream.concat(page.stream(), more.stream()).toList());
     }
@@ -78,7 +82,8 @@ public final class LogSearch {
         return true;
       }
       if (found == null || found.outcome() == Outcome.VOID) {
-        return last.deletableTo() > issuedAt; // A batch in flight keeps its position undeletable.
+        // While a batch may still be logged, its writer keeps deletableTo at or below its position.
+        return last.deletableTo() > issuedAt;
       }
       return found.isAcknowledged();
     }
@@ -106,7 +111,8 @@ public final class LogSearch {
    */
   public CompletionStage<Optional<Found>> find(
       UUID writer, long from, long to, Predicate<LogEntry> wanted) {
-    return readOn(new Query(writer, from, to, Long.MAX_VALUE, wanted), from, /* soFar= */ null);
+    Query query = new Query(writer, from, to, /* issuedAt= */ Long.MAX_VALUE, wanted);
+    return readOn(query, from, /* soFar= */ null);
   }
 
   private CompletionStage<Optional<Found>> readOn(
@@ -135,20 +141,18 @@ public final class LogSearch {
             next.epoch() == entry.epoch()
                 && next.firstSequenceNr() == entry.lastSequenceNr() + 1
                 && next.persistenceId().equals(entry.persistenceId());
-    Found seen = scan(page, follows, null);
+    Found seen = scan(page, follows, /* soFar= */ null);
     if (seen != null && seen.isAcknowledged()) {
       return completedFuture(Optional.of(seen.entry()));
     }
-    if (seen == null && !page.stream().allMatch(LogSearch::isSmall)) {
+    boolean isWorthReadingOn = seen != null || page.stream().allMatch(LogSearch::isSmall);
+    if (!isWorthReadingOn) {
       return completedFuture(Optional.empty());
     }
     return storage
         .readLog(writer, page.get(page.size() - 1).position() + 1, LOOK_AHEAD_ROWS)
-        .thenApply(
-            rows ->
-                Optional.ofNullable(scan(rows, follows, seen))
-                    .filter(Found::isAcknowledged)
-                    .map(Found::entry));
+        .thenApply(rows -> Optional.ofNullable(scan(rows, follows, seen)))
+        .thenApply(successor -> successor.filter(Found::isAcknowledged).map(Found::entry));
   }
 
   private static boolean isSmall(LogRow row) {
@@ -161,9 +165,9 @@ public final class LogSearch {
    */
   private static @Nullable Found scan(
       List<LogRow> rows, Predicate<LogEntry> wanted, @Nullable Found soFar) {
-    Found found = soFar != null && soFar.outcome() == Outcome.OPEN ? soFar.with(rows) : soFar;
+    Found found = soFar != null && soFar.outcome() == Outcome.OPEN ? soFar.withRows(rows) : soFar;
     for (LogRow row : rows) {
-      if (found != null && found.outcome() == Outcome.OPEN && row.settledTo() > found.position()) {
+      if (found != null && found.getsOutcomeFrom(row)) {
         found = found.decidedBy(row);
         if (found.isAcknowledged()) {
           return found;

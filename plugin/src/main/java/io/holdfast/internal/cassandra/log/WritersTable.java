@@ -38,15 +38,14 @@ import org.jspecify.annotations.Nullable;
  * The table {@code writers}: the list in which readers of the feed find all writers' logs, with
  * their heartbeats and ends. It only grows. Each writer appends itself with a conditional insert,
  * so the numbers have no gaps and no two writers have the same number. All later changes of an
- * entry are plain writes, which do not compete.
+ * entry are plain writes, which do not compete. Each returns whether the entry exists.
  *
  * <p>Writers that start together propose themselves as <em>candidates</em> in the first free row,
  * and one of them enters all with one conditional write. The <em>summary</em> in row 0 names the
  * entries that still matter, so that a starting node need not read the whole list.
  */
 public final class WritersTable {
-
-  /** The columns of an entry. Candidates and the summary are no part of it. */
+  /** An entry's columns, with the write times of its id ({@code entered}) and of its log's end. */
   private static final String COLUMNS =
       "number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version,"
           + " idle_at, closed, swept, trimmed, writetime(writer_id) AS entered, writetime(log_end) AS ended";
@@ -111,10 +110,10 @@ public final class WritersTable {
           "UPDATE %s.writers SET candidates[?] = (?, ?, ?) WHERE bucket = ? AND number = ?");
   private static final TableStatement UPDATE_SUMMARY =
       DEFINITION.statement("UPDATE %s.writers SET summary = ? WHERE bucket = 0 AND number = 0");
-  private static final TableStatement UPDATE_HEARTBEAT = change("heartbeat = ?, idle_at = ?");
-  private static final TableStatement RETIRE = change("retired_at = ?, log_end = ?, closed = ?");
-  private static final TableStatement UPDATE_SWEPT = change("swept = true");
-  private static final TableStatement UPDATE_TRIMMED = change("trimmed = true");
+  private static final TableStatement UPDATE_HEARTBEAT = updateOf("heartbeat = ?, idle_at = ?");
+  private static final TableStatement RETIRE = updateOf("retired_at = ?, log_end = ?, closed = ?");
+  private static final TableStatement UPDATE_SWEPT = updateOf("swept = true");
+  private static final TableStatement UPDATE_TRIMMED = updateOf("trimmed = true");
 
   static final long BUCKET_SIZE = 10_000;
 
@@ -152,7 +151,7 @@ public final class WritersTable {
     return number / BUCKET_SIZE;
   }
 
-  private static TableStatement change(String assignments) {
+  private static TableStatement updateOf(String assignments) {
     return DEFINITION.statement(
         "UPDATE %s.writers USING TIMESTAMP ? SET "
             + assignments
@@ -185,13 +184,12 @@ public final class WritersTable {
     List<Candidate> candidates = new ArrayList<>();
     requireNonNull(row.getMap("candidates", UUID.class, TupleValue.class), "candidates")
         .forEach(
-            (id, values) ->
-                candidates.add(
-                    new Candidate(
-                        id,
-                        requireNonNull(values.getInstant(0)),
-                        requireNonNullElse(values.getString(1), ""),
-                        values.getInt(2))));
+            (id, values) -> {
+              Instant startedAt = requireNonNull(values.getInstant(0));
+              String address = requireNonNullElse(values.getString(1), "");
+              int schemaVersion = values.getInt(2);
+              candidates.add(new Candidate(id, startedAt, address, schemaVersion));
+            });
     return candidates;
   }
 
@@ -225,20 +223,17 @@ public final class WritersTable {
   public CompletionStage<UUID> enter(UUID writer, long number, Instant now) {
     String operation = "register writer " + writer;
     return send(operation, ENTER, writer, address, now, schemaVersion, bucketOf(number), number)
-        .thenApply(
-            result ->
-                result.wasApplied()
-                    ? writer
-                    : requireNonNull(holderOfNumber(result), "the writer that is there"));
+        .thenApply(result -> result.wasApplied() ? writer : holderOfNumber(result));
   }
 
   /** The writer that has the number already, from the answer to a refused conditional write. */
-  private static @Nullable UUID holderOfNumber(AsyncResultSet refused) {
+  private static UUID holderOfNumber(AsyncResultSet refused) {
     Row found = requireNonNull(refused.one(), "row");
-    return found.getColumnDefinitions().contains("writer_id") ? found.getUuid("writer_id") : null;
+    boolean hasId = found.getColumnDefinitions().contains("writer_id");
+    return requireNonNull(hasId ? found.getUuid("writer_id") : null, "the writer that is there");
   }
 
-  /** Returns whether the entry exists, as all changes do. {@code idleAt} is an idle log's end. */
+  /** Does nothing once the log has ended. {@code idleAt} is the present end of an idle log. */
   public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
     Predicate<RegisteredWriter> hasNoEnd = entry -> entry.end().isEmpty();
     return update(
@@ -248,8 +243,8 @@ public final class WritersTable {
   /** Ends a log. It is {@code closed} if others end it while the writer may still be alive. */
   public CompletionStage<Boolean> retire(
       UUID writer, long number, long end, Instant now, boolean closed) {
-    return update(
-        "retire", writer, number, entry -> entry.end().isEmpty(), RETIRE, now, end, closed);
+    Predicate<RegisteredWriter> hasNoEnd = entry -> entry.end().isEmpty();
+    return update("retire", writer, number, hasNoEnd, RETIRE, now, end, closed);
   }
 
   /** Records the last sweep for a closed log. Does nothing for other logs. */
@@ -269,8 +264,6 @@ public final class WritersTable {
   /**
    * Reads a writer's entry, and changes it with a plain write. The write time comes from that read,
    * so this node's clock does not matter.
-   *
-   * @return whether the entry exists
    */
   private CompletionStage<Boolean> update(
       String verb,
@@ -290,7 +283,7 @@ public final class WritersTable {
               if (!isNeeded.test(toEntry(row))) {
                 return completedFuture(true);
               }
-              List<Object> bound = new ArrayList<>(); // in the order of change()'s markers
+              List<Object> bound = new ArrayList<>(); // in the order of updateOf()'s markers
               bound.add(nextWriteTime(row));
               bound.addAll(List.of(values));
               bound.addAll(List.of(bucketOf(number), number));
@@ -302,11 +295,11 @@ public final class WritersTable {
   private static long nextWriteTime(Row row) {
     long nowMicros =
         1_000 * Uuids.unixTimestamp(requireNonNull(row.getUuid("cassandra_time"), "now()"));
-    return Math.max(
-        nowMicros, 1 + Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)")));
+    long lastWriteMicros = Math.max(row.getLong("entered"), row.getLong("writetime(heartbeat)"));
+    return Math.max(nowMicros, lastWriteMicros + 1);
   }
 
-  /** In ascending order. A request names one partition, and keeps Cassandra's limit for IN. */
+  /** Reads in ascending order. Each request names one bucket, and keeps Cassandra's IN limit. */
   public CompletionStage<List<RegisteredWriter>> readEntries(Set<Long> numbers) {
     return readEntries(new TreeSet<>(numbers), new ArrayList<>());
   }
@@ -380,6 +373,7 @@ public final class WritersTable {
         .thenApply(page -> Optional.ofNullable(page.one()).flatMap(WritersTable::entry));
   }
 
+  /** Empty for a row that {@linkplain #isEntry is no entry}. */
   static Optional<RegisteredWriter> entry(Row row) {
     return isEntry(row) ? Optional.of(toEntry(row)) : Optional.empty();
   }
@@ -389,16 +383,15 @@ public final class WritersTable {
     return row.getInt("schema_version");
   }
 
-  /** The entry with its address and times; empty for a row that is no entry. */
+  /** Like {@link #entry}, with the writer's address, and the times of its start and end. */
   public static Optional<WriterRow> listed(Row row) {
-    return entry(row)
-        .map(
-            entry ->
-                new WriterRow(
-                    entry,
-                    requireNonNullElse(row.getString("address"), ""),
-                    requireNonNull(row.getInstant("started_at"), "started_at"),
-                    row.getInstant("retired_at")));
+    String address = requireNonNullElse(row.getString("address"), "");
+    Instant retiredAt = row.getInstant("retired_at");
+    return entry(row).map(entry -> new WriterRow(entry, address, startedAt(row), retiredAt));
+  }
+
+  private static Instant startedAt(Row row) {
+    return requireNonNull(row.getInstant("started_at"), "started_at");
   }
 
   /**
@@ -410,7 +403,7 @@ public final class WritersTable {
   }
 
   private static RegisteredWriter toEntry(Row row) {
-    Instant started = requireNonNull(row.getInstant("started_at"), "started_at");
+    Instant started = startedAt(row);
     Instant heartbeat = row.getInstant("heartbeat");
     // An end that was written before the writer's id belongs to a deleted entry of this number.
     boolean hasEnded = !row.isNull("log_end") && row.getLong("ended") >= row.getLong("entered");

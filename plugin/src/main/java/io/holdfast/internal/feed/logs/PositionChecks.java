@@ -19,14 +19,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
-/** Refuses a reader's offset that is ahead of the logs, or needs deleted rows. Thread-safe. */
+/**
+ * Refuses a reader's offset that is ahead of the logs, or needs deleted rows. Thread-safe.
+ *
+ * <p>The offset's {@link LogPositions} name writers by their numbers. In each log that the reader
+ * has not finished, the <em>position</em> is its next row; it has <em>used</em> the rows before.
+ */
 final class PositionChecks {
   /** How many ended logs, of which a reader has read nothing, are checked before it begins. */
   private static final int CHECKED_UNREAD_LOGS = 10;
 
   private final LogCache logs;
   private final LogStorage storage;
-  private final LogQueries table;
+  private final LogQueries table; // Tells whether a single row exists.
 
   PositionChecks(LogCache logs, LogStorage storage, LogQueries table) {
     this.table = table;
@@ -48,16 +53,12 @@ final class PositionChecks {
         .thenCompose(
             known -> {
               if (lastNamedWriter > known.last()) {
-                throw new ForeignOffsetException(
-                    FeedPosition.of(positions),
-                    String.format(
-                        Locale.ROOT,
-                        "names %,d writers, but this feed has had only %,d",
-                        lastNamedWriter,
-                        known.last()));
+                String format = "names %,d writers, but this feed has had only %,d";
+                String problem = String.format(Locale.ROOT, format, lastNamedWriter, known.last());
+                throw new ForeignOffsetException(FeedPosition.of(positions), problem);
               }
               return addNeededWriters(known, positions)
-                  .thenCompose(all -> requireLastUsedRows(known, positions))
+                  .thenCompose(added -> requireLastUsedRows(known, positions))
                   .thenApply(checked -> known);
             });
   }
@@ -69,12 +70,11 @@ final class PositionChecks {
   private CompletionStage<KnownWriters> addNeededWriters(
       KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
-    return positions.streams() == null
-        ? earlier.read(
-            LongStream.concat(
-                positions.unfinished(known.last()),
-                positions.awaited().stream().mapToLong(EntryPlace::writer)))
-        : earlier.readAll();
+    boolean scansStreamsFirst = positions.streams() != null;
+    LongStream ofAwaitedEntries = positions.awaited().stream().mapToLong(EntryPlace::writer);
+    return scansStreamsFirst
+        ? earlier.readAll()
+        : earlier.read(LongStream.concat(positions.unfinished(known.last()), ofAwaitedEntries));
   }
 
   /** Each log must have the row before its position. Reads all at once, and judges in order. */
@@ -106,22 +106,18 @@ final class PositionChecks {
         .readLogBegin(writer)
         .thenCompose(
             begin -> {
-              if (next > begin.position()) {
-                throw new ForeignOffsetException(
-                    FeedPosition.of(positions),
-                    String.format(
-                        Locale.ROOT,
-                        "goes on after row %,d of writer %d, but this feed has no such row",
-                        last,
-                        number));
+              if (next > begin.position()) { // Retention has not come as far as the missing row.
+                String format = "goes on after row %,d of writer %d, but this feed has no such row";
+                String problem = String.format(Locale.ROOT, format, last, number);
+                throw new ForeignOffsetException(FeedPosition.of(positions), problem);
               }
-              // A row before the beginning is kept while a subscription needs it.
+              // A row before the log's recorded beginning is kept while a subscription needs it.
               return next == begin.position()
                   ? completedFuture(null)
                   : table
                       .contains(writer, next)
-                      .thenApply(isKept -> isKept ? next : begin.position())
-                      .thenAccept(firstKept -> requireKept(writer, next, firstKept));
+                      .thenApply(hasNextRow -> hasNextRow ? next : begin.position())
+                      .thenAccept(actualBegin -> requireKept(writer, next, actualBegin));
             });
   }
 
@@ -136,10 +132,10 @@ final class PositionChecks {
   CompletionStage<Void> requireKept(LogPositions positions) {
     return logs.readWriters()
         .thenCompose(known -> addNeededWriters(known, positions))
-        .thenCompose(known -> requireKeptInLogs(known, positions));
+        .thenCompose(known -> compareWithBegins(known, positions));
   }
 
-  private CompletionStage<Void> requireKeptInLogs(KnownWriters known, LogPositions positions) {
+  private CompletionStage<Void> compareWithBegins(KnownWriters known, LogPositions positions) {
     CompletionStage<Void> checked = completedFuture(null);
     int unread = 0;
     for (long number : positions.unfinished(known.last()).toArray()) {

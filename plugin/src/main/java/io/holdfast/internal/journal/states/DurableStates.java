@@ -74,8 +74,8 @@ public final class DurableStates
   private static final Logger LOG = LoggerFactory.getLogger(DurableStates.class);
 
   private final ActorSystem system;
-  private final String path;
-  private final String journal;
+  private final String path; // Of this store's section in the configuration.
+  private final String journalPath;
   private final DurableStateStoreSettings settings;
   private final DurableStateStorage storage;
   private final ObjectSerialization objects;
@@ -88,7 +88,7 @@ public final class DurableStates
     String store = Section.storeAround(system.settings().config(), path);
     this.system = system;
     this.path = path;
-    this.journal = store + ".journal";
+    this.journalPath = store + ".journal";
     this.settings = settings;
     this.storage = new DurableStateStorage(system, store);
     this.objects = new ObjectSerialization(system);
@@ -108,15 +108,15 @@ public final class DurableStates
   private CompletionStage<GetObjectResult<Object>> load(String persistenceId) {
     PersistenceIds.check(persistenceId);
     return Stopwatch.start(measurements, TimedOperation.STATE_LOAD)
-        .stopAfter(
-            recover(persistenceId)
-                .thenComposeAsync(
-                    row ->
-                        value(row).thenApply(value -> new GetObjectResult<>(value, row.revision())),
-                    system.dispatcher()));
+        .stopAfter(readLatest(persistenceId).thenComposeAsync(this::toResult, system.dispatcher()));
   }
 
-  private CompletionStage<DurableStateRow> recover(String persistenceId) {
+  private CompletionStage<GetObjectResult<Object>> toResult(DurableStateRow row) {
+    return value(row).thenApply(value -> new GetObjectResult<>(value, row.revision()));
+  }
+
+  /** Also completes a write that was cut off. The patience limits the wait for memory. */
+  private CompletionStage<DurableStateRow> readLatest(String persistenceId) {
     return storage.recover(persistenceId, Use.byNode(settings.patience()));
   }
 
@@ -151,13 +151,11 @@ public final class DurableStates
       String persistenceId, long revision, Object value, String tag) {
     // On the caller's thread, because the caller may change the object later.
     CompletableFuture<SerializedObject> state = objects.serialize(value);
-    return withPublicFailures(
-        operations.run(
-            persistenceId,
-            () ->
-                write(
-                    state.thenApply(bytes -> row(persistenceId, revision, tag, bytes)),
-                    latest -> new StaleRevisionException(persistenceId, revision, latest))));
+    LongFunction<DurableStateException> conflict =
+        latest -> new StaleRevisionException(persistenceId, revision, latest);
+    Supplier<CompletionStage<Done>> upsert =
+        () -> write(state.thenApply(bytes -> row(persistenceId, revision, tag, bytes)), conflict);
+    return withPublicFailures(operations.run(persistenceId, upsert));
   }
 
   private DurableStateRow row(
@@ -187,12 +185,12 @@ public final class DurableStates
         state);
   }
 
-  /** If another revision is the latest one, {@code conflict} makes the failure from it. */
+  /** Stores the row if it follows the latest revision; else fails with {@code conflict(latest)}. */
   private CompletionStage<Done> write(
       CompletionStage<DurableStateRow> row, LongFunction<DurableStateException> conflict) {
     return Stopwatch.start(measurements, TimedOperation.STATE_WRITE)
         .stopAfter(
-            row,
+            row, // If this stage fails, nothing is written, and the metrics count a rejection.
             checked ->
                 storage
                     .write(checked, settings.writeTimeout(), this::writeThroughJournal)
@@ -206,10 +204,10 @@ public final class DurableStates
    * @return empty if the state is stored; after a conflict, the latest revision
    */
   private CompletionStage<OptionalLong> writeThroughJournal(
-      LogEntry entry, Supplier<CompletionStage<OptionalLong>> write) {
+      LogEntry entry, Supplier<CompletionStage<OptionalLong>> storeRow) {
     CompletableFuture<OptionalLong> result = new CompletableFuture<>();
-    PluginActors.journal(system, journal)
-        .tell(new StateWrite(entry, write, result), ActorRef.noSender());
+    PluginActors.journal(system, journalPath)
+        .tell(new StateWrite(entry, storeRow, result), ActorRef.noSender());
     clocks.onTimeout(
         result,
         settings.writeTimeout().multipliedBy(2),
@@ -217,7 +215,7 @@ public final class DurableStates
             result.completeExceptionally(
                 new StorageException(
                     "revision %s of the state of '%s': %s has not answered"
-                        .formatted(entry.firstSequenceNr(), entry.persistenceId(), journal),
+                        .formatted(entry.firstSequenceNr(), entry.persistenceId(), journalPath),
                     Effect.UNKNOWN)));
     return result;
   }
@@ -239,7 +237,7 @@ public final class DurableStates
 
   private CompletionStage<Done> deleteLatest(String persistenceId) {
     PersistenceIds.check(persistenceId);
-    return recover(persistenceId)
+    return readLatest(persistenceId)
         .thenCompose(
             row ->
                 row.state() == null
@@ -248,7 +246,7 @@ public final class DurableStates
         .exceptionallyCompose(
             failure ->
                 Stages.unwrap(failure) instanceof DeleteRevisionException
-                    ? deleteLatest(persistenceId)
+                    ? deleteLatest(persistenceId) // Another revision was stored since the read.
                     : CompletableFuture.failedFuture(failure));
   }
 

@@ -48,7 +48,7 @@ final class HandledCalls {
 
   private final CompletionStage<Consumer<WaitingCalls.Call>> actor;
 
-  /** The generation that this node's last reset began. Instances of earlier ones cannot answer. */
+  /** The generation that this node's last reset began. Calls carry it, so no older one answers. */
   private volatile @Nullable UUID generation;
 
   /** For each call that waits, an action that fails it because the subscription has stopped. */
@@ -84,7 +84,7 @@ final class HandledCalls {
     return events.isEmpty() ? completedFuture(null) : await(events.get().in(generation), timeout);
   }
 
-  /** Waits for stored events. */
+  /** Waits for events that are known to be stored, so their stream's version need not be read. */
   CompletionStage<Void> await(AwaitedEvents events, Duration timeout) {
     return submit(events, timeout, /* isWanted= */ true, () -> completedFuture(events.toVersion()));
   }
@@ -96,11 +96,9 @@ final class HandledCalls {
       throw new IllegalArgumentException(
           "version %s of stream '%s': must be at least 1".formatted(version, streamId));
     }
-    return submit(
-        new AwaitedEvents(streamId, version, version, /* recordedAtMillis= */ 0, generation),
-        timeout,
-        consumer.filter().includesStream(streamId),
-        () -> streamVersion(streamId, version));
+    var event = new AwaitedEvents(streamId, version, version, /* recordedAtMillis= */ 0);
+    boolean isWanted = consumer.filter().includesStream(streamId);
+    return submit(event.in(generation), timeout, isWanted, () -> streamVersion(streamId, version));
   }
 
   /** Only a linearizable read can tell that an event is not stored. */
@@ -122,18 +120,19 @@ final class HandledCalls {
     }
   }
 
-  /** Counts the call against the limit, and fails it at a stop or if the actor never gets it. */
+  /**
+   * Passes a call to the actor, if the stream's version shows that its events are stored.
+   *
+   * @param isWanted false if the filter excludes the stream; the events then need only be stored
+   */
   private CompletionStage<Void> submit(
       AwaitedEvents events,
       Duration timeout,
       boolean isWanted,
       Supplier<CompletionStage<Long>> streamVersion) {
     if (isWanted && waiting.size() >= MAX_CALLS) {
-      String details =
-          String.format(
-              Locale.ROOT,
-              "%,d calls wait on this node already, the maximum; try again later",
-              MAX_CALLS);
+      String format = "%,d calls wait on this node already, the maximum; try again later";
+      String details = String.format(Locale.ROOT, format, MAX_CALLS);
       return CompletableFuture.failedFuture(failure(Reason.TOO_MANY_CALLS, events, details, null));
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
@@ -147,7 +146,11 @@ final class HandledCalls {
     passOnIfStored(new WaitingCalls.Call(events, timeout, result), isWanted, streamVersion.get());
     clocks.onTimeout(
         result, timeout.plus(GRACE), () -> result.completeExceptionally(noActor(events, timeout)));
-    // The caller learns the result only when its call no longer counts against the limit.
+    return afterLeaving(result, failAsStopped);
+  }
+
+  /** The caller learns the result only when its call no longer counts against the limit. */
+  private CompletionStage<Void> afterLeaving(CompletionStage<Void> result, Runnable failAsStopped) {
     CompletableFuture<Void> afterRemoval = new CompletableFuture<>();
     var unused =
         result.whenComplete(
@@ -158,15 +161,15 @@ final class HandledCalls {
     return afterRemoval;
   }
 
-  /** Events that are not wanted, because the filter excludes their stream, need only be stored. */
   private void passOnIfStored(
       WaitingCalls.Call call, boolean isWanted, CompletionStage<Long> streamVersion) {
-    CompletionStage<Consumer<WaitingCalls.Call>> actorOrSkip =
-        isWanted ? actor : completedFuture(skipped -> skipped.result().complete(null));
+    Consumer<WaitingCalls.Call> completeAtOnce = unwanted -> unwanted.result().complete(null);
+    CompletionStage<Consumer<WaitingCalls.Call>> next =
+        isWanted ? actor : completedFuture(completeAtOnce);
     AwaitedEvents events = call.events();
     streamVersion
         .thenAcceptBoth(
-            actorOrSkip,
+            next,
             (version, receiver) -> {
               if (version >= events.toVersion()) {
                 receiver.accept(call);
@@ -185,7 +188,8 @@ final class HandledCalls {
     String details =
         "the stream is at version %s; pass the version that an append or a command has returned"
             .formatted(streamVersion);
-    if (streamVersion == 0 && FeedFilter.entityTypeOf(events.streamId()).isEmpty()) {
+    boolean lacksEntityType = FeedFilter.entityTypeOf(events.streamId()).isEmpty();
+    if (streamVersion == 0 && lacksEntityType) {
       Set<String> types = storedFilter.conditions().getOrDefault("entityType", Set.of("Type"));
       details =
           "the stream never had an event; if this is the id of an entity, pass the whole stream id, such as '%s|%s', or the result of the append or command"

@@ -46,9 +46,9 @@ final class Replay {
 
   private final LocalSubscription local;
   private final Subscription definition;
-  private final ReplayLease lease;
+  private final ReplayLease lease; // Keeps other replays out. Its check() throws once it ends.
   private final ParkedRows rows;
-  private final Selection selection;
+  private final Selection selection; // Which events this build handles, or leaves to a newer one.
   private final boolean keepsOrder;
 
   /** Whether this is an instance's own replay under {@code parkStream}, which retries failures. */
@@ -60,8 +60,8 @@ final class Replay {
   /** The streams whose further events must stay parked. */
   private final Set<String> blockedStreams = new HashSet<>();
 
-  Replay(LocalSubscription local, Subscription definition, ReplayLease lease, boolean retries) {
-    this.isAutomatic = retries;
+  Replay(LocalSubscription local, Subscription definition, ReplayLease lease, boolean isAutomatic) {
+    this.isAutomatic = isAutomatic;
     this.local = local;
     this.definition = definition;
     this.lease = lease;
@@ -100,7 +100,7 @@ final class Replay {
     boolean rowNamesAnotherBuild = !local.build().countsIn(now);
     if (rowNamesAnotherBuild) {
       Build.Stored stored = local.storedBuild(now).orElseThrow();
-      if (!local.build().covers(stored.build())) {
+      if (!local.build().covers(stored.build())) { // Ours may miss or reorder events.
         throw lease.unavailable(
             "nodes of another build run it, such as %s; replay there, or after the deployment"
                 .formatted(stored.node()));
@@ -123,8 +123,27 @@ final class Replay {
 
   private CompletionStage<ReplayedEvents> replayIfNext(
       ParkedEvent parked, List<ParkedEvent> ownRows) {
-    return isNext(parked)
+    return isNextOfStream(parked)
         .thenCompose(isNext -> isNext ? handleOrDefer(parked, ownRows) : completedFuture(STAYS));
+  }
+
+  private CompletionStage<Boolean> isNextOfStream(ParkedEvent event) {
+    String stream = event.streamId();
+    if (!keepsOrder) {
+      return completedFuture(true);
+    } else if (blockedStreams.contains(stream)) {
+      return completedFuture(false);
+    }
+    return rows.ofStream(stream, emptyBelow.getOrDefault(stream, 1L), event.version())
+        .thenApply(
+            parked -> {
+              if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
+                blockedStreams.add(stream);
+                return false;
+              }
+              emptyBelow.put(stream, event.version());
+              return true;
+            });
   }
 
   private CompletionStage<ReplayedEvents> handleOrDefer(
@@ -163,7 +182,7 @@ final class Replay {
   private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> ownRows) {
     return readUnerased(parked)
         .thenCombine(
-            local.read(),
+            local.read(), // the subscription's row
             (allParts, latestDefinition) -> {
               requireMayGoOn(latestDefinition);
               return allParts.stream()
@@ -190,29 +209,10 @@ final class Replay {
                     : remove(ownRows).thenApply(done -> parts.isEmpty() ? DELETED : HANDLED));
   }
 
-  private CompletionStage<Boolean> isNext(ParkedEvent event) {
-    String stream = event.streamId();
-    if (!keepsOrder) {
-      return completedFuture(true);
-    } else if (blockedStreams.contains(stream)) {
-      return completedFuture(false);
-    }
-    return rows.ofStream(stream, emptyBelow.getOrDefault(stream, 1L), event.version())
-        .thenApply(
-            parked -> {
-              if (parked.stream().anyMatch(other -> IN_STREAM.compare(other, event) < 0)) {
-                blockedStreams.add(stream);
-                return false;
-              }
-              emptyBelow.put(stream, event.version());
-              return true;
-            });
-  }
-
   /**
-   * Records a failure. With 10 attempts, the first failure of an automatic replay stores a row with
-   * -1, which means "still retried". Failures 2–9 are counted in memory. The tenth stores a row
-   * with 10, which waits for an operator, and which later failures leave as it is.
+   * Records a failure. An event that gets retries keeps them until its attempts are used up; an
+   * outage uses none. With 10 attempts, the first failure stores a row with -1, and failures 2–9
+   * are counted in memory. The tenth gives up: its row, with 10, stays until an operator acts.
    */
   private CompletionStage<ReplayedEvents> keepParked(
       ParkedEvent parked, List<ParkedEvent> ownRows, Blame blame, Throwable failure) {
@@ -246,18 +246,17 @@ final class Replay {
 
   private CompletionStage<ReplayedEvents> replaceRows(
       ParkedEvent parked, List<ParkedEvent> ownRows, int attempts, String error) {
-    return rows.park(
-            new ParkedEvent(
-                parked.instance(),
-                parked.streamId(),
-                parked.version(),
-                parked.offset(),
-                attempts,
-                error,
-                parked.parkedAt(),
-                local.node().ids().get()))
-        .thenCompose(done -> remove(ownRows))
-        .thenApply(done -> STAYS);
+    ParkedEvent newRow =
+        new ParkedEvent(
+            parked.instance(),
+            parked.streamId(),
+            parked.version(),
+            parked.offset(),
+            attempts,
+            error,
+            parked.parkedAt(),
+            local.node().ids().get());
+    return rows.park(newRow).thenCompose(done -> remove(ownRows)).thenApply(done -> STAYS);
   }
 
   private CompletionStage<Void> remove(List<ParkedEvent> ownRows) {

@@ -51,14 +51,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #decide} asks the {@link WaitRule}: if event 5 is parked, 6 may have to queue up.
  *   <li>If the result is {@code MustPark}, the machine's next step is {@link #park}.
  * </ol>
+ *
+ * <p>An inspection also starts the replay of parked events that are due. It runs beside the steps.
  */
 final class EventSteps {
   private final LocalSubscription local;
   private final int instance;
   private final UUID owner;
-  private final Session session;
+  private final Session session; // Calls the handler, and moves the offset.
   private final ParkedRows rows;
-  private final ParkedQueues queues;
+  private final ParkedQueues queues; // Remembers, by stream, which events may have rows.
   private final Optional<ErasureSteps> erasures;
   private final Function<List<ParkedEvent>, CompletionStage<?>> replay;
   private final AtomicBoolean isReplaying = new AtomicBoolean();
@@ -79,11 +81,8 @@ final class EventSteps {
     this.rows = local.parked(definition);
     this.queues = new ParkedQueues(rows, instance, local.build().keepsOrder());
     this.replay = replay;
-    this.erasures =
-        local
-            .handling()
-            .erasures()
-            .map(given -> new ErasureSteps(local, given, session, instance, owner));
+    var callback = local.handling().erasures();
+    this.erasures = callback.map(given -> new ErasureSteps(local, given, session, instance, owner));
   }
 
   Session session() {
@@ -106,14 +105,11 @@ final class EventSteps {
    * retracts its report of the erasures that it has handled.
    */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
+    Supplier<CompletionStage<Boolean>> retract =
+        () -> erasures.map(steps -> steps.retract(generation)).orElse(completedFuture(true));
     return session
         .open(reported)
-        .exceptionallyCompose(
-            failure ->
-                erasures
-                    .map(steps -> steps.retract(generation))
-                    .orElse(completedFuture(true))
-                    .thenCompose(retracted -> failedFuture(failure)))
+        .exceptionallyCompose(failure -> retract.get().thenCompose(done -> failedFuture(failure)))
         .thenCompose(
             found ->
                 found.isEmpty() ? completedFuture(DISPLACED) : openAt(found.get(), generation));
@@ -135,7 +131,7 @@ final class EventSteps {
 
   /** Notices a restore or a rebuild even without events, passes erasures, and starts replays. */
   CompletionStage<InstanceInput> inspect(Effect.Inspect step) {
-    // Only some looks read the rows of the parked events. Otherwise, "listed" is empty.
+    // Listing all rows is costly, so only some inspections do it. In others, "listed" is empty.
     return queues.look().thenCompose(listed -> inspectStore(listed, step));
   }
 
@@ -170,10 +166,8 @@ final class EventSteps {
         row -> standsStill || PassedOffsets.hasPassed(step.offset(), row);
     Predicate<ParkedEvent> isBackoffOver =
         row -> !ParkedRows.isRetried(row) || local.retries().isDue(row);
-    return WaitReason.dueQueues(
-            step.orders().definition().paused() ? List.of() : listed,
-            local.build().keepsOrder(),
-            step.orders().selection())
+    List<ParkedEvent> candidates = step.orders().definition().paused() ? List.of() : listed;
+    return WaitReason.dueQueues(candidates, local.build().keepsOrder(), step.orders().selection())
         .thenApply(
             due -> {
               List<ParkedEvent> events =
@@ -212,7 +206,7 @@ final class EventSteps {
       unhindered++;
     }
     if (unhindered > 0) {
-      return handle(all.subList(0, unhindered), offer, Optional.empty());
+      return handle(all.subList(0, unhindered), offer, /* receipt= */ Optional.empty());
     }
     List<Delivery> event = Backlog.firstEvents(all, 1);
     return queues
@@ -233,14 +227,14 @@ final class EventSteps {
         return completedFuture(new InstanceInput.MustPark(event, Optional.empty()));
       }
     }
-    // The instance comes to the event again, after a reset, a rebuild or a crash. The row can go
-    // first, because the stored offset is still before the event.
+    // With rows, the instance meets the event again after a reset, a rebuild or a crash. The stored
+    // offset is still before the event, so all rows from each time that it was parked can go first.
     if (ownRows.isEmpty() || !local.progress().mayPassParkedLate()) {
       return Stages.oneByOne(ownRows, row -> rows.rowsOf(row).thenCompose(this::removeAsOwner))
-          .thenCompose(removed -> decide(event, offer, Optional.empty()));
+          .thenCompose(removed -> decide(event, offer, /* receipt= */ Optional.empty()));
     }
-    // In this store, a late transaction may move that offset, so the row stays until we commit. A
-    // receipt in our transaction says that the event is applied; without a part, all its parts.
+    // Here a late transaction may move that offset past the event. So the store removes the rows
+    // only after it has committed a receipt, which marks one part or the whole event as handled.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));
@@ -248,17 +242,19 @@ final class EventSteps {
 
   private CompletionStage<InstanceInput> decide(
       List<Delivery> event, Effect.Offer offer, Optional<Receipt> receipt) {
-    Selection selection = offer.orders().selection();
     return queues
         .ahead(event.get(0)) // the first parked event of its stream, if it must wait behind that
-        .thenCompose(
-            first ->
-                first.isEmpty()
-                    ? completedFuture(Optional.<WaitRule.First>empty())
-                    : WaitReason.ofFirst(first.get(), selection)
-                        .thenApply(reason -> Optional.of(new WaitRule.First(first.get(), reason))))
-        .thenCompose(
-            ahead -> carryOut(rule(event).atArrival(event.get(0), ahead), event, offer, receipt));
+        .thenCompose(ahead -> withReason(ahead, offer.orders().selection()))
+        .thenApply(ahead -> rule(event).atArrival(event.get(0), ahead))
+        .thenCompose(decision -> carryOut(decision, event, offer, receipt));
+  }
+
+  private static CompletionStage<Optional<WaitRule.First>> withReason(
+      Optional<ParkedEvent> ahead, Selection selection) {
+    return ahead.isEmpty()
+        ? completedFuture(Optional.empty())
+        : WaitReason.ofFirst(ahead.get(), selection)
+            .thenApply(reason -> Optional.of(new WaitRule.First(ahead.get(), reason)));
   }
 
   /** An owner that was replaced must not remove a row of its successor. */
@@ -313,14 +309,14 @@ final class EventSteps {
   private CompletionStage<InstanceInput> handle(
       List<Delivery> events, Effect.Offer offer, Optional<Receipt> receipt) {
     Selection selection = offer.orders().selection();
-    return read(events, offer)
+    return readIfNeeded(events, offer)
         .handle(
             (parts, failure) ->
                 failure == null
                     ? session.handle(
                         selection.forHandler(parts), Backlog.last(events).offset(), receipt)
                     : completedFuture(failedRead(Stages.unwrap(failure))))
-        .thenCompose(commit -> commit)
+        .thenCompose(nestedStage -> nestedStage)
         .handle(
             (commit, error) ->
                 error == null ? resultOf(commit, events, offer) : unknownOutcome(events, error));
@@ -337,24 +333,24 @@ final class EventSteps {
   }
 
   /** Reads an event again if it is unreadable, or keeps failing: it may be deleted or erased. */
-  private CompletionStage<List<FeedEvent>> read(List<Delivery> events, Effect.Offer offer) {
+  private CompletionStage<List<FeedEvent>> readIfNeeded(List<Delivery> events, Effect.Offer offer) {
     Delivery last = Backlog.last(events);
-    Supplier<CompletionStage<List<FeedEvent>>> again =
+    Supplier<CompletionStage<List<FeedEvent>>> reread =
         () -> offer.orders().selection().stored(last.streamId(), last.version(), last.offset());
     if (last instanceof Delivery.Unreadable) {
-      return again.get();
+      return reread.get();
     }
-    List<FeedEvent> known = events.stream().map(given -> ((Delivery.Given) given).event()).toList();
+    List<FeedEvent> fromFeed = events.stream().map(one -> ((Delivery.Given) one).event()).toList();
     boolean keepsFailing = offer.failures() >= local.settings().maxAttempts();
     return keepsFailing && Backlog.isSingle(events)
-        ? again
+        ? reread
             .get()
-            .thenApply(now -> isGoneOrErased(now) ? offeredParts(known, now) : known)
-            .exceptionally(failure -> known)
-        : completedFuture(known);
+            .thenApply(stored -> isGoneOrErased(stored) ? offeredParts(fromFeed, stored) : fromFeed)
+            .exceptionally(failure -> fromFeed)
+        : completedFuture(fromFeed);
   }
 
-  /** A deleted event has no parts, and so matches. */
+  /** Also true for no parts, which is how a deleted event is read. */
   private static boolean isGoneOrErased(List<FeedEvent> parts) {
     return parts.stream()
         .map(FeedEvent::event)
@@ -362,13 +358,11 @@ final class EventSteps {
   }
 
   /** A redacted event may still be split, and a handler of single events is offered one part. */
-  private List<FeedEvent> offeredParts(List<FeedEvent> known, List<FeedEvent> now) {
-    int offered = known.get(0).event().part();
-    return local.handling().maxEvents() != EventHandling.ONE_BY_ONE
-        ? now
-        : now.stream()
-            .filter(one -> !one.event().isRedacted() || one.event().part() == offered)
-            .toList();
+  private List<FeedEvent> offeredParts(List<FeedEvent> fromFeed, List<FeedEvent> stored) {
+    int offered = fromFeed.get(0).event().part();
+    boolean isOneByOne = local.handling().maxEvents() == EventHandling.ONE_BY_ONE;
+    Predicate<FeedEvent> isKept = one -> !one.event().isRedacted() || one.event().part() == offered;
+    return isOneByOne ? stored.stream().filter(isKept).toList() : stored;
   }
 
   private InstanceInput resultOf(Commit commit, List<Delivery> events, Effect.Offer offer) {

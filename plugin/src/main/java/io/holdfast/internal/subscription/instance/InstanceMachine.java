@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Store a last report. If the number of instances changes, {@code HandOver} the offset.
  * </ol>
  *
+ * <p>Whenever a reset or restore may have undone events, the effect {@code Doubt} makes {@code
+ * awaitHandled} wait. {@code Begin} ends that, once the instance knows its offset again.
+ *
  * @param instances the number of instances, which decides the slices of this one
  * @param maxEvents the most events of a batch, or {@link EventHandling#ONE_BY_ONE}
  * @param storesOffsets see {@link ProgressStore#storesOffsets}
@@ -107,8 +110,8 @@ record InstanceMachine(
     private Reading reading; // The state of the feed; Following means that it is open.
     private ReportSchedule reports;
     private InstanceProgress progress;
-    private @Nullable Orders wanted; // The latest ones; null until the row is taken.
-    private @Nullable Orders followed; // They catch up with wanted between two steps.
+    private @Nullable Orders latestOrders; // Null until the instance's row is taken.
+    private @Nullable Orders activeOrders; // They catch up with the latest between two steps.
     private boolean isStopping;
     private boolean isInspectionDue;
     private int batchSize;
@@ -123,8 +126,8 @@ record InstanceMachine(
       this.reading = state.reading();
       this.reports = state.checkpoint();
       this.progress = state.progress();
-      this.wanted = state.wanted();
-      this.followed = state.followed();
+      this.latestOrders = state.wanted();
+      this.activeOrders = state.followed();
       this.isStopping = state.isStopping();
       this.isInspectionDue = state.isInspectionDue();
       this.batchSize = state.maxEvents();
@@ -138,8 +141,8 @@ record InstanceMachine(
           reading,
           reports,
           progress,
-          wanted,
-          followed,
+          latestOrders,
+          activeOrders,
           isStopping,
           isInspectionDue,
           batchSize,
@@ -151,9 +154,9 @@ record InstanceMachine(
       if (input instanceof Signal signal) {
         signalled(signal);
       } else if (input instanceof InstanceInput.Defined defined) {
-        defined(defined.orders());
+        ordersRead(defined.orders());
       } else if (input instanceof InstanceInput.Retrying retrying) {
-        retrying(retrying.event());
+        noteRetried(retrying.event());
       } else if (input instanceof InstanceInput.Delivered delivered) {
         changeBacklog(empty -> Backlog.of(delivered.deliveries()));
       } else if (input instanceof InstanceInput.FeedWaits waits) {
@@ -162,19 +165,15 @@ record InstanceMachine(
         closeFeed();
         reading = new Broken(ended.error());
       } else if (input instanceof InstanceInput.NothingBetween gap) {
-        moveOn(gap);
+        skipIfStillIdle(gap);
       } else if (input instanceof InstanceInput.Reported reported) {
-        reports =
-            isFinal(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
+        reports = isLast(reported.report()) ? ReportSchedule.OFF : ReportSchedule.written(reported);
+      } else if (input instanceof InstanceInput.NotReported failed && isLast(failed.report())) {
+        reports = ReportSchedule.OFF; // The last report is not retried.
       } else if (input instanceof InstanceInput.NotReported failed) {
-        if (isFinal(failed.report())) {
-          reports = ReportSchedule.OFF;
-        } else {
-          effects.add(new Effect.Warn("store its offset", failed.error()));
-          reports = reports.failed(settings, effects::add);
-        }
-      } else {
-        // All other inputs are results of the step in flight.
+        effects.add(new Effect.Warn("store its offset", failed.error()));
+        reports = reports.failed(settings, effects::add);
+      } else { // All other inputs are results of the step in flight, as some signals are.
         Effect.Step step = ((Busy) phase).step();
         phase = new Idle();
         completed(step, input);
@@ -187,7 +186,7 @@ record InstanceMachine(
       return new Transition(state(), effects);
     }
 
-    private static boolean isFinal(Effect.Report report) {
+    private static boolean isLast(Effect.Report report) {
       return report.progress().state() == State.STOPPED;
     }
 
@@ -197,11 +196,12 @@ record InstanceMachine(
         case POLLED -> polled();
         case RESTED ->
             phase = phase instanceof Resting || phase instanceof HandingOver ? new Idle() : phase;
-        case REPORT_DUE -> {}
+        case REPORT_DUE -> {} // apply() passes it to the schedule.
         // The shared heartbeat no longer keeps the report fresh, so a new report is due.
         case PULSE_ENDED ->
             reports = reports.mode() == ReportSchedule.Mode.PULSE ? ReportSchedule.FIRST : reports;
         case SUPERSEDED -> end(/* isReplaced= */ false); // Another owner has taken the row.
+        // The remaining signals are results of the step in flight.
         case INSPECTED -> inspected();
         case DISPLACED -> reopen(); // The stored progress, the build or a key has changed.
         case STILL_HANDING_OVER -> {
@@ -213,8 +213,9 @@ record InstanceMachine(
     }
 
     /**
-     * If no event waits, an {@link #obstacle} replaces an old failure in the status. Without one,
-     * the failure stays until the feed is <em>steady</em>: it would have failed again by now.
+     * With no event to pass, no success clears an old failure from the status. So it is cleared
+     * here: when an {@link #obstacle} replaces it, or when the feed is <em>steady</em>, which means
+     * that it would have failed again by now.
      */
     private void inspected() {
       phase = new Idle();
@@ -223,7 +224,8 @@ record InstanceMachine(
       if (!mayFailAgain && reading instanceof Following open) {
         reading = new Following(open.backlog(), open.steadyAt(), /* obstacle= */ Optional.empty());
       }
-      if ((!mayFailAgain || obstacle().isPresent()) && state().isWaiting()) {
+      boolean isFailureOutdated = !mayFailAgain || obstacle().isPresent();
+      if (isFailureOutdated && state().isWaiting()) {
         progress = withoutOwnFailure(progress);
       }
     }
@@ -237,7 +239,7 @@ record InstanceMachine(
     }
 
     /** The instance's own failure, or its call that hangs, goes first in the status. */
-    private void retrying(Optional<String> event) {
+    private void noteRetried(Optional<String> event) {
       boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
       if (!event.equals(retryStatus) && !isOverdue) {
         retryStatus = event;
@@ -265,12 +267,12 @@ record InstanceMachine(
           : reached.in(healthyState());
     }
 
-    private void defined(Orders orders) {
-      if (wanted != null) {
-        if (!orders.generation().equals(wanted.generation())) {
-          effects.add(new Effect.Doubt()); // Events may be undone, so awaitHandled must wait.
+    private void ordersRead(Orders orders) {
+      if (latestOrders != null) { // The first orders come with the result of Take.
+        if (!orders.generation().equals(latestOrders.generation())) {
+          effects.add(new Effect.Doubt());
         }
-        wanted = orders;
+        latestOrders = orders;
       }
     }
 
@@ -278,9 +280,10 @@ record InstanceMachine(
       isInspectionDue = true;
       showOverdueStep();
       // An idle instance moves its offset on, or all logs since its last event must be kept.
-      if (followed != null && mayMoveOn() && !now.isBefore(movedAt.plus(settings.idleTime()))) {
+      boolean isLongIdle = awaitsEvents() && !now.isBefore(movedAt.plus(settings.idleTime()));
+      if (activeOrders != null && isLongIdle) {
         movedAt = now;
-        effects.add(new Effect.Seek(followed, progress.offset())); // May yield NothingBetween.
+        effects.add(new Effect.Seek(activeOrders, progress.offset())); // May yield NothingBetween.
       }
     }
 
@@ -297,14 +300,14 @@ record InstanceMachine(
       }
     }
 
-    private boolean mayMoveOn() {
+    private boolean awaitsEvents() {
       return reading instanceof Following following && following.backlog().isEmpty();
     }
 
-    private void moveOn(InstanceInput.NothingBetween gap) {
-      if (followed != null
-          && followed.areLike(gap.orders())
-          && mayMoveOn()
+    private void skipIfStillIdle(InstanceInput.NothingBetween gap) {
+      if (activeOrders != null
+          && activeOrders.areLike(gap.orders())
+          && awaitsEvents()
           && gap.from().equals(progress.offset())) {
         closeFeed();
         reading = new Skipping(gap.later());
@@ -324,24 +327,28 @@ record InstanceMachine(
         refused(refused);
       } else if (result instanceof InstanceInput.MovedOn moved) {
         progress = progress.at(progress.generation(), moved.offset());
-      } else if (step instanceof Effect.HandOver) {
-        effects.add(
-            new Effect.Warn("hand its slices over", ((InstanceInput.Failed) result).error()));
+      } else {
+        stepFailed(step, ((InstanceInput.Failed) result).error());
+      }
+    }
+
+    private void stepFailed(Effect.Step step, String error) {
+      if (step instanceof Effect.HandOver) {
+        effects.add(new Effect.Warn("hand its slices over", error));
         signalled(Signal.STILL_HANDING_OVER);
       } else {
         if (step instanceof Effect.Offer offer) {
           shrink(offer.events());
         }
-        closeFeed();
-        String operation = step instanceof Effect.Take ? "start" : "go on";
-        fail(operation, ((InstanceInput.Failed) result).error());
+        closeFeed(); // The outcome is unknown, so the stored offset must be opened again.
+        fail(step instanceof Effect.Take ? "start" : "go on", error);
       }
     }
 
     private void taken(InstanceInput.Taken taken) {
       Subscription definition = taken.orders().definition();
-      wanted = taken.orders();
-      followed = taken.orders();
+      latestOrders = taken.orders();
+      activeOrders = taken.orders();
       if (definition.instances() == machine.instances) { // Otherwise proceed() leaves.
         FeedOffset offset = definition.offsetOf(machine.number, taken.last());
         progress = InstanceProgress.startingAt(definition.generation(), offset).in(healthyState());
@@ -351,11 +358,11 @@ record InstanceMachine(
     }
 
     private void opened(FeedOffset offset) {
-      Orders orders = requireNonNull(followed);
+      Orders orders = requireNonNull(activeOrders);
       progress = progress.at(progress.generation(), offset);
       isInspectionDue = false;
-      if (orders.generation().equals(requireNonNull(wanted).generation())) {
-        effects.add(new Effect.Begin()); // Ends the Doubt.
+      if (orders.generation().equals(requireNonNull(latestOrders).generation())) {
+        effects.add(new Effect.Begin());
       }
       if (orders.definition().paused()) {
         reading = new Placed(); // The offset is known, but the feed stays closed.
@@ -429,6 +436,7 @@ record InstanceMachine(
       reading = new Closed();
     }
 
+    /** {@code isReplaced} asks the node to start a new instance in place of this one. */
     private void end(boolean isReplaced) {
       closeFeed();
       phase = new Ended();
@@ -446,7 +454,8 @@ record InstanceMachine(
     }
 
     private State healthyState() {
-      return followed != null && followed.definition().paused() ? State.PAUSED : State.RUNNING;
+      boolean isPaused = activeOrders != null && activeOrders.definition().paused();
+      return isPaused ? State.PAUSED : State.RUNNING;
     }
 
     /** Picks the next step. Earlier cases go first. */
@@ -454,10 +463,10 @@ record InstanceMachine(
       if (phase instanceof Busy || phase instanceof Ended) {
         return;
       }
-      Orders orders = wanted;
+      Orders orders = latestOrders;
       if (isStopping || isLeaving() || (orders != null && changesInstances(orders))) {
         leave();
-      } else if (orders != null && !orders.areLike(requireNonNull(followed))) {
+      } else if (orders != null && !orders.areLike(requireNonNull(activeOrders))) {
         adoptOrders(orders);
         work(orders);
       } else if (phase instanceof Idle && orders == null) {
@@ -491,8 +500,9 @@ record InstanceMachine(
       }
     }
 
+    /** Hands over only while the definition asks to leave this number of instances. */
     private void endOrHandOver() {
-      Subscription old = wanted == null ? null : wanted.definition(); // A handover replaces it.
+      Subscription old = latestOrders == null ? null : latestOrders.definition();
       if (isStopping || old == null || !old.isRescaling() || old.instances() != machine.instances) {
         end(/* isReplaced= */ !isStopping);
       } else if (phase instanceof Leaving || phase instanceof Idle) {
@@ -504,7 +514,7 @@ record InstanceMachine(
 
     private void adoptOrders(Orders orders) {
       closeFeed();
-      followed = orders;
+      activeOrders = orders;
       phase = new Idle();
       progress = progress.in(healthyState());
       if (!orders.generation().equals(progress.generation())) {
@@ -517,7 +527,7 @@ record InstanceMachine(
       assert progress.generation().equals(orders.generation())
           : WHOLE_FEED.violated("no offset outlasts a reset", progress.offset());
       if (!orders.isOurs()) {
-        return; // The node stops the instance.
+        return; // Another build has the subscription, so the node will stop this instance.
       }
       if (reading instanceof Broken broken) {
         closeFeed();
@@ -534,17 +544,17 @@ record InstanceMachine(
       } else if (reading instanceof Following following
           && !following.backlog().isEmpty()
           && !reports.isFull(progress, settings)) { // Full: a report must be stored first.
-        Backlog backlog = following.backlog();
-        begin(
-            backlog.parking().isPresent()
-                ? new Effect.Park(orders, backlog.parking().get())
-                : new Effect.Offer(
-                    orders,
-                    progress.offset(),
-                    backlog.next(batchSize),
-                    backlog.attempts(),
-                    progress.attempts()));
+        begin(parkOrOffer(following.backlog(), orders));
       }
+    }
+
+    private Effect.Step parkOrOffer(Backlog backlog, Orders orders) {
+      if (backlog.parking().isPresent()) {
+        return new Effect.Park(orders, backlog.parking().get());
+      }
+      List<Delivery> next = backlog.next(batchSize);
+      int allFailures = progress.attempts();
+      return new Effect.Offer(orders, progress.offset(), next, backlog.attempts(), allFailures);
     }
   }
 }

@@ -32,8 +32,9 @@ import scala.util.Try;
 /**
  * Reads the feed with Pekko streams. An <em>event</em> is a list of the parts into which an
  * upcaster has split it. {@link #follow} collects the events that are ready in a <em>group</em>,
- * from which the sieve selects the wanted ones. The follower gets them when it has finished the
- * previous ones. A <em>batch</em> here has the events of one call of the handler.
+ * from which the <em>sieve</em> selects those for this build. The <em>follower</em>, an instance of
+ * the subscription, gets them when it has finished the previous ones. A <em>batch</em> here has the
+ * events of one call of the handler.
  */
 public record StreamedFeed(ActorSystem<?> system, EventStore store) implements FeedReader {
   /** The most bytes that wait for a busy handler. A larger event comes alone. */
@@ -50,17 +51,10 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   @Override
   public Runnable follow(
       FeedFilter filter, FeedOffset from, int maxEvents, Sieve sieve, Follower follower) {
-    Attributes waits = Attributes.none().and(follower); // Tells it why the feed waits.
+    Attributes waits = Attributes.none().and(follower); // The feed tells it why it waits.
     Source<List<Delivery>, NotUsed> all =
         events(offset -> store.subscribeAll(filter, offset).addAttributes(waits), from);
-    // Without groups, the sieve's read and the message would cost more than many handlers do.
-    Source<List<List<Delivery>>, NotUsed> sifted =
-        failingAfterElements(
-            grouped(all, MAX_GROUP_BYTES, event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
-                .mapAsync(1, sieve::sift)
-                .takeWhile(Optional::isPresent) // The sieve may end the reading.
-                .map(Optional::orElseThrow)
-                .filterNot(List::isEmpty));
+    Source<List<List<Delivery>>, NotUsed> sifted = siftedInGroups(all, sieve);
     var killSwitch =
         (maxEvents == EventHandling.ONE_BY_ONE ? sifted : inBatches(sifted, maxEvents))
             .map(events -> events.stream().<Delivery>mapMulti(List::forEach).toList())
@@ -69,6 +63,17 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
             .to(Sink.onComplete(end -> follower.ended(failureOf(end))))
             .run(system);
     return killSwitch::shutdown;
+  }
+
+  /** Without groups, the sieve's read and the message would cost more than many handlers do. */
+  private static Source<List<List<Delivery>>, NotUsed> siftedInGroups(
+      Source<List<Delivery>, NotUsed> events, Sieve sieve) {
+    return failingAfterElements(
+        grouped(events, MAX_GROUP_BYTES, event -> Math.max(MIN_EVENT_BYTES, storedBytes(event)))
+            .mapAsync(1, sieve::sift)
+            .takeWhile(Optional::isPresent) // The sieve may end the reading.
+            .map(Optional::orElseThrow)
+            .filterNot(List::isEmpty));
   }
 
   private static Optional<Throwable> failureOf(Try<?> end) {
@@ -81,13 +86,13 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
    */
   private static Source<List<List<Delivery>>, NotUsed> inBatches(
       Source<List<List<Delivery>>, NotUsed> groups, int batchSize) {
-    int maxEvents = batchSize * Math.max(1, EVENTS_AT_ONCE / batchSize);
-    long minWeight = Math.max(1, MAX_WAITING_BYTES / maxEvents);
-    return grouped(
-        groups.via(new MapConcat<List<List<Delivery>>, List<Delivery>>(all -> all)),
-        minWeight * maxEvents,
-        // With a minimum weight, one limit bounds both the bytes and the number of events.
-        event -> Math.max(minWeight, storedBytes(event)));
+    int maxWaiting = batchSize * Math.max(1, EVENTS_AT_ONCE / batchSize);
+    // With a minimum weight, one limit bounds both the bytes and the number of events.
+    long minWeight = Math.max(1, MAX_WAITING_BYTES / maxWaiting);
+    long maxWeight = minWeight * maxWaiting;
+    var ungroup = new MapConcat<List<List<Delivery>>, List<Delivery>>(group -> group);
+    Source<List<Delivery>, NotUsed> events = groups.via(ungroup);
+    return grouped(events, maxWeight, event -> Math.max(minWeight, storedBytes(event)));
   }
 
   private static long storedBytes(List<Delivery> event) {
