@@ -166,42 +166,47 @@ public final class JsonEventSerializer implements EventSerializer {
    */
   @Override
   public SerializedPayload serialize(String type, Object payload) {
-    int schemaVersion = currentVersion(type);
     String registeredAs = names.get(classOf(payload));
-    if (registeredAs != null && refusals.containsKey(registeredAs)) {
-      throw SerializationException.withSummary(refusals.get(registeredAs));
+    if (registeredAs != null) {
+      requireWritableAs(type, payload, registeredAs);
     }
-    boolean isUpcast = hasUpcaster(type, schemaVersion);
-    if (registeredAs != null && !registeredAs.equals(type) && !isUpcast) {
+    boolean hasClass = registeredAs != null || classes.containsKey(type); // or is read as a tree
+    byte[] bytes = write(type, payload, hasClass);
+    // The shape is the JSON's structure without its values. Slow checks run once for each shape.
+    long shape = checkJson(type, payload, bytes, hasClass).hash();
+    var json = SerializedPayload.json(currentVersion(type), ByteString.fromArrayUnsafe(bytes));
+    if (registeredAs != null) {
+      checkCopy(type, payload, json, shape);
+    } else if (hasClass) {
+      deserialize(type, json); // Another class, or a tree, must fit the registered class.
+    }
+    return json;
+  }
+
+  private void requireWritableAs(String type, Object payload, String registeredAs) {
+    if (refusals.containsKey(registeredAs)) {
+      throw SerializationException.withSummary(refusals.get(registeredAs));
+    } else if (!registeredAs.equals(type) && !hasUpcaster(type, currentVersion(type))) {
       throw SerializationException.withSummary(
           "the payload is a %s, which is registered as '%s', and the event has type '%s', under which it would not be read as one; leave the type out"
               .formatted(payload.getClass().getName(), registeredAs, type));
     }
-    boolean isBound = registeredAs != null || classes.containsKey(type); // Read as an object.
-    byte[] bytes = write(type, payload, isBound);
-    long shapeHash = checkJson(type, payload, bytes, isBound).hash();
-    SerializedPayload written =
-        SerializedPayload.json(schemaVersion, ByteString.fromArrayUnsafe(bytes));
-    if (registeredAs != null && isUpcast) {
-      // An upcaster changes the payload on purpose, so it only has to be readable.
-      lossCheck.oncePerShape(type, shapeHash, () -> deserialize(type, written));
-    } else if (registeredAs != null) {
-      compareWithCopy(type, payload, written, shapeHash);
-    } else if (isBound) {
-      deserialize(type, written); // Another class, or a tree, must fit the registered class.
-    }
-    return written;
   }
 
-  private void compareWithCopy(String type, Object payload, SerializedPayload json, long shape) {
+  /** Compares the payload with a copy from its JSON, unless an upcaster changes it on purpose. */
+  private void checkCopy(String type, Object payload, SerializedPayload json, long shape) {
+    if (hasUpcaster(type, currentVersion(type))) {
+      lossCheck.oncePerShape(type, shape, () -> deserialize(type, json)); // It must be readable.
+      return;
+    }
     Supplier<Object> readCopy = () -> deserialize(type, json).get(0).payload();
     var written = new LossCheck.Written(type, payload, json.bytes(), shape, readCopy);
-    lossCheck.check(written, objects.treeType(), copy -> write(type, copy, /* isBound= */ true));
+    lossCheck.check(written, objects.treeType(), copy -> write(type, copy, /* hasClass= */ true));
   }
 
-  private byte[] write(String type, Object payload, boolean isBound) {
+  private byte[] write(String type, Object payload, boolean hasClass) {
     try {
-      return ErrorsAsExceptions.call(() -> objects.write(payload, isBound));
+      return ErrorsAsExceptions.call(() -> objects.write(payload, hasClass));
     } catch (Exception e) { // any exception of the payload's classes
       throw SerializationException.withSummary(
           "payload of event type '%s' (%s) cannot be written as JSON"
@@ -211,10 +216,10 @@ public final class JsonEventSerializer implements EventSerializer {
     }
   }
 
-  private StoredJson.Shape checkJson(String type, Object payload, byte[] bytes, boolean isBound) {
+  private StoredJson.Shape checkJson(String type, Object payload, byte[] bytes, boolean hasClass) {
     try (JsonParser written = trees.parser(bytes)) {
       StoredJson.Shape shape = StoredJson.check(written);
-      if (isBound && shape.levels() > MAX_OBJECT_NESTING) {
+      if (hasClass && shape.levels() > MAX_OBJECT_NESTING) {
         throw SerializationException.withSummary(
             "it is nested %s levels deep, above the limit of %s for objects; make it flatter, for example a list with references"
                 .formatted(shape.levels(), MAX_OBJECT_NESTING));
@@ -520,22 +525,22 @@ public final class JsonEventSerializer implements EventSerializer {
           new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
       ObjectMapper complete = mapperWithModules(foreign);
       HiddenFields hiddenFields = HiddenFields.of(complete);
-      Set<String> openTypes = new HashSet<>();
+      Set<String> alwaysChecked = new HashSet<>();
       Map<String, String> refusals = new HashMap<>();
       classes.forEach(
           (type, payloadClass) -> {
             foreign.check(payloadClass, complete.findMixInClassFor(payloadClass));
             RoundTripCheck trip = new RoundTripCheck(complete);
             trip.check(type, payloadClass); // Throws if it could be written but not read.
-            if (trip.hasOpenTypes()) { // Its values decide whether an event can be read.
-              openTypes.add(type); // Each event is checked, even if its shape has passed before.
+            if (trip.hasOpenTypes()) { // Reading may fail for some values, as with a factory.
+              alwaysChecked.add(type); // even if the event's shape has passed before
             }
             trip.loss().ifPresent(loss -> refusals.put(type, refusal(type, payloadClass, loss)));
           });
       refusals.values().forEach(refusal -> LOG.warn("{}", refusal));
       Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
-      return new JsonEventSerializer(
-          this, binding, binding, new LossCheck(level, lossy, openTypes, hiddenFields), refusals);
+      LossCheck lossCheck = new LossCheck(level, lossy, alwaysChecked, hiddenFields);
+      return new JsonEventSerializer(this, binding, binding, lossCheck, refusals);
     }
 
     /** Creates a serializer whose objects another version of Jackson converts. */
@@ -543,8 +548,8 @@ public final class JsonEventSerializer implements EventSerializer {
         Jackson2Binding trees, JsonBinding objects, Consumer<Class<?>> check) {
       schemaVersions.forEach(this::checkEarlierVersions);
       classes.values().forEach(check);
-      Set<String> openTypes = classes.keySet(); // Each event of every type is checked.
-      LossCheck lossCheck = new LossCheck(level, lossy, openTypes, /* hiddenFields= */ null);
+      Set<String> alwaysChecked = classes.keySet();
+      LossCheck lossCheck = new LossCheck(level, lossy, alwaysChecked, /* hiddenFields= */ null);
       return new JsonEventSerializer(this, trees, objects, lossCheck, /* refusals= */ Map.of());
     }
 

@@ -14,6 +14,7 @@ import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
 import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.handler.LedgerStore.Host;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import io.holdfast.jdbc.StatementTimeouts.Execution;
 import io.holdfast.jdbc.Transaction.Culprit;
 import io.holdfast.jdbc.Transaction.Failure;
 import io.holdfast.jdbc.Transaction.Work;
@@ -21,9 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +33,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>A failure counts against the events only if the application's code has caused it: Holdfast's
  * own statements have worked, the connection is alive, and the database names no other cause. Every
  * other failure is an {@link OutageException}, which parks no event. Methods named {@code attempt…}
- * return a raw {@link Failure}, and {@link #classify} makes that decision.
+ * return a raw {@link Failure}, and {@link #classify} makes that decision. For a statement that has
+ * timed out, {@link StatementTimeouts} has the last word.
  *
  * <p>Batches of several instances run side by side, and in turns after a conflict; see {@link
  * ConflictQueue}. Replays and handovers lock all offsets. Thread-safe.
@@ -55,11 +55,6 @@ import java.util.concurrent.atomic.AtomicReference;
  * remember} notes that, and from then on {@code check} fails if the database has no offsets.
  */
 final class Database {
-  /** Runs work with the locks and limits of one kind of transaction, and throws its failure. */
-  private interface Execution {
-    void run(Work work) throws Exception;
-  }
-
   private final Definition definition;
   private final TransactionRunner runner; // Runs the transactions with the application's code.
   private final Transaction.Binding binding; // Lets a framework see their connection.
@@ -67,9 +62,7 @@ final class Database {
   private final ConflictQueue turns = new ConflictQueue();
   private final AnswerLimits answerLimits = new AnswerLimits(); // a timeout for each instance
   private final DatabaseFacts facts = new DatabaseFacts(); // shared by all transactions
-
-  /** The instances whose last batch has ended with a cancelled statement of the handler. */
-  private final Set<Integer> timedOutInstances = ConcurrentHashMap.newKeySet();
+  private final StatementTimeouts timeouts = new StatementTimeouts(this::unpreventedLockWaits);
 
   @GuardedBy("this")
   private Future<?> upgrade = CompletableFuture.completedFuture(null);
@@ -130,7 +123,8 @@ final class Database {
   /**
    * Makes sure that the tables exist and can work.
    *
-   * @param mayBegin whether missing tables mean a new database
+   * @param mayBegin whether missing tables mean a new database, and so may be created. Otherwise a
+   *     restore may have dropped them
    */
   void prepare(boolean mayBegin) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
@@ -201,7 +195,7 @@ final class Database {
     return requireNonNull(found.get());
   }
 
-  /** Runs a transaction without the application's code. */
+  /** Runs a transaction without the application's code. It need not write anything. */
   void write(Work work) throws Exception {
     Optional<Failure> failure = attemptPlain(work);
     if (failure.isPresent()) {
@@ -222,43 +216,10 @@ final class Database {
    * @throws LostRaceException if the caller should try again at once
    */
   void batch(OffsetChange change, int instances, Work work) throws Exception {
-    judgingTimeouts(change.instance(), work, tried -> runBatch(change, instances, tried));
+    timeouts.judging(change.instance(), work, tried -> runBatch(change, instances, tried));
   }
 
-  /**
-   * Decides whether a statement's timeout counts against the event. The statement is either too
-   * slow for its event, or has waited for a lock:
-   *
-   * <ol>
-   *   <li>The handler's {@code UPDATE} exceeds its query timeout of 2 s. The reason is unknown, so
-   *       this is an outage.
-   *   <li>The next attempt waits for no lock. If a lock is in the way, it fails with a conflict,
-   *       which is an outage again.
-   *   <li>If it times out once more, the statement itself is slow, and the failure counts. MySQL
-   *       always waits a little, so there the server's count of lock waits must also be unchanged.
-   * </ol>
-   */
-  private void judgingTimeouts(int instance, Work work, Execution execution) throws Exception {
-    boolean avoidsLocks = timedOutInstances.remove(instance);
-    long lockWaitsBefore = avoidsLocks ? unpreventedLockWaits() : 0;
-    try {
-      execution.run(
-          transaction -> {
-            if (avoidsLocks) {
-              transaction.ledger().dialect().waitForNoLock();
-            }
-            work.run(transaction);
-          });
-    } catch (Exception e) {
-      if (e instanceof OutageException || !SqlFailures.isCancelled(e)) {
-        throw e;
-      }
-      timedOutInstances.add(instance);
-      boolean isStatementSlow = avoidsLocks && unpreventedLockWaits() == lockWaitsBefore;
-      throw isStatementSlow ? e : new OutageException(e.toString(), e);
-    }
-  }
-
+  /** The server's count of lock waits, if it cannot be told to wait for no lock at all. */
   private long unpreventedLockWaits() throws Exception {
     AtomicLong count = new AtomicLong();
     write(transaction -> count.set(transaction.ledger().dialect().unpreventedLockWaits()));
@@ -268,8 +229,8 @@ final class Database {
   private void runBatch(OffsetChange change, int instances, Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofBatch(definition.handlerTimeout());
     if (instances == 1) {
-      run(change.instance(), limits, advancing(change, work));
-    } else if (turns.areTaken()) {
+      runOrThrow(change.instance(), limits, advancing(change, work));
+    } else if (turns.areTaken()) { // There was a conflict a short time ago.
       runInTurn(limits, change, work);
     } else {
       boolean isCommitted = tryConcurrently(limits, change, work);
@@ -286,7 +247,7 @@ final class Database {
           transaction.ledger().lockOffset(0); // Nodes take turns at the row of instance 0.
           advancing(change, work).run(transaction);
         };
-    turns.take(exclusiveLimits().lock(), () -> run(change.instance(), limits, inTurn));
+    turns.take(exclusiveLimits().lock(), () -> runOrThrow(change.instance(), limits, inTurn));
   }
 
   /**
@@ -328,18 +289,18 @@ final class Database {
   /** Runs a transaction while no instance has one. */
   void exclusively(Work work) throws Exception {
     LostRaceException.retrying(
-        () -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, this::runAlone));
+        () -> timeouts.judging(AnswerLimits.ALL_INSTANCES, work, this::runAlone));
   }
 
   /** Runs a transaction for an event that is set aside. The work must lock an offset. */
   void retry(Work work) throws Exception {
     WaitLimits limits = WaitLimits.ofRetry(definition.handlerTimeout());
-    Execution limited = tried -> run(AnswerLimits.ALL_INSTANCES, limits, tried);
-    LostRaceException.retrying(() -> judgingTimeouts(AnswerLimits.ALL_INSTANCES, work, limited));
+    Execution limited = tried -> runOrThrow(AnswerLimits.ALL_INSTANCES, limits, tried);
+    LostRaceException.retrying(() -> timeouts.judging(AnswerLimits.ALL_INSTANCES, work, limited));
   }
 
   private void runAlone(Work work) throws Exception {
-    run(
+    runOrThrow(
         AnswerLimits.ALL_INSTANCES,
         exclusiveLimits(),
         transaction -> {
@@ -385,7 +346,7 @@ final class Database {
         .formatted(definition.name(), failure);
   }
 
-  private void run(int instance, WaitLimits limits, Work work) throws Exception {
+  private void runOrThrow(int instance, WaitLimits limits, Work work) throws Exception {
     Optional<Failure> failure = attemptApplication(instance, limits, work);
     if (failure.isPresent()) {
       throw classifyOrRace(failure.get(), limits);

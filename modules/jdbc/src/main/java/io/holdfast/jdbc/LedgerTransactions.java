@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>It stores the new offset, and commits.
  * </ol>
  *
+ * <p>A batch stores the versions of all its streams in one <em>packed row</em>. If these rows
+ * become too many, or somebody else writes, they are <em>unpacked</em> into a row for each stream.
+ *
  * <p>A <em>replay</em> applies a parked event, and locks all offsets. A <em>retry</em> does so for
  * an event that still has attempts left, and locks only the offset of its instance. This class
  * decides what a transaction does; {@link Database} runs it, and classifies its failure. Both its
@@ -84,7 +87,7 @@ final class LedgerTransactions implements LedgerStore {
 
   @Override
   public void meet(OffsetWitnesses witnesses) {
-    offsetMemory.meet(witnesses);
+    offsetMemory.meet(witnesses); // Lets it ask other nodes whether they have seen an offset.
   }
 
   @Override
@@ -104,7 +107,7 @@ final class LedgerTransactions implements LedgerStore {
     CompletableFuture<Contents> found = new CompletableFuture<>();
     database.write(
         transaction -> {
-          transaction.ledger().lockOffset(instance);
+          transaction.ledger().lockOffset(instance); // Waits for a rebuild in flight.
           found.complete(offsetMemory.check(transaction.ledger()::contents));
           new RestoreEvidence(transaction.ledger()).storeStamp();
         });
@@ -169,7 +172,7 @@ final class LedgerTransactions implements LedgerStore {
     boolean hasOffsetToRewrite = change.before().isPresent();
     if (database.isSerializable() && hasOffsetToRewrite) {
       // At this level, a read of the summary would conflict with the batches of other read models.
-      ensureKnownRow(change, share);
+      ensureOwnPackedRow(change, share);
       database.batch(change, share.instances(), withoutSummary(share, step));
     } else {
       database.batch(change, share.instances(), afterSummary(share, step));
@@ -177,15 +180,13 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   /**
-   * Prepares {@link #withoutSummary}, which needs a row of versions that this instance has stored.
-   * Batches add such rows, until there are so many that they must be unpacked into a row for each
-   * stream. If the instance knows no row, or unpacking is due, a transaction at a lower isolation
-   * level reads the summary, and leaves an empty row. It also rewrites the offset, so that no
-   * transaction with an older snapshot misses that row.
+   * Prepares {@link #withoutSummary}, which needs a packed row of this instance. If necessary, a
+   * transaction at a lower isolation level reads the summary, unpacks, and stores an empty row. It
+   * also rewrites the offset, so that no transaction with an older snapshot misses that row.
    */
-  private void ensureKnownRow(OffsetChange change, Ledger.Share share) throws Exception {
+  private void ensureOwnPackedRow(OffsetChange change, Ledger.Share share) throws Exception {
     Versions known = cachedVersions.get(share.instance());
-    if (known == null || !known.haveRoomFor(share)) {
+    if (known == null || !known.haveRoomFor(share)) { // There is no row, or unpacking is due.
       OffsetChange sameOffset =
           new OffsetChange(change.instance(), change.before(), change.before().orElseThrow());
       Step storeEmptyRow = Effects::applyNothing;
@@ -259,25 +260,33 @@ final class LedgerTransactions implements LedgerStore {
   public CompletionStage<?> retry(int instances, String stream, long version, List<FeedEvent> parts)
       throws Exception {
     Ledger.Share share = new Ledger.Share(InstanceSlices.instanceOf(stream, instances), instances);
-    Transaction.Work work = afterSummary(share, effects -> effects.replay(stream, version, parts));
-    AtomicBoolean hasOffset = new AtomicBoolean();
+    Step replayEvent = effects -> effects.replay(stream, version, parts);
     CountDownLatch over = new CountDownLatch(1);
     retries.put(share.instance(), over);
+    boolean hasRun;
     try {
-      database.retry(
-          transaction -> {
-            Optional<OffsetChange> same = lockOffsetOf(share, transaction.ledger());
-            hasOffset.set(same.isPresent());
-            if (same.isPresent()) {
-              requireUnerased(parts);
-              transaction.advance(same.get());
-              work.run(transaction);
-            }
-          });
+      hasRun = runIfShareHasOffset(share, parts, replayEvent);
     } finally {
       over.countDown();
     }
-    return hasOffset.get() ? DONE : replay(stream, version, parts);
+    return hasRun ? DONE : replay(stream, version, parts);
+  }
+
+  /** Runs a step for an event's parts under the lock of the share's offset. False without one. */
+  private boolean runIfShareHasOffset(Ledger.Share share, List<FeedEvent> parts, Step step)
+      throws Exception {
+    AtomicBoolean hasOffset = new AtomicBoolean();
+    database.retry(
+        transaction -> {
+          Optional<OffsetChange> sameOffset = lockOffsetOf(share, transaction.ledger());
+          hasOffset.set(sameOffset.isPresent());
+          if (sameOffset.isPresent()) {
+            requireUnerased(parts);
+            transaction.advance(sameOffset.get());
+            afterSummary(share, step).run(transaction);
+          }
+        });
+    return hasOffset.get();
   }
 
   /**

@@ -71,7 +71,10 @@ final class RestoreRule {
     /** The stamp in the rows of the read model; empty if there is none. */
     Map<String, Long> storedStamp() throws SQLException;
 
-    /** The part of the stamp that any read model has last stored in another table; may be empty. */
+    /**
+     * A part of the stamp that all read models share; may be empty. MariaDB and MySQL keep it in a
+     * table of its own, because the rows of a read model are missing for a moment in a restore.
+     */
     Map<String, Long> sharedStamp() throws SQLException;
 
     /** Why the tables cannot work; empty if they can. */
@@ -85,7 +88,10 @@ final class RestoreRule {
     OptionalLong lastResume();
   }
 
-  /** One period in which a node trusts some tables. */
+  /**
+   * The tables that a node has last allowed. Each approval creates a new object, so that a late
+   * call of {@link RestoreRule#vanished} marks only the former tables.
+   */
   static final class Trust {
     private final Tables tables;
     private volatile boolean hasVanished;
@@ -99,7 +105,7 @@ final class RestoreRule {
     }
 
     /** Without a stamp, only their absence shows that tables are replaced. */
-    private boolean isLost() {
+    private boolean hasVanishedUnstamped() {
       return hasVanished && tables.stamp.isEmpty();
     }
   }
@@ -151,36 +157,33 @@ final class RestoreRule {
   void require(Evidence evidence) throws SQLException {
     Trust known = trust;
     Tables found = evidence.tables();
-    if (found.equals(known.tables) && !known.isLost()) {
+    if (found.equals(known.tables) && !known.hasVanishedUnstamped()) {
       return;
     }
-    Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
-    // No restore is suspected if a node has stamped these very tables, or no stamp contradicts.
-    boolean isStamped = !stored.isEmpty() && stored.equals(found.stamp);
-    boolean isFamiliar = isStamped || fitsEarlierStamps(found, stored, known, evidence);
+    boolean suspectsRestore = suspectsRestore(found, known, evidence);
     // At any check but the first, the tables that this node trusted have changed or vanished.
     boolean isFirstCheck = known == initial;
-    if (!isFamiliar || !isFirstCheck) {
+    if (suspectsRestore || !isFirstCheck) {
       doubt();
     }
-    requireNoRestore(found, isFamiliar, evidence);
+    requireNoRestore(found, suspectsRestore, evidence);
     trust = new Trust(found);
   }
 
   /** Fails unless the tables can work, and either no restore is suspected or it has ended. */
-  private void requireNoRestore(Tables found, boolean isFamiliar, Evidence evidence)
+  private void requireNoRestore(Tables found, boolean isSuspected, Evidence evidence)
       throws SQLException {
     // Look for faults, such as missing keys, before looking for the session. pg_restore --jobs
     // disconnects for a moment before it adds the keys. In the other order, a node could look for
     // the session in that gap, then find the keys, and miss the restore.
     Optional<OutageException> fault = evidence.fault();
     boolean hasPgRestore = evidence.hasRestoreSession();
-    boolean hasEnded =
-        isFamiliar
-            || watchForEnd(found, hasPgRestore, evidence)
-            || evidence.areOlderThanServer(found);
+    boolean needsResume =
+        isSuspected
+            && !watchForEnd(found, hasPgRestore, evidence)
+            && !evidence.areOlderThanServer(found);
     failOnFaultOrRestore(fault, hasPgRestore);
-    if (!hasEnded) {
+    if (needsResume) {
       throw new OutageException(
           "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
           null);
@@ -190,12 +193,16 @@ final class RestoreRule {
     }
   }
 
-  /** Whether neither the stamp in the database nor this node's memory suggests a restore. */
-  private static boolean fitsEarlierStamps(
-      Tables found, Map<String, Long> stored, Trust known, Evidence evidence) throws SQLException {
-    return found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored)
-        && found.follow(known.tables.stamp)
-        && !known.isLost();
+  /** Whether the stamp in the database, or this node's memory, suggests a restore. */
+  private static boolean suspectsRestore(Tables found, Trust known, Evidence evidence)
+      throws SQLException {
+    Map<String, Long> stored = found.stamp.isEmpty() ? Map.of() : evidence.storedStamp();
+    if (!stored.isEmpty() && stored.equals(found.stamp)) {
+      return false; // A node has allowed these very tables.
+    }
+    boolean fitsDatabase = found.follow(stored.isEmpty() ? evidence.sharedStamp() : stored);
+    boolean fitsMemory = found.follow(known.tables.stamp) && !known.hasVanishedUnstamped();
+    return !fitsDatabase || !fitsMemory;
   }
 
   /** Trusts tables without offsets, because a rebuild fills them. */

@@ -60,7 +60,7 @@ final class Group<S> {
   /** The decisions so far: step i belongs to command i. Later commands are undecided. */
   private final List<Step<S>> steps = new ArrayList<>();
 
-  private int maxSteps;
+  private int maxSteps; // how many commands may be decided; halve() lowers it
 
   /** The thread that runs the deciders at this moment, if any. */
   private volatile @Nullable Thread deciding;
@@ -108,7 +108,10 @@ final class Group<S> {
     return stepsWithEvents() > 0;
   }
 
-  /** A mutable state, or a stream whose events expire, allows only one command in a group. */
+  /**
+   * A mutable state allows only one command, because it cannot undo just one of several. So does a
+   * stream whose events expire, because each new event may push another out of the state.
+   */
   private boolean canDecideMore() {
     return steps.isEmpty() || scope.streams().values().stream().allMatch(Folding::goesOn);
   }
@@ -117,8 +120,9 @@ final class Group<S> {
     Map<String, AppendBatchResult> results = new HashMap<>();
     Map<String, ? extends List<?>> decided;
     try {
-      boolean isRetry = fillInEarlierResults(command, results);
-      decided = isRetry ? Map.of() : scope.shown().to(command.decision()); // runs the decider
+      scope.streams().forEach((id, stream) -> results.put(id, earlierResult(command, stream)));
+      // shown() lends the present state to the decider.
+      decided = isRetry(command) ? Map.of() : scope.shown().to(command.decision());
     } catch (Throwable thrown) {
       return failedStep(command, () -> command.reply().refuse(thrown));
     }
@@ -130,20 +134,18 @@ final class Group<S> {
     }
   }
 
-  /** Gives each stream its result: the events of an earlier call, or none. True for a retry. */
-  private boolean fillInEarlierResults(Command<S> command, Map<String, AppendBatchResult> results) {
+  private boolean isRetry(Command<S> command) {
     String tag = command.tag();
-    boolean isRetry = false;
-    for (var stream : scope.streams().entrySet()) {
-      Folding<?, ?> folding = stream.getValue();
-      AppendBatchResult result = folding.noEvents();
-      if (tag != null && !folding.earlierCall(tag).isEmpty()) {
-        isRetry = true;
-        result = EarlierCalls.result(folding.earlierCall(tag), tag, scope.streams().keySet());
-      }
-      results.put(stream.getKey(), result);
-    }
-    return isRetry;
+    return tag != null
+        && scope.streams().values().stream().anyMatch(stream -> !stream.earlierCall(tag).isEmpty());
+  }
+
+  /** The events that an earlier call of the command has stored in the stream; usually none. */
+  private AppendBatchResult earlierResult(Command<S> command, Folding<?, ?> stream) {
+    String tag = command.tag();
+    return tag == null || stream.earlierCall(tag).isEmpty()
+        ? stream.noEvents()
+        : EarlierCalls.result(stream.earlierCall(tag), tag, scope.streams().keySet());
   }
 
   private Step<S> failedStep(Command<S> command, Runnable errorReply) {
@@ -200,7 +202,7 @@ final class Group<S> {
       List<NewEvent<?>> events = steps.get(0).events().getOrDefault(stream.getKey(), List.of());
       batches.add(new AppendBatchInput(stream.getKey(), events, stream.getValue().unchanged()));
     }
-    StoreView view = first().view();
+    StoreView view = first().view(); // the caller's store, with its timeout and its tracing
     if (batches.size() > 1) {
       return view.store().appendAll(new AppendToStreams(batches, Map.of()));
     }
@@ -230,9 +232,8 @@ final class Group<S> {
         var unused = traced.apply(new AppendBatchInput(streamId, own, ofFirst.expectedVersion()));
       }
     }
-    return first()
-        .view()
-        .sender()
+    var sender = first().view().sender();
+    return sender
         .appendBatch(new AppendBatchInput(streamId, allEvents, ofFirst.expectedVersion()))
         .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
   }
@@ -242,7 +243,7 @@ final class Group<S> {
     return new AppendBatchResult(whole.events().subList(from, from + events), versionAfter);
   }
 
-  /** Ends a group whose decisions count. Its states include the appended events already. */
+  /** Ends a group whose decisions count. Each command gets its share of the appended events. */
   End<S> stored(Map<String, AppendBatchResult> appended) {
     List<Runnable> replies = new ArrayList<>();
     int from = 0; // the index in the shared batch; a single step has each batch to itself

@@ -46,7 +46,7 @@ final class Handling<S> {
   private final Map<String, StreamLock> locks;
   private final Consumer<Group.End<S>> ended;
 
-  /** How often this group has read the streams to their ends. */
+  /** How often the streams were read to their ends. Each read begins an attempt that counts. */
   private int reads;
 
   /** Whether a read has shown that all states existed together, after the last command began. */
@@ -130,14 +130,15 @@ final class Handling<S> {
   private void decide() {
     boolean hasEvents = group.decide();
     if (hasEvents) {
-      ask(group::append, this::appended, this::refused);
+      ask(group::append, this::appended, this::appendFailed);
     } else if (isConsistent) {
       end(group.stored(/* appended= */ Map.of())); // The decisions count without an append.
     } else if (reads > maxAttempts) {
-      // Each read of the several streams has found one of them changed.
+      // Without an append, the next read checks an attempt. Each one has found a stream changed.
       Folding<?, ?> changed =
           streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
-      fail(changed.change().afterAttempts(maxAttempts));
+      ConcurrencyException conflict = changed.change();
+      fail(conflict.afterAttempts(maxAttempts));
     } else if (reads > 1) {
       readWithLocks(); // A stream has changed between two reads, so there is a rival.
     } else {
@@ -149,27 +150,32 @@ final class Handling<S> {
     for (var stream : group.scope.streams().entrySet()) {
       AppendBatchResult events = appended.get(stream.getKey());
       if (events != null) {
-        stream.getValue().append(events);
+        stream.getValue().append(events); // to the state in memory
       }
     }
     end(group.stored(appended));
   }
 
-  private void refused(Throwable failure) {
+  private void appendFailed(Throwable failure) {
     boolean isRejected = failure instanceof RejectedException;
     if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
       decide(); // The batch was too large, or one of its commands is invalid.
     } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
       read(); // The cached state may be outdated, so this attempt does not count.
-    } else if (!(failure instanceof ConcurrencyException conflict)) {
+    } else if (failure instanceof ConcurrencyException conflict) {
+      retryAfterConflict(conflict);
+    } else {
       end(group.notStored(failure));
-    } else if (reads >= maxAttempts) {
+    }
+  }
+
+  private void retryAfterConflict(ConcurrencyException conflict) {
+    if (reads >= maxAttempts) {
       end(group.notStored(conflict.afterAttempts(reads)));
     } else if (holdsAllLocks()) {
       // There are no locks, or they have not kept the rival out, so back off.
       long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
-      Duration pause = Duration.ofMillis(pauseMillis);
-      ask(() -> Stages.after(pause), paused -> readWithLocks(), this::fail);
+      ask(() -> Stages.after(Duration.ofMillis(pauseMillis)), done -> readWithLocks(), this::fail);
     } else {
       readWithLocks();
     }
@@ -179,22 +185,19 @@ final class Handling<S> {
     return locks.values().stream().allMatch(StreamLock::isLeased);
   }
 
-  /** Keeps unexpired locks: a rival that is not busy asks for its turn only now and then. */
+  /** Locks expire. If none has, this keeps them: a rival that is not busy seldom asks for one. */
   private void readWithLocks() {
     if (holdsAllLocks()) {
       read();
       return;
     }
-    // Hold no later lock while waiting for an earlier one. Asking for the first gives it up, too.
+    // Hold no later lock while waiting for an earlier one. acquire() releases the first itself.
     locks.values().stream().skip(1).forEach(StreamLock::release);
     CompletionStage<Void> turn = Stages.oneByOne(locks.values(), StreamLock::acquire);
     ask(() -> turn, locked -> read(), this::fail);
   }
 
-  /**
-   * The longest backoff before the next attempt. The actual backoff is random between 0 and this
-   * value ("full jitter"), so that commands that collided once do not collide again.
-   */
+  /** The backoff is random up to this value, so that rivals do not collide again. */
   static long maxPauseMillis(int attempt) {
     return BACKOFF.after(attempt).toMillis();
   }
@@ -229,7 +232,7 @@ final class Handling<S> {
     if (!hasEnded) {
       hasEnded = true;
       try {
-        streams.forEach(Folding::release);
+        streams.forEach(Folding::release); // returns mutable states to the cache
       } finally {
         ended.accept(end);
       }

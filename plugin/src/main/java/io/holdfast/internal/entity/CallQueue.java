@@ -33,18 +33,17 @@ public final class CallQueue {
   private final StreamReply.Overloaded tooManyCalls;
   private final StreamReply.Overloaded tooManyBytes;
 
-  private final Turns<Waiting<?>> turns;
+  private final Turns<Call<?>> turns;
 
   @GuardedBy("this")
-  private long bytes;
+  private long bytes; // of all calls that wait or are in flight
 
   @GuardedBy("this")
   private long lastEndNanos;
 
   CallQueue(NodeLimits limits, Duration readTimeout, Clocks clocks, Runnable onRefusal) {
     this.limits = limits;
-    this.turns =
-        new Turns<>(limits.maxConcurrentCalls(), /* startsInOrder= */ true, Waiting::begin);
+    this.turns = new Turns<>(limits.maxConcurrentCalls(), /* startsInOrder= */ true, Call::begin);
     this.readTimeout = readTimeout;
     this.clocks = clocks;
     this.onRefusal = onRefusal;
@@ -63,21 +62,22 @@ public final class CallQueue {
     return new CallQueue(NodeLimits.NONE, Duration.ZERO, Clocks.system(), () -> {});
   }
 
-  private final class Waiting<R> {
+  /** A call that waits or is in flight. */
+  private final class Call<R> {
     final long sinceNanos = clocks.nanoTime().getAsLong();
     final long size;
-    final Supplier<CompletionStage<R>> call;
+    final Supplier<CompletionStage<R>> send;
     final CompletableFuture<R> result = new CompletableFuture<>();
 
-    Waiting(long size, Supplier<CompletionStage<R>> call) {
+    Call(long size, Supplier<CompletionStage<R>> send) {
       this.size = size;
-      this.call = call;
+      this.send = send;
     }
 
     void begin() {
       CompletionStage<R> answer;
       try {
-        answer = call.get();
+        answer = send.get();
       } catch (RuntimeException e) {
         answer = failedFuture(e);
       }
@@ -103,7 +103,7 @@ public final class CallQueue {
   /**
    * Runs a call when its turn has come.
    *
-   * @param timeout of the whole call. It waits for two thirds of it, which leaves one attempt
+   * @param timeout of the whole call. One attempt needs a third of it; the call may wait the rest
    * @param refused converts the reason why the call never begins
    */
   public <R> CompletionStage<R> run(
@@ -111,32 +111,38 @@ public final class CallQueue {
       Duration timeout,
       Supplier<CompletionStage<R>> call,
       Function<StreamReply.ToAny, R> refused) {
-    Waiting<R> next = new Waiting<>(eventBytes + CALL_BYTES, call);
-    boolean begins;
-    StreamReply.Overloaded full;
+    Call<R> next = new Call<>(eventBytes + CALL_BYTES, call);
+    boolean hasTurn = false;
+    StreamReply.Overloaded refusal;
     synchronized (this) {
-      full = refusalOf(next.size);
-      begins = full == null && turns.add(next);
-      bytes += full == null ? next.size : 0;
+      refusal = refusalOf(next.size);
+      if (refusal == null) {
+        hasTurn = turns.add(next); // If not, the end of an earlier call begins this one.
+        bytes += next.size;
+      }
     }
-    if (full != null) {
+    if (refusal != null) {
       onRefusal.run();
-      return completedFuture(refused.apply(full));
-    } else if (begins) {
+      return completedFuture(refused.apply(refusal));
+    } else if (hasTurn) {
       next.begin();
     } else {
       Duration wait = timeout.minus(timeout.dividedBy(3));
-      clocks.onTimeout(
-          next.result,
-          wait,
-          () -> {
-            if (withdraw(next)) {
-              onRefusal.run();
-              next.result.complete(refused.apply(expired(wait)));
-            }
-          });
+      clocks.onTimeout(next.result, wait, () -> refuseIfWaiting(next, wait, refused));
     }
     return next.result;
+  }
+
+  private <R> void refuseIfWaiting(
+      Call<R> call, Duration waited, Function<StreamReply.ToAny, R> refused) {
+    synchronized (this) {
+      if (!turns.withdraw(call)) {
+        return; // It is in flight, or has ended.
+      }
+      bytes -= call.size;
+    }
+    onRefusal.run();
+    call.result.complete(refused.apply(expired(waited)));
   }
 
   /**
@@ -155,7 +161,7 @@ public final class CallQueue {
   }
 
   private synchronized StreamReply.@Nullable Overloaded refusalOf(long size) {
-    if (bytes > 0 && bytes + size > limits.maxCallBytes()) {
+    if (bytes > 0 && bytes + size > limits.maxCallBytes()) { // A lone call may have any size.
       return tooManyBytes;
     }
     synchronized (turns) { // The three answers must be of one moment.
@@ -166,18 +172,12 @@ public final class CallQueue {
 
   /** A burst may exceed the queue's limit. Unlike in an overload, its oldest call is young. */
   private synchronized boolean isBurst() {
-    Waiting<?> first = turns.firstWaiting();
+    Call<?> first = turns.firstWaiting();
     return first != null
         && clocks.nanoTime().getAsLong() - first.sinceNanos < limits.burst().toNanos();
   }
 
-  private synchronized boolean withdraw(Waiting<?> call) {
-    boolean hasWaited = turns.withdraw(call);
-    bytes -= hasWaited ? call.size : 0;
-    return hasWaited;
-  }
-
-  private void end(Waiting<?> call) {
+  private void end(Call<?> call) {
     synchronized (this) {
       lastEndNanos = clocks.nanoTime().getAsLong();
       bytes -= call.size;

@@ -72,25 +72,14 @@ public record EventStoreSettings(
     return of(root, store, /* ofActors= */ false);
   }
 
-  /** Only reads actors' events, so it allows the journal's ids, and ignores its byte limit. */
+  /** For a store that only reads actors' events: ids may be longer, and no batch is written. */
   public static EventStoreSettings ofActors(Config root, String store) {
     return of(root, store, /* ofActors= */ true);
   }
 
   private static EventStoreSettings of(Config root, String store, boolean ofActors) {
     Section section = Section.ofStore(root, store).section("event-store");
-    String journalPath = Section.pluginOf(root, store, section.text("journal"));
-    if (!root.hasPath(journalPath)) {
-      throw section.refused(
-          "journal", journalPath, "the section of a journal, as %s.journal is".formatted(store));
-    }
-    if (!Section.storeAround(root, journalPath).equals(store)) {
-      throw section.refused(
-          "journal",
-          journalPath,
-          "a journal of the same store, as %s.journal is: events would go to one keyspace and be read from another. To use another store, start one with EventStore.builder(system).config(…)"
-              .formatted(store));
-    }
+    String journalPath = journalPath(root, store, section);
     Section journal = Section.of(root, journalPath);
     int byteCap = ofActors ? Integer.MAX_VALUE : BatchSettings.maxBatchBytes(journal);
     return new EventStoreSettings(
@@ -105,7 +94,7 @@ public record EventStoreSettings(
         section.integer("max-pending-appends", 1, 1_000_000),
         section.bytes("max-pending-bytes", 1 << 10, 1 << 30),
         limits(root, store, section, journal, ofActors, byteCap),
-        section.bytes("max-batch-bytes", 1 << 10, byteCap),
+        /* maxWriteBytes= */ section.bytes("max-batch-bytes", 1 << 10, byteCap),
         section.integer("max-read-events", 1, 1_000_000),
         ReadBytes.of(section, Section.of(root, store + ".cassandra")),
         recentIds(section),
@@ -113,8 +102,24 @@ public record EventStoreSettings(
         section.positiveTime("append-timeout"),
         section.positiveTime("read-timeout"),
         section.positiveTime("key-cache-time"),
-        journal.positiveTime("circuit-breaker.call-timeout").plusSeconds(5),
+        /* journalTimeout= */ journal.positiveTime("circuit-breaker.call-timeout").plusSeconds(5),
         section.flag("failover"));
+  }
+
+  private static String journalPath(Config root, String store, Section section) {
+    String journalPath = Section.pluginOf(root, store, section.text("journal"));
+    if (!root.hasPath(journalPath)) {
+      throw section.refused(
+          "journal", journalPath, "the section of a journal, as %s.journal is".formatted(store));
+    }
+    if (!Section.storeAround(root, journalPath).equals(store)) {
+      throw section.refused(
+          "journal",
+          journalPath,
+          "a journal of the same store, as %s.journal is: events would go to one keyspace and be read from another. To use another store, start one with EventStore.builder(system).config(…)"
+              .formatted(store));
+    }
+    return journalPath;
   }
 
   /** Adds the store's path, so that two stores with copied sections do not share entities. */
@@ -151,7 +156,7 @@ public record EventStoreSettings(
     return appendTimeout.dividedBy(3);
   }
 
-  /** The timeout of a request to the journal, from which the {@link CallQueue} limits its wait. */
+  /** A request to the journal may wait for its turn in a {@link CallQueue} for 2/3 of this time. */
   Duration turnTimeout() {
     return appendTimeout.compareTo(journalTimeout) < 0 ? appendTimeout : journalTimeout;
   }
@@ -204,19 +209,17 @@ public record EventStoreSettings(
     int maxIdLength = section.integer("max-id-length", 1, 10_000);
     int maxEventBytes = section.bytes("max-event-bytes", 1 << 10, byteCap);
     int maxBatchBytes = section.bytes("max-batch-bytes", 1 << 10, byteCap);
-    String sizeSetting = section.pathOf("max-event-bytes") + " and max-batch-bytes";
+    String sizeSetting = section.pathOf("max-event-bytes") + " and max-batch-bytes"; // for errors
     Section artery = Section.of(root, "pekko.remote.artery.advanced");
-    int frame = artery.bytes("maximum-frame-size", 1, Integer.MAX_VALUE) - MESSAGE_OVERHEAD;
-    if (frame < Math.max(maxEventBytes, maxBatchBytes)) {
-      maxEventBytes = Math.min(maxEventBytes, frame);
-      maxBatchBytes = Math.min(maxBatchBytes, frame);
+    int messageRoom = artery.bytes("maximum-frame-size", 1, Integer.MAX_VALUE) - MESSAGE_OVERHEAD;
+    if (messageRoom < Math.max(maxEventBytes, maxBatchBytes)) {
       sizeSetting = artery.pathOf("maximum-frame-size") + ", which bounds messages between nodes";
     }
     return new StreamLimits(
         store + ".event-store",
         ofActors ? 32 << 10 : maxIdLength, // The journal's limit for ids.
-        maxEventBytes,
-        maxBatchBytes,
+        Math.min(maxEventBytes, messageRoom),
+        Math.min(maxBatchBytes, messageRoom),
         batch.events(),
         batch.setting(),
         sizeSetting);

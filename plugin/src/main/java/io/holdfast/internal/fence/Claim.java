@@ -35,8 +35,8 @@ import java.util.concurrent.CompletionStage;
  *       clearing, because its owner may have died before it.
  *   <li>Find the new head: read the tail, and every row of its batch. Missing rows fail the claim
  *       if they are {@linkplain LostBatches lost}. Otherwise the batch reached too few replicas,
- *       was never acknowledged, and the head lies before it. So it does if the batch's transaction
- *       is aborted; the claim aborts an undecided one. Step 5 clears all that follows the head.
+ *       was never acknowledged, and the head lies before it. The head also lies before a batch
+ *       whose transaction is aborted; the claim aborts an undecided one.
  *       <p>Then the {@link LogProof} finds the log rows that have the stream so far, and the
  *       <em>unproved</em> batches, which may be in no log. The feed must take those rows before
  *       this writer's next one, so they become dependencies before step 4, whatever its outcome is.
@@ -56,7 +56,7 @@ final class Claim {
   private static final int MAX_ATTEMPTS = 10;
 
   /** A stream's highest sequence number, and the batch that ends there unless it is deleted. */
-  private record End(long head, Optional<StoredBatch> last) {}
+  private record End(long head, Optional<StoredBatch> lastBatch) {}
 
   private final FenceStorage<?> storage;
   private final UUID writer;
@@ -100,10 +100,10 @@ final class Claim {
     Moment began = clocks.now();
     stream.forget(); // Its cached state no longer counts. A doubt stays.
     boolean mayBid =
-        storage.hasBids()
+        storage.hasBids() // The schema version allows bids for sealed streams.
             && !stream.isInDoubt()
             && !previous.isContested()
-            && !previous.names(writer);
+            && !previous.names(writer); // neither as the owner nor as a bidder
     CompletionStage<Optional<ColdStreams.SealedEnd>> sealedEnd =
         mayBid ? cold.findSealedEnd(stream, previous) : completedFuture(Optional.empty());
     return sealedEnd
@@ -119,19 +119,18 @@ final class Claim {
     StreamOwnership previous = end.row();
     long epoch = epochs.next(previous.epoch());
     stream.beginTakeover(previous, epoch, end.head());
-    ownLog.addDependencies(end.after());
+    ownLog.addDependencies(end.after()); // The feed takes the stream's earlier log rows first.
+    StreamContent content = StreamContent.of(previous, end.head());
     return bidding
         .bid(stream, new Bid(new Owner(writer, epoch), previous.epoch(), end.head()), previous)
         .thenCompose(
             outcome ->
                 outcome.won().isPresent()
-                    ? completedFuture(
-                        stream.endTakeover(
-                            outcome.won().get(), StreamContent.of(previous, end.head())))
-                    : contest(stream, outcome.row().orElseThrow(), 1));
+                    ? completedFuture(stream.endTakeover(outcome.won().get(), content))
+                    : contest(stream, outcome.row().orElseThrow(), /* attempt= */ 1));
   }
 
-  /** Begins a full claim. The mark holds only until another conditional write sets an epoch. */
+  /** Begins step 1. The mark holds only until another conditional write sets an epoch. */
   private CompletionStage<CachedStream> contest(
       CachedStream stream, StreamOwnership found, int attempt) {
     return storage
@@ -148,19 +147,23 @@ final class Claim {
   private CompletionStage<CachedStream> revokeAndTake(
       CachedStream stream, StreamOwnership previous, int attempt) {
     String persistenceId = stream.persistenceId;
-    Moment began = clocks.now();
+    Moment revokedAt = clocks.now();
     return revoke(persistenceId, previous)
         .thenCompose(revoked -> decideCheckingTransaction(previous))
         .thenCompose(ended -> repeatClearing(persistenceId, previous))
-        .thenCompose(cleared -> readEnd(stream, previous))
+        .thenCompose(cleared -> stream.readTail(storage, previous))
+        .thenCompose(tail -> findEnd(persistenceId, previous, tail))
+        .thenCompose(end -> proveAndTake(stream, previous, end, revokedAt, attempt));
+  }
+
+  private CompletionStage<CachedStream> proveAndTake(
+      CachedStream stream, StreamOwnership previous, End end, Moment revokedAt, int attempt) {
+    return prove(previous, end)
         .thenCompose(
-            end ->
-                prove(previous, end)
-                    .thenCompose(
-                        proved ->
-                            clocks.hasPassed(Fence.MAX_DELAY, began)
-                                ? retry(stream, attempt)
-                                : take(stream, previous, end.head(), proved, attempt)));
+            proved ->
+                clocks.hasPassed(Fence.MAX_DELAY, revokedAt)
+                    ? retry(stream, attempt)
+                    : take(stream, previous, end.head(), proved, attempt));
   }
 
   private CompletionStage<Void> revoke(String persistenceId, StreamOwnership previous) {
@@ -193,32 +196,28 @@ final class Claim {
                     : storage.clearAfter(persistenceId, previous.head(), previous.epoch() - 1));
   }
 
-  /** Step 3. */
-  private CompletionStage<End> readEnd(CachedStream stream, StreamOwnership previous) {
-    return stream
-        .readTail(storage, previous)
-        .thenCompose(tail -> endOf(stream.persistenceId, previous, tail));
-  }
-
-  private CompletionStage<End> endOf(String persistenceId, StreamOwnership previous, Tail tail) {
-    long settled = previous.settledTo();
-    long headWithoutTail = Math.max(settled, tail.batchFirstSequenceNr() - 1);
-    CompletionStage<Optional<StoredBatch>> whole =
-        tail.sequenceNr() <= settled
-            ? completedFuture(Optional.empty())
+  /** Step 3. The stream ends with its tail if that is whole and not aborted, or else before it. */
+  private CompletionStage<End> findEnd(String persistenceId, StreamOwnership previous, Tail tail) {
+    long headWithoutTail = Math.max(previous.settledTo(), tail.batchFirstSequenceNr() - 1);
+    CompletionStage<Optional<StoredBatch>> wholeBatch =
+        tail.sequenceNr() <= previous.settledTo()
+            ? completedFuture(Optional.empty()) // The stream's row has the end already.
             : storage.readWholeTail(persistenceId, tail, previous.deletedTo());
-    return whole
-        .thenCompose(
-            batch ->
-                losses
-                    .find(persistenceId, previous, tail, batch.isPresent())
-                    .thenCompose(
-                        lost -> lost.isPresent() ? refuse(lost.get().batch()) : decided(batch)))
+    return wholeBatch
+        .thenCompose(whole -> requireNoLoss(persistenceId, previous, tail, whole))
+        .thenCompose(this::decided) // drops an aborted batch
         .thenCompose(
             kept ->
                 kept.isPresent()
                     ? completedFuture(new End(tail.sequenceNr(), kept))
                     : endAt(persistenceId, previous, headWithoutTail));
+  }
+
+  private CompletionStage<Optional<StoredBatch>> requireNoLoss(
+      String persistenceId, StreamOwnership previous, Tail tail, Optional<StoredBatch> whole) {
+    return losses
+        .find(persistenceId, previous, tail, /* isWhole= */ whole.isPresent())
+        .thenCompose(lost -> lost.isEmpty() ? completedFuture(whole) : refuse(lost.get().batch()));
   }
 
   private static <T> CompletionStage<T> refuse(LogEntry lost) {
@@ -246,23 +245,24 @@ final class Claim {
   }
 
   private CompletionStage<LogProof.Result> prove(StreamOwnership previous, End end) {
-    return hasFeed && end.head() > 0
-        ? proof
-            .search(
-                new PreviousOwner(previous.owner(), previous.deletedTo(), previous.head()),
-                end.last())
-            .thenCompose(proved -> requireNoLostSuccessor(previous, end, proved))
-        : completedFuture(LogProof.Result.NOTHING);
+    if (!hasFeed || end.head() <= 0) {
+      return completedFuture(LogProof.Result.NOTHING);
+    }
+    var owner = new PreviousOwner(previous.owner(), previous.deletedTo(), previous.head());
+    return proof
+        .search(owner, end.lastBatch())
+        .thenCompose(proved -> requireNoLostSuccessor(previous, end, proved));
   }
 
   /** Fails if the previous owner has logged a batch after the end, and all its rows are lost. */
   private CompletionStage<LogProof.Result> requireNoLostSuccessor(
       StreamOwnership previous, End end, LogProof.Result proved) {
-    if (proved.last().isEmpty() || end.head() == previous.head()) {
+    Optional<LogSearch.Found> lastEntry = proved.last();
+    if (lastEntry.isEmpty() || end.head() == previous.head()) {
       return completedFuture(proved); // No entry of the owner's epoch tells where to search.
     }
     return logSearch
-        .findSuccessor(end.last().orElseThrow().writer(), proved.last().get())
+        .findSuccessor(end.lastBatch().orElseThrow().writer(), lastEntry.get())
         .thenCompose(
             next ->
                 next.isEmpty()
@@ -279,18 +279,15 @@ final class Claim {
       long head,
       LogProof.Result proved,
       int attempt) {
-    String persistenceId = stream.persistenceId;
     long epoch = epochs.next(previous.epoch());
+    StreamOwnership taken = previous.takenBy(writer, epoch, head);
     stream.beginTakeover(previous, epoch, head);
     ownLog.addDependencies(proved.after());
     // If this writer dies before it adopts, others notice that only if it is on the list.
     CompletionStage<?> listed =
         proved.unproved().isEmpty() ? completedFuture(null) : ownLog.register();
     return listed
-        .thenCompose(
-            done ->
-                storage.takeOwnership(
-                    persistenceId, previous.takenBy(writer, epoch, head), previous))
+        .thenCompose(done -> storage.takeOwnership(stream.persistenceId, taken, previous))
         // The row may have been stored and replaced since. The next attempt assumes nothing.
         .exceptionallyCompose(
             failure ->

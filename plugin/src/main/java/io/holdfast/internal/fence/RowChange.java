@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * out, its retry succeeds, and "deleted to 9" follows. The first attempt could still arrive, and
  * set 5 again. So after a retry the writer claims the stream again, which ends the epoch. The
  * stream's actor notices nothing.
+ *
+ * <p>A {@link Tenure} has the writer's epoch, and tells whether it owns the stream only by a bid.
  */
 final class RowChange {
   private final FenceStorage<?> storage;
@@ -70,12 +72,9 @@ final class RowChange {
     if (to == stream.deletedTo() && properties.isEmpty()) {
       return confirmOwnership(stream, askedAt).thenCompose(this::purgeAfterChange);
     }
+    String newProperties = properties.orElse(stream.content().properties());
     return removeCopies(stream, to)
-        .thenCompose(
-            removed -> {
-              String newProperties = properties.orElse(stream.content().properties());
-              return record(stream, stream.highestSequenceNr(), to, newProperties);
-            })
+        .thenCompose(removed -> record(stream, stream.highestSequenceNr(), to, newProperties))
         .thenCompose(this::purgeAfterChange);
   }
 
@@ -115,9 +114,8 @@ final class RowChange {
                   .formatted(stream.persistenceId, sequenceNr, stream.highestSequenceNr()),
               Effect.NONE));
     }
-    return record(stream, sequenceNr, sequenceNr, stream.content().properties())
-        // There are no rows to delete.
-        .thenApply(CachedStream::purged);
+    return record(stream, sequenceNr, /* deleteTo= */ sequenceNr, stream.content().properties())
+        .thenApply(CachedStream::purged); // There are no rows to delete.
   }
 
   /**
@@ -127,19 +125,11 @@ final class RowChange {
   CompletionStage<Void> check(
       CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> decision) {
     return storeOwnerIfWonByBid(stream)
-        .thenCompose(
-            own -> {
-              stream.beginWrite();
-              return storage.recordCheck(stream.persistenceId, transaction, stream.epoch());
-            })
-        .thenCompose(
-            update ->
-                update.wasApplied()
-                    ? decision
-                        .get()
-                        .thenCompose(
-                            decided -> endWrite(stream, stream.tenure(), stream.content(), update))
-                    : refused(stream, update))
+        .thenRun(stream::beginWrite) // puts the stream in doubt
+        .thenCompose(done -> storage.recordCheck(stream.persistenceId, transaction, stream.epoch()))
+        .thenCompose(update -> requireApplied(stream, update))
+        .thenCompose(update -> decision.get().thenApply(decided -> update))
+        .thenCompose(update -> endWrite(stream, stream.tenure(), stream.content(), update))
         .thenApply(ended -> null);
   }
 
@@ -165,18 +155,18 @@ final class RowChange {
   private CompletionStage<CachedStream> recordAsOwner(
       Tenure tenure, CachedStream stream, StreamContent changed) {
     return updateRow(stream.persistenceId, tenure, changed.deletedTo(), changed.properties())
-        .thenCompose(
-            update ->
-                update.wasApplied()
-                    ? endWrite(stream, Tenure.byClaim(tenure.epoch()), changed, update)
-                    : refused(stream, update));
+        .thenCompose(update -> requireApplied(stream, update))
+        .thenCompose(update -> endWrite(stream, Tenure.byClaim(tenure.epoch()), changed, update));
   }
 
-  /** Fails: another writer has the stream. After a retry, the effect is unknown. */
-  private CompletionStage<CachedStream> refused(CachedStream stream, RowUpdate update) {
-    CompletionStage<CachedStream> lost = StreamLoader.lost(stream, listener);
+  /** Fails if the write's condition has not held, because another writer has the stream. */
+  private CompletionStage<RowUpdate> requireApplied(CachedStream stream, RowUpdate update) {
+    if (update.wasApplied()) {
+      return completedFuture(update);
+    }
+    CompletionStage<RowUpdate> failed = StreamLoader.lost(stream, listener);
     // An earlier attempt may have been applied.
-    return update.wasRepeated() ? StorageException.ofUnknownEffect(lost) : lost;
+    return update.wasRepeated() ? StorageException.ofUnknownEffect(failed) : failed;
   }
 
   /** Ends the doubt after an applied write, by a claim if the write was repeated. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * and stops in order. B and C both bid for the ended epoch 10, and are now the possible {@link
  * #owners} until the next conditional write.
  *
- * @param owner the writer that owns the stream; if there are several bids, that of the latest one
+ * @param owner the writer that owns the stream; of several bidders, that with the highest epoch
  * @param epoch the owner's epoch, in microseconds since 1970
  * @param head the highest sequence number when the epoch began; always the end of a batch
  * @param deletedTo events up to this sequence number are deleted; 0 for none
@@ -71,19 +71,25 @@ public record StreamOwnership(
   public static Optional<StreamOwnership> of(
       @Nullable StreamOwnership claimed, Collection<Bid> allBids, long contestedIn) {
     long claimedEpoch = claimed == null ? 0 : claimed.epoch;
+    List<Bid> bids = currentBids(allBids, claimedEpoch);
+    StreamOwnership row = bids.isEmpty() ? claimed : afterBids(claimed, bids);
+    return Optional.ofNullable(row).map(found -> found.withContest(contestedIn >= claimedEpoch));
+  }
+
+  /** The bids for the latest ended epoch. A claim outdates those for all epochs before its own. */
+  private static List<Bid> currentBids(Collection<Bid> all, long claimedEpoch) {
     long latestEnded = claimedEpoch;
-    for (Bid bid : allBids) {
+    for (Bid bid : all) {
       latestEnded = Math.max(latestEnded, bid.endedEpoch());
     }
-    List<Bid> bids = new ArrayList<>(allBids.size());
-    for (Bid bid : allBids) {
+    List<Bid> bids = new ArrayList<>(all.size());
+    for (Bid bid : all) {
       if (bid.endedEpoch() == latestEnded && !bids.contains(bid)) {
         bids.add(bid);
       }
     }
     bids.sort(ORDER);
-    StreamOwnership row = bids.isEmpty() ? claimed : afterBids(claimed, bids);
-    return Optional.ofNullable(row).map(found -> found.withContest(contestedIn >= claimedEpoch));
+    return bids;
   }
 
   /** The row of a stream that one writer has created. */
@@ -92,7 +98,7 @@ public record StreamOwnership(
   }
 
   /**
-   * The row after bids, if no full claim has begun.
+   * The row after bids. It is not contested, and keeps what conditional writes have stored.
    *
    * @param before {@code null} for a new stream
    * @param bids at least one, ascending
@@ -118,7 +124,7 @@ public record StreamOwnership(
     return bids.isEmpty();
   }
 
-  /** Whether nobody has taken the stream from its creator, who has stored nothing but events. */
+  /** Whether neither a conditional write nor a later bid has followed the stream's creation. */
   public boolean hasOnlyBirths() {
     return !bids.isEmpty() && bids.get(0).isBirth();
   }

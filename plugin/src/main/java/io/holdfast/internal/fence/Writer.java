@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * lost write may take effect later, and must not meet a row of its own epoch. A stream that another
  * writer is known to have revoked is treated the same.
  *
- * <p>The loader's {@code loaded} and {@code loadedForWrite} read a forgotten stream, and fail if it
- * needs a recovery. {@code reloaded} also checks whether another writer has created a new stream.
- * {@code sealing.admit} runs an operation, or refuses it once this writer has begun to seal.
+ * <p>Before it changes a stream, an operation gets its state from the {@link StreamLoader}. {@code
+ * loaded} reads it unless it is cached, and fails if it needs a recovery. {@code loadedForWrite}
+ * reports each failure as "nothing stored". {@code reloaded} also rereads a stream that was absent.
  *
  * @param <R> an event's row, opaque to the protocol
  */
@@ -163,7 +163,7 @@ public final class Writer<R> {
     // Not inOrder: later operations need not wait for the fence read.
     CachedStream stream = cache.acquire(persistenceId);
     return stream
-        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(s -> s.epoch()))
+        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(known -> known.epoch()))
         // Epoch 0 means that the stream does not exist, so there is no ownership to confirm.
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));
@@ -271,6 +271,7 @@ public final class Writer<R> {
    * @return the result of {@code write}; fails with effect {@code NONE} if the write was not made
    */
   public <T> CompletionStage<T> writeState(LogEntry entry, Supplier<CompletionStage<T>> write) {
+    // The log tracks the write until it ends. Unlike an event, a state stores no log position.
     return log.issue(entry, position -> logState(entry).thenCompose(logged -> write.get()));
   }
 
@@ -381,9 +382,8 @@ public final class Writer<R> {
 
   /** The streams in doubt that nobody is recovering. The feed may lack their last batches. */
   public Set<Doubt> doubts() {
-    return cache.pinned().stream()
-        .flatMap(stream -> stream.doubt().stream())
-        .collect(Collectors.toSet());
+    List<CachedStream> pinned = cache.pinned(); // The cache never drops a stream in doubt.
+    return pinned.stream().flatMap(stream -> stream.doubt().stream()).collect(Collectors.toSet());
   }
 
   /** Must be called when the writer is no longer used. From now on it retries no failed request. */
@@ -445,10 +445,10 @@ public final class Writer<R> {
   /** Ignores failures, because the next {@link #maintain} tries again. */
   private CompletionStage<Void> purgeHalfDeleted() {
     return Stages.oneByOne(
-        cache.halfDeleted(), id -> inOrder(id, rowChange::purge).exceptionally(failure -> null));
+        cache.halfDeleted(), one -> inOrder(one, rowChange::purge).exceptionally(failure -> null));
   }
 
-  /** Runs an operation in the stream's queue. It is refused once the sealing has begun. */
+  /** Runs an operation in the stream's queue. {@code admit} refuses it once sealing has begun. */
   private <T> CompletionStage<T> inOrder(
       String persistenceId, Function<CachedStream, CompletionStage<T>> operation) {
     return cache.inOrder(persistenceId, stream -> sealing.admit(stream, operation));

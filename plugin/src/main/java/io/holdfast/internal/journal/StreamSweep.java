@@ -88,7 +88,7 @@ public final class StreamSweep {
   @GuardedBy("this")
   private final Map<Silence, FailedSweep> failed = new HashMap<>();
 
-  private volatile boolean closed;
+  private volatile boolean isStopped;
 
   /** {@code newAdoption} begins an adoption from the writers that a predicate selects. */
   public StreamSweep(
@@ -112,25 +112,29 @@ public final class StreamSweep {
 
   /** Gives up the sweep that is running. */
   public void close() {
-    closed = true;
+    isStopped = true;
   }
 
-  /** Begins one sweep for all new silences. If there are none, it retries a failed sweep. */
+  /** New silences go first, so that a sweep that keeps failing does not hold them up. */
   private synchronized void sweepIfDue(Set<Silence> silent) {
     swept.retainAll(silent);
     failed.keySet().retainAll(silent);
     Set<Silence> untried = new HashSet<>(silent);
     untried.removeAll(swept);
     untried.removeAll(failed.keySet());
-    // A sweep that keeps failing must not hold up writers that fall silent later.
-    FailedSweep retry = untried.isEmpty() ? nextRetry() : null;
-    Set<Silence> due = retry == null ? untried : new HashSet<>(retry.due());
-    due.retainAll(silent);
+    if (untried.isEmpty()) {
+      retryAfterBackoff(silent);
+    } else {
+      beginUnlessSweeping(untried, /* attempt= */ 1);
+    }
+  }
+
+  @GuardedBy("this")
+  private void beginUnlessSweeping(Set<Silence> due, int attempt) {
     if (sweeping || due.isEmpty()) {
       return;
     }
     sweeping = true;
-    int attempt = retry == null ? 1 : retry.attempts() + 1;
     storage
         .with(tables -> tables.allows(SchemaVersion::closesLogs))
         .thenCompose(mayCloseLogs -> sweepAndClose(due, mayCloseLogs))
@@ -139,11 +143,15 @@ public final class StreamSweep {
   }
 
   @GuardedBy("this")
-  private @Nullable FailedSweep nextRetry() {
-    return failed.values().stream()
-        .filter(one -> clocks.remaining(BACKOFF.after(one.attempts()), one.at()).isZero())
-        .findAny()
-        .orElse(null);
+  private void retryAfterBackoff(Set<Silence> silent) {
+    for (FailedSweep sweep : failed.values()) {
+      if (clocks.remaining(BACKOFF.after(sweep.attempts()), sweep.at()).isZero()) {
+        Set<Silence> due = new HashSet<>(sweep.due());
+        due.retainAll(silent);
+        beginUnlessSweeping(due, sweep.attempts() + 1);
+        return;
+      }
+    }
   }
 
   private synchronized void end(Set<Silence> due, int attempt, @Nullable Throwable failure) {
@@ -151,7 +159,7 @@ public final class StreamSweep {
     if (failure == null) {
       failed.keySet().removeAll(due);
       swept.addAll(due);
-    } else if (!closed) {
+    } else if (!isStopped) {
       FailedSweep retry = new FailedSweep(due, clocks.now(), attempt);
       due.forEach(silence -> failed.put(silence, retry));
       LOG.warn(
@@ -166,39 +174,31 @@ public final class StreamSweep {
     List<RegisteredWriter> toClose = new ArrayList<>();
     Set<Silence> toSweep = new HashSet<>();
     for (Silence silence : due) {
-      RegisteredWriter entry = writers.entryOf(silence).orElse(null);
-      if (mayCloseLogs
-          && silence.isLong() // stage 2 or 3
-          && entry != null
-          && entry.closing() == Closing.POSSIBLE) { // Its build would notice a closing.
-        toClose.add(entry);
+      // Only a writer whose build would notice a closing allows one.
+      var closable = writers.entryOf(silence).filter(entry -> entry.closing() == Closing.POSSIBLE);
+      if (mayCloseLogs && silence.isLong() && closable.isPresent()) { // long: stage 2 or 3
+        toClose.add(closable.get());
         toSweep.add(new Silence(silence.writer(), silence.heartbeat(), CLOSING_STAGE));
       } else {
         toSweep.add(silence);
       }
     }
-    // For the streams that others have taken from these writers: it logs, and claims from nobody.
+    // In streams that these writers have lost, only log batches: a claim would disturb the owner.
     Adoption ofLostStreams = newAdoption.apply(writer -> false);
     return new LogClosing(storage, clocks).run(toClose, () -> sweep(toSweep), ofLostStreams);
   }
 
-  /** Records stage 3 of closed logs, and rereads their writers' entries, which polling skips. */
+  /** Marks closed logs as finished after stage 3. Polling skips them, so this rereads them. */
   private CompletionStage<Void> recordLastSweeps(Set<Silence> due) {
     List<RegisteredWriter> last =
-        due.stream()
-            .filter(Silence::isLast)
-            .flatMap(silence -> writers.entryOf(silence).stream())
-            .toList();
-    return Stages.tryEach(
-            last, entry -> storage.with(tables -> tables.writers().recordSwept(entry)))
-        .thenCompose(
-            done ->
-                writers.readAgain(
-                    last.stream().map(RegisteredWriter::number).collect(Collectors.toSet())));
+        due.stream().filter(Silence::isLast).flatMap(one -> writers.entryOf(one).stream()).toList();
+    Set<Long> numbers = last.stream().map(RegisteredWriter::number).collect(Collectors.toSet());
+    return Stages.tryEach(last, one -> storage.with(tables -> tables.writers().recordSwept(one)))
+        .thenCompose(done -> writers.readAgain(numbers));
   }
 
-  /** A closing needs the whole sweep, even if the writer comes back. */
-  private boolean lasts(Silence silence) {
+  /** A sweep is due while its writer stays silent. A closing needs the whole sweep in any case. */
+  private boolean isDue(Silence silence) {
     return silence.stage() == CLOSING_STAGE || writers.lasts(silence);
   }
 
@@ -225,28 +225,29 @@ public final class StreamSweep {
    */
   private CompletionStage<Set<Silence>> needingPart(Set<Silence> due, int part) {
     Set<Silence> pending = ConcurrentHashMap.newKeySet();
-    return Stages.tryEach(
-            due.stream().filter(this::lasts).toList(),
-            silence -> {
-              CompletionStage<Boolean> isSwept =
-                  pending.isEmpty() && !closed
-                      ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
-                      : completedFuture(false);
-              return isSwept.thenAccept(
-                  wasSwept -> {
-                    if (!wasSwept) {
-                      pending.add(silence);
-                    }
-                  });
-            })
+    List<Silence> stillDue = due.stream().filter(this::isDue).toList();
+    return Stages.tryEach(stillDue, silence -> addUnlessSwept(silence, part, pending))
         .thenApply(done -> pending);
+  }
+
+  private CompletionStage<Void> addUnlessSwept(Silence silence, int part, Set<Silence> pending) {
+    CompletionStage<Boolean> isSwept =
+        pending.isEmpty() && !isStopped // After a stop, inspect() fails the sweep.
+            ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
+            : completedFuture(false);
+    return isSwept.thenAccept(
+        wasSwept -> {
+          if (!wasSwept) {
+            pending.add(silence);
+          }
+        });
   }
 
   private CompletionStage<Void> sweepPart(Set<Silence> pending, int part) {
     Map<UUID, Silence> byWriter =
         pending.stream().collect(Collectors.toMap(Silence::writer, one -> one));
     Adoption adoption =
-        newAdoption.apply(writer -> byWriter.containsKey(writer) && lasts(byWriter.get(writer)));
+        newAdoption.apply(writer -> byWriter.containsKey(writer) && isDue(byWriter.get(writer)));
     return storage.with(
         tables ->
             inspect(tables.streams().scan(TokenRange.part(part, PARTS)), pending, adoption)
@@ -257,16 +258,16 @@ public final class StreamSweep {
                             pending, silence -> tables.commitLog().recordSwept(silence, part))));
   }
 
-  /** Ends early if all writers are back. The record of the part means nothing then. */
+  /** Ends early if all writers are back. The part is still recorded, but only for past silences. */
   private CompletionStage<Void> inspect(
       TableScan<StoredStream> scan, Set<Silence> pending, Adoption adoption) {
-    if (closed) {
+    if (isStopped) {
       return CompletableFuture.failedFuture(new IllegalStateException("the journal has stopped"));
     }
     return scan.next()
         .thenCompose(
             page -> {
-              if (page.isEmpty() || pending.stream().noneMatch(this::lasts)) {
+              if (page.isEmpty() || pending.stream().noneMatch(this::isDue)) {
                 return completedFuture(null);
               }
               Map<String, StreamOwnership> rows = new HashMap<>();

@@ -100,11 +100,10 @@ public final class LogRetention {
     lastRunEnded = clocks.now();
   }
 
+  /** Does nothing until the schema version allows deletions from logs. */
   private void run(Duration maxAge) {
     storage
-        .with(
-            tables ->
-                tables.version().deletesLogs() ? deleteOlderThan(maxAge) : completedFuture(null))
+        .with(tables -> tables.version().deletesLogs() ? trimAll(maxAge) : completedFuture(null))
         .whenComplete(
             (deleted, failure) -> {
               if (failure != null) {
@@ -116,20 +115,20 @@ public final class LogRetention {
             });
   }
 
-  private CompletionStage<Void> deleteOlderThan(Duration maxAge) {
+  private CompletionStage<Void> trimAll(Duration maxAge) {
     return readWriters(RegisteredWriter.FIRST_NUMBER, new ArrayList<>())
-        .thenCompose(
-            writers -> {
-              Optional<Instant> now =
-                  writers.stream()
-                      .filter(writer -> writer.end().isEmpty())
-                      .map(RegisteredWriter::lastHeartbeat)
-                      .min(Comparator.naturalOrder());
-              return now.isEmpty()
-                  ? completedFuture(null)
-                  : readPlaces()
-                      .thenCompose(places -> trimLogs(writers, places, now.get().minus(maxAge)));
-            });
+        .thenCompose(writers -> trimOlderThan(maxAge, writers));
+  }
+
+  private CompletionStage<Void> trimOlderThan(Duration maxAge, List<RegisteredWriter> writers) {
+    Optional<Instant> now =
+        writers.stream()
+            .filter(writer -> writer.end().isEmpty()) // It is not retired.
+            .map(RegisteredWriter::lastHeartbeat)
+            .min(Comparator.naturalOrder());
+    return now.isEmpty()
+        ? completedFuture(null)
+        : readPlaces().thenCompose(places -> trimLogs(writers, places, now.get().minus(maxAge)));
   }
 
   private CompletionStage<List<RegisteredWriter>> readWriters(
@@ -174,7 +173,7 @@ public final class LogRetention {
       String name, int instance, Subscription subscription, Optional<InstanceRow> row) {
     Optional<Progress> progress = row.flatMap(CassandraSubscriptions::reported);
     return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
-        // A handler that stores its own offset may name one without positions yet, such as now().
+        // A handler's own offset may have no positions yet, such as now(). It keeps all rows.
         .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
         .map(positions -> positions.orElseThrow().beforeAwaited()) // keeps awaited entries
         .map(needed -> new Place(name, instance, needed, progress.map(Progress::at)))
@@ -195,7 +194,7 @@ public final class LogRetention {
     return all;
   }
 
-  /** A writer whose entry was deleted is on the list again, so its lowest position counts. */
+  /** By log. A writer may be listed twice, after its entry was deleted; the lower row counts. */
   private static Map<UUID, Long> firstNeededRows(
       List<RegisteredWriter> writers, List<Place> places) {
     Map<UUID, Long> needed = new TreeMap<>();
@@ -230,16 +229,17 @@ public final class LogRetention {
         .thenCompose(
             begin -> {
               begins.put(id, begin.position());
-              boolean isDeletedUpToBegin =
-                  formerBegin != null && formerBegin == begin.position() && needed > formerBegin;
-              // A "last" beginning moves only if the log grows. So later runs skip an ended log.
-              if (isDeletedUpToBegin && begin.isLast() && writer.end().isPresent()) {
-                begins.remove(id);
-                return storage
-                    .with(tables -> tables.writers().recordTrimmed(writer))
-                    .thenAccept(isListed -> {});
-              }
-              return completedFuture(null);
+              // A "last" beginning moves only if the log grows, which an ended log does not.
+              boolean canMoveAgain = !begin.isLast() || writer.end().isEmpty();
+              boolean hasMoved = formerBegin == null || formerBegin != begin.position();
+              boolean isFinished = !canMoveAgain && !hasMoved && needed > begin.position();
+              return isFinished ? recordTrimmed(writer) : completedFuture(null);
             });
+  }
+
+  /** Later runs skip this log: it has ended, and all rows before its final beginning are gone. */
+  private CompletionStage<Void> recordTrimmed(RegisteredWriter writer) {
+    begins.remove(writer.id());
+    return storage.with(tables -> tables.writers().recordTrimmed(writer)).thenAccept(listed -> {});
   }
 }

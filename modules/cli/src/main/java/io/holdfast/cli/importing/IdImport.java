@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * is written.
  *
  * <p>The target has removed the rows up to {@link Copy#deletedTo}. Its actor has deleted the events
- * up to {@link Copy#hiddenTo}, which is higher while the feed keeps deleted events.
+ * up to {@link Copy#hiddenTo}, which is higher while the feed keeps deleted events. In the source,
+ * a snapshot makes up for missing events up to {@link Original#coveredTo}.
  */
 final class IdImport {
   private final SourceTables tables;
@@ -115,12 +116,14 @@ final class IdImport {
     if (choices.mode() == Mode.IMPORT && hasOnlyGrown(tables, original, copy)) {
       IdImport resumed =
           new IdImport(tables, target, choices, original, copy, original.listed().comparedRows());
-      if (resumed.commonEventsAreEqual() && !resumed.findings.has(Kind.DUPLICATE)) {
+      boolean areEqual = resumed.compareCommonEvents();
+      if (areEqual && !resumed.hasSecondWriter()) {
         return resumed.storeFingerprint(resumed.importRest(), /* unreadTo= */ 0);
       }
     }
     IdImport fromStart = new IdImport(tables, target, choices, original, copy, RowSum.NONE);
-    return fromStart.commonEventsAreEqual()
+    boolean areEqual = fromStart.compareCommonEvents();
+    return areEqual
         ? fromStart.storeFingerprint(fromStart.importRest(), /* unreadTo= */ original.deletedTo())
         : fromStart.reportDifference();
   }
@@ -145,15 +148,15 @@ final class IdImport {
    * Stores the fingerprint of an equal id. An id with two writers gets none, because the choice
    * between them depends on all its rows and snapshots.
    *
-   * @param unreadTo this attempt has skipped the rows up to here as deleted. The old journal may
-   *     not have removed them, so their keys are added to the sum. 0 if the sum has them already
+   * @param unreadTo the last deleted event whose row is not in the sum yet; 0 for none. The sum
+   *     must cover all listed rows, and the old journal may not have removed the deleted ones
    */
   private IdResult storeFingerprint(IdResult result, long unreadTo) {
     if (target == null || writes == null) {
       return result;
     }
     boolean isOwnedByImport = writes.owns() || copy.holder() == Holder.IMPORT;
-    if (result.equal() && !findings.has(Kind.DUPLICATE) && isOwnedByImport) {
+    if (result.equal() && !hasSecondWriter() && isOwnedByImport) {
       target
           .fingerprints()
           .store(
@@ -165,8 +168,13 @@ final class IdImport {
     return result;
   }
 
-  /** Step 1. It consumes the source's events up to the target's end. */
-  private boolean commonEventsAreEqual() {
+  /** Whether two writers have written to the id at once, in the source. */
+  private boolean hasSecondWriter() {
+    return findings.has(Kind.DUPLICATE);
+  }
+
+  /** Step 1. Reads both sides up to the target's end, and returns whether they are equal. */
+  private boolean compareCommonEvents() {
     for (EventRow event = sourceEvents.nextUpTo(copy.highest());
         event != null;
         event = sourceEvents.nextUpTo(copy.highest())) {
@@ -221,7 +229,7 @@ final class IdImport {
             .formatted(detail));
   }
 
-  /** Step 2. The common events are equal. */
+  /** The common events are equal. Takes the stream over if necessary, and goes on to step 2. */
   private IdResult importRest() {
     if (copy.holder() == Holder.OTHER) {
       if (!isSourceAhead()) {
@@ -235,7 +243,14 @@ final class IdImport {
       // A killed run has only stored its last batch. Taking the stream over logs it.
       writeOrReport("the feed lacks the last imported events", StreamWrites::own);
     }
-    long highest = importEvents();
+    return importChanges();
+  }
+
+  /** Step 2. */
+  private IdResult importChanges() {
+    long newEvents = importEvents();
+    long highest = importHighestSequenceNr(newEvents);
+    digestWrittenEvents(highest);
     NavigableMap<Long, Long> snapshots = importSnapshots(highest);
     importDeletions(snapshots);
     checkWrittenSnapshots(snapshots);
@@ -290,7 +305,9 @@ final class IdImport {
 
   /** Compares only what both sides have: the application may have deleted or replaced the rest. */
   private IdResult compareWithUsedCopy() {
-    if (sourceEvents.lastRow() > 0 && sourceEvents.lastRow() <= copy.deletedTo()) {
+    long lastOfSource = sourceEvents.lastRow();
+    boolean hasTargetDeletedAll = lastOfSource > 0 && lastOfSource <= copy.deletedTo();
+    if (hasTargetDeletedAll) {
       findings.add(
           Kind.CLASH,
           /* problem= */ choices.mode() != Mode.VERIFY,
@@ -298,19 +315,25 @@ final class IdImport {
           "Holdfast has deleted the events up to %s, so nothing shows whether they were those of the old tables"
               .formatted(copy.deletedTo()));
     }
-    original
-        .snapshots()
-        .forEach(
-            (sequenceNr, time) -> {
-              if (time.equals(copy.snapshots().get(sequenceNr))
-                  && digestSourceSnapshot(sequenceNr) != null) {
-                digestTargetSnapshot(sequenceNr);
-              }
-            });
+    original.snapshots().forEach(this::digestSnapshotIfCommon);
     return compareDigests();
   }
 
-  /** Returns the highest sequence number that the target must have. */
+  private void digestSnapshotIfCommon(long sequenceNr, long time) {
+    if (targetHasSnapshot(sequenceNr, time)) {
+      SnapshotRow ofSource = digestSourceSnapshot(sequenceNr);
+      if (ofSource != null) {
+        digestTargetSnapshot(sequenceNr);
+      }
+    }
+  }
+
+  private boolean targetHasSnapshot(long sequenceNr, long time) {
+    Long timeInTarget = copy.snapshots().get(sequenceNr);
+    return timeInTarget != null && timeInTarget == time;
+  }
+
+  /** Writes the source's remaining events, and returns their number. */
   private long importEvents() {
     long common = sourceDigest.value().events();
     for (EventRow event = sourceEvents.nextUpTo(Long.MAX_VALUE);
@@ -320,6 +343,11 @@ final class IdImport {
       sourceDigest.add(next);
       writeIfAllowed(stream -> stream.add(next));
     }
+    return sourceDigest.value().events() - common;
+  }
+
+  /** Moves the target on to the highest sequence number that it must have, and returns that. */
+  private long importHighestSequenceNr(long newEvents) {
     long known = Math.max(copy.highest(), Math.max(sourceEvents.lastRow(), original.deletedTo()));
     // A snapshot may be beyond the last event. The actor goes on after it, so the stream must too.
     long highest = Math.max(known, original.coveredTo());
@@ -327,41 +355,47 @@ final class IdImport {
     if (highest > copy.highest()) {
       writeOrReport(
           "%s new, and the highest sequence number is %s instead of %s"
-              .formatted(
-                  Plural.of(sourceDigest.value().events() - common, "event is", "events are"),
-                  highest,
-                  copy.highest()),
+              .formatted(Plural.of(newEvents, "event is", "events are"), highest, copy.highest()),
           stream -> stream.advanceTo(highest));
     }
+    return highest;
+  }
+
+  /** Reads the new events back from the target. */
+  private void digestWrittenEvents(long highest) {
     if (writes != null && writes.written() > 0 && !findings.hasProblem()) {
       long first = Math.max(copy.highest(), writes.deletedTo()) + 1;
       requireNonNull(target).digest(id, first, highest, targetDigest);
     }
-    return highest;
   }
 
   /** Returns the timestamps of the snapshots that the target must have. */
   private NavigableMap<Long, Long> importSnapshots(long highest) {
     NavigableMap<Long, Long> times = new TreeMap<>();
     for (Map.Entry<Long, Long> key : original.snapshots().headMap(highest, true).entrySet()) {
-      long sequenceNr = key.getKey();
-      boolean isNew = !key.getValue().equals(copy.snapshots().get(sequenceNr));
-      times.put(sequenceNr, key.getValue());
-      // An import trusts an equal timestamp. The other modes also compare the bytes.
-      if (!isNew && writes != null) {
-        continue;
-      }
-      SnapshotRow snapshot = digestSourceSnapshot(sequenceNr);
-      if (snapshot == null) {
-        times.remove(sequenceNr);
-      } else if (isNew) {
-        times.put(sequenceNr, snapshot.timestampMillis());
-        save(snapshot);
-      } else {
-        digestTargetSnapshot(sequenceNr);
+      Long time = importSnapshot(key.getKey(), key.getValue());
+      if (time != null) {
+        times.put(key.getKey(), time);
       }
     }
     return times;
+  }
+
+  /** Returns the timestamp that the target must have; null if the snapshot could not be read. */
+  private @Nullable Long importSnapshot(long sequenceNr, long time) {
+    boolean isInTarget = targetHasSnapshot(sequenceNr, time);
+    if (isInTarget && writes != null) {
+      return time; // An import trusts an equal timestamp. The other modes also compare the bytes.
+    }
+    SnapshotRow snapshot = digestSourceSnapshot(sequenceNr);
+    if (snapshot == null) {
+      return null;
+    } else if (isInTarget) {
+      digestTargetSnapshot(sequenceNr);
+      return time;
+    }
+    save(snapshot);
+    return snapshot.timestampMillis();
   }
 
   private void save(SnapshotRow snapshot) {

@@ -29,10 +29,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the statements that are needed at start, at the same consistency as all others. */
+/**
+ * Sends the statements of a start, at the same consistency as all others, and waits until Cassandra
+ * agrees on the tables. {@link #awaited} tells what a slow start is waiting for.
+ */
 public final class SetupRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_WRITE_ATTEMPTS = 20;
@@ -52,7 +56,7 @@ public final class SetupRequests {
 
   /** Fails with an {@link IllegalStateException} if retrying the statement would not help. */
   CompletionStage<AsyncResultSet> execute(String cql) {
-    return execute(cql, null);
+    return send(cql, /* node= */ null, SetupRequests::isMalformed);
   }
 
   /**
@@ -62,7 +66,7 @@ public final class SetupRequests {
    * their schemas. Rows that are written under the losing id are lost; see {@link #awaitTables}.
    */
   private CompletionStage<AsyncResultSet> changeSchema(String cql) {
-    return execute(cql, schemaNode());
+    return send(cql, schemaNode(), SetupRequests::isMalformed);
   }
 
   /**
@@ -71,13 +75,13 @@ public final class SetupRequests {
    */
   public CompletionStage<Void> runAll(List<String> statements) {
     CompletionStage<?> done = completedFuture(null);
-    boolean areTablesKnown = false;
+    boolean followsWrite = false; // If so, that write has waited for the tables already.
     for (String cql : statements) {
       boolean isWrite = Stream.of("CREATE", "ALTER", "DROP").noneMatch(cql::startsWith);
-      if (isWrite && !areTablesKnown) {
+      if (isWrite && !followsWrite) {
         done = done.thenCompose(before -> awaitTables(Set.of()));
       }
-      areTablesKnown = isWrite;
+      followsWrite = isWrite;
       done =
           done.thenCompose(
               before -> isWrite ? writeConditionally(cql, MAX_WRITE_ATTEMPTS) : changeSchema(cql));
@@ -142,10 +146,6 @@ public final class SetupRequests {
             && timeout.getWriteType().equals(WriteType.CAS));
   }
 
-  private CompletionStage<AsyncResultSet> execute(String cql, @Nullable Node node) {
-    return send(cql, node).exceptionallyCompose(failure -> failedFuture(explained(cql, failure)));
-  }
-
   /** The local Cassandra node with the lowest id that is up. Null lets the driver choose. */
   private @Nullable Node schemaNode() {
     return session.getMetadata().getNodes().values().stream()
@@ -160,19 +160,17 @@ public final class SetupRequests {
    * Cassandra calls it invalid, it always will.
    */
   public CompletionStage<AsyncResultSet> createKeyspace(String cql) {
-    return send(cql, schemaNode())
-        .exceptionallyCompose(
-            failure -> {
-              Throwable explained = explained(cql, failure);
-              return failedFuture(
-                  explained instanceof InvalidQueryException refused
-                      ? refused(cql, refused)
-                      : explained);
-            });
+    return send(
+        cql, schemaNode(), cause -> isMalformed(cause) || cause instanceof InvalidQueryException);
   }
 
-  private CompletionStage<AsyncResultSet> send(String cql, @Nullable Node node) {
-    awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]);
+  private static boolean isMalformed(Throwable cause) {
+    return cause instanceof InvalidConfigurationInQueryException || cause instanceof SyntaxError;
+  }
+
+  private CompletionStage<AsyncResultSet> send(
+      String cql, @Nullable Node node, Predicate<Throwable> isFinal) {
+    awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]); // its first line
     return session
         .executeAsync(
             SimpleStatement.newInstance(cql)
@@ -181,10 +179,11 @@ public final class SetupRequests {
                 .setConsistencyLevel(settings.consistency().level)
                 .setSerialConsistencyLevel(settings.consistency().serial)
                 .setTimeout(TIMEOUT))
-        .whenComplete((answer, failure) -> awaited = null);
+        .whenComplete((answer, failure) -> awaited = null)
+        .exceptionallyCompose(failure -> failedFuture(explained(cql, failure, isFinal)));
   }
 
-  private static Throwable explained(String cql, Throwable failure) {
+  private static Throwable explained(String cql, Throwable failure, Predicate<Throwable> isFinal) {
     Throwable cause = Stages.unwrap(failure);
     if (cause instanceof UnauthorizedException) {
       return new IllegalStateException(
@@ -192,14 +191,9 @@ public final class SetupRequests {
               .formatted(cql, cause.getMessage()),
           cause);
     }
-    return cause instanceof InvalidConfigurationInQueryException || cause instanceof SyntaxError
-        ? refused(cql, cause)
+    return isFinal.test(cause)
+        ? new IllegalStateException("it refuses '%s': %s".formatted(cql, cause.getMessage()), cause)
         : cause;
-  }
-
-  private static IllegalStateException refused(String cql, Throwable cause) {
-    return new IllegalStateException(
-        "it refuses '%s': %s".formatted(cql, cause.getMessage()), cause);
   }
 
   public CompletionStage<List<Row>> rows(String cql) {

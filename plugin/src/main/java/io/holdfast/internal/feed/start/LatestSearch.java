@@ -59,7 +59,7 @@ public final class LatestSearch {
 
   /** The result so far. It only grows. */
   @GuardedBy("this")
-  private Instant begin = Instant.MIN;
+  private Instant result = Instant.MIN;
 
   public LatestSearch(
       ActorSystem system, CassandraStorage storage, FeedFilter filter, Instant before, int wanted) {
@@ -85,7 +85,7 @@ public final class LatestSearch {
         .takeWhile(writer -> matters(TimestampSearch.latestRowTime(writer)))
         .mapAsyncUnordered(PARALLELISM, writer -> search(writer).thenApply(done -> writer))
         .runWith(Sink.ignore(), system)
-        .thenApplyAsync(done -> result(), system.dispatcher());
+        .thenApplyAsync(done -> finish(), system.dispatcher());
   }
 
   private CompletionStage<Void> search(RegisteredWriter writer) {
@@ -95,29 +95,30 @@ public final class LatestSearch {
         .thenCompose(
             kept -> {
               if (kept.position() > LogRow.FIRST_POSITION) {
-                beginNotBefore(kept.loggedAt().plusMillis(1));
+                raiseResultTo(kept.loggedAt().plusMillis(1)); // after the last deleted row
               }
-              return end(writer, kept.position())
-                  .thenCompose(end -> searchBack(id, kept.position(), end, 0));
+              return searchEnd(writer, kept.position())
+                  .thenCompose(end -> searchBack(id, kept.position(), end, /* entries= */ 0));
             });
   }
 
   /** The position after the last row that was logged before the search's time. */
-  private CompletionStage<Long> end(RegisteredWriter writer, long first) {
-    CompletionStage<Long> end =
+  private CompletionStage<Long> searchEnd(RegisteredWriter writer, long first) {
+    CompletionStage<Long> logEnd =
         writer.end().isPresent()
             ? completedFuture(writer.end().getAsLong())
             : storage.readLogEnd(writer.id());
     return before.isAfter(TimestampSearch.latestRowTime(writer)) || before.equals(Instant.MAX)
-        ? end
-        : end.thenCompose(to -> LogDeletion.firstSince(storage, writer.id(), before, first, to));
+        ? logEnd // All rows are early enough.
+        : logEnd.thenCompose(to -> LogDeletion.firstSince(storage, writer.id(), before, first, to));
   }
 
-  private CompletionStage<Void> searchBack(UUID writer, long first, long to, long searchedEntries) {
-    if (to <= first) {
+  /** Counts the rows before {@code to}, in steps. Earlier steps have searched {@code entries}. */
+  private CompletionStage<Void> searchBack(UUID writer, long logBegin, long to, long entries) {
+    if (to <= logBegin) {
       return completedFuture(null);
     }
-    long from = Math.max(first, to - (searchedEntries == 0 ? FIRST_ROWS : FURTHER_ROWS));
+    long from = Math.max(logBegin, to - (entries == 0 ? FIRST_ROWS : FURTHER_ROWS));
     return read(writer, from, to, new ArrayList<>())
         .thenCompose(
             rows -> {
@@ -125,16 +126,14 @@ public final class LatestSearch {
                 // Readers of the feed tell whether these rows are deleted or lost.
                 return completedFuture(null);
               }
-              count(rows);
+              countAndRaiseResult(rows);
               Instant oldest = rows.get(0).loggedAt();
-              long searchedNow =
-                  searchedEntries
-                      + rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
-              if (searchedNow >= MAX_ENTRIES) {
-                beginNotBefore(oldest);
+              int added = rows.stream().mapToInt(row -> Math.max(1, row.entries().size())).sum();
+              if (entries + added >= MAX_ENTRIES) {
+                raiseResultTo(oldest); // Older rows no longer matter, so the search ends.
               }
               return matters(oldest)
-                  ? searchBack(writer, first, from, searchedNow)
+                  ? searchBack(writer, logBegin, from, entries + added)
                   : completedFuture(null);
             });
   }
@@ -153,7 +152,7 @@ public final class LatestSearch {
             });
   }
 
-  private synchronized void count(List<LogRow> rows) {
+  private synchronized void countAndRaiseResult(List<LogRow> rows) {
     for (LogRow row : rows) {
       for (LogEntry batch : row.entries()) {
         if (!batch.isState()
@@ -163,32 +162,32 @@ public final class LatestSearch {
         }
       }
     }
-    long events = 0;
+    long events = 0; // The result is the latest time since which there are enough of them.
     for (Map.Entry<Instant, Long> logged : eventsByTime.descendingMap().entrySet()) {
       events += logged.getValue();
       if (events >= wanted) {
-        beginNotBefore(logged.getKey());
+        raiseResultTo(logged.getKey());
         return;
       }
     }
   }
 
-  private synchronized void beginNotBefore(Instant time) {
-    begin = matters(time) ? time : begin;
+  private synchronized void raiseResultTo(Instant time) {
+    result = matters(time) ? time : result;
   }
 
   /** Whether rows of this time can change the result. */
   private synchronized boolean matters(Instant time) {
-    return time.isAfter(begin);
+    return time.isAfter(result);
   }
 
-  private synchronized Optional<Instant> result() {
-    if (begin.equals(Instant.MIN)) {
+  private synchronized Optional<Instant> finish() {
+    if (result.equals(Instant.MIN)) {
       return Optional.empty();
-    } else if (!begin.isBefore(before)) {
+    } else if (!result.isBefore(before)) {
       throw new ExpiredOffsetException(
-          "a row that was logged before %s is deleted".formatted(begin));
+          "a row that was logged before %s is deleted".formatted(result));
     }
-    return Optional.of(begin);
+    return Optional.of(result);
   }
 }

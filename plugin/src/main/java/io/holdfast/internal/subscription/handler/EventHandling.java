@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Calls the application's handler, after the earlier calls of the same {@link Turn}. Thread-safe.
- * Apart from that, {@link #inParallel} runs a batch through a handler of single events.
+ * Calls the application's handler, after the earlier calls of the instance that a {@link Turn}
+ * names. Thread-safe. The static {@link #inParallel} adapts a handler of single events to batches.
  *
  * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
  *     event at a time. Each part of a split event then has a call of its own
@@ -95,8 +95,8 @@ public record EventHandling(
 
   /** Calls {@code target}, which wraps the handler, in its place. */
   public CompletionStage<?> handle(Turn turn, List<FeedEvent> events, FeedBatchHandler target) {
-    boolean takesAllAtOnce = maxEvents != ONE_BY_ONE || events.size() == 1;
-    return takesAllAtOnce && !events.isEmpty()
+    boolean isOneCall = maxEvents == ONE_BY_ONE ? events.size() == 1 : !events.isEmpty();
+    return isOneCall
         ? handleTogether(turn, events, target)
         : Stages.oneByOne(events, event -> handleTogether(turn, List.of(event), target));
   }
@@ -116,7 +116,7 @@ public record EventHandling(
         HandlerException::withheld);
   }
 
-  /** See {@link ErasureHandling#requireUnerased}. */
+  /** With a callback for erasures: fails if the event was read in clear, but is erased by now. */
   public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
     return erasures.map(given -> given.requireUnerased(parts)).orElse(completedFuture(null));
   }
@@ -131,13 +131,14 @@ public record EventHandling(
     Executor threads = oneAtATime(HandlerCalls.threads());
     for (FeedEvent event : events) {
       Callable<CompletionStage<?>> call = () -> handler.handle(event);
-      lastCalls.compute(
-          event.event().streamId(),
-          (stream, earlier) ->
-              earlier == null
-                  ? callHere(call)
-                  : earlier.thenComposeAsync(
-                      done -> callHere(call), earlier.isDone() ? Runnable::run : threads));
+      String stream = event.event().streamId();
+      CompletableFuture<Object> earlier = lastCalls.get(stream);
+      if (earlier == null) {
+        lastCalls.put(stream, callHere(call));
+      } else {
+        Executor executor = earlier.isDone() ? Runnable::run : threads;
+        lastCalls.put(stream, earlier.thenComposeAsync(done -> callHere(call), executor));
+      }
     }
     return Stages.all(lastCalls.values());
   }

@@ -61,8 +61,8 @@ public final class HandlerCalls {
   private static final ThreadLocal<CompletionStage<?>> RESULT_OF_RUNNING_CALL = new ThreadLocal<>();
 
   /**
-   * Callers share a read of offsets, so it must end even if the handler has no timeout. That
-   * timeout may also be too short to get a connection from a pool.
+   * A read of offsets has its own limit. Callers share it, so it must end even without a {@code
+   * handlerTimeout}. And a short one may not suffice to get a connection from a pool.
    */
   private static final Duration MIN_READ_TIMEOUT = Duration.ofMinutes(1);
 
@@ -73,7 +73,7 @@ public final class HandlerCalls {
   @GuardedBy("this")
   private final Set<Call<?>> inProgress = new LinkedHashSet<>();
 
-  private final Set<Call<?>> givenUp = ConcurrentHashMap.newKeySet();
+  private final Set<Call<?>> withLostThread = ConcurrentHashMap.newKeySet();
   private final InstanceQueues<Call<?>> turns = new InstanceQueues<>();
 
   public HandlerCalls(Executor executor, Clocks clocks, Optional<Duration> timeout) {
@@ -121,8 +121,8 @@ public final class HandlerCalls {
   }
 
   private <T> CompletionStage<T> submit(Call<T> call) {
-    givenUp.removeIf(earlier -> !earlier.occupiesThread); // The others have lost threads.
-    if (givenUp.size() < MAX_LOST_THREADS) {
+    withLostThread.removeIf(earlier -> !earlier.occupiesThread);
+    if (withLostThread.size() < MAX_LOST_THREADS) {
       return enqueue(call);
     }
     String reason =
@@ -132,7 +132,7 @@ public final class HandlerCalls {
   }
 
   private <T> CompletionStage<T> enqueue(Call<T> call) {
-    boolean isFirstInQueue = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
+    boolean hasTurn = call.turn.equals(Turn.NONE) || turns.add(call.turn.instance(), call);
     // The turn passes on before the caller's callbacks run, because those may block.
     CompletableFuture<T> reply = new CompletableFuture<>();
     CompletionStage<T> result = call.result;
@@ -143,8 +143,8 @@ public final class HandlerCalls {
           return failure == null ? reply.complete(value) : reply.completeExceptionally(failure);
         });
     track(call);
-    if (isFirstInQueue) {
-      call.begin();
+    if (hasTurn) {
+      call.begin(); // Otherwise the call before it does this, in passTurnIfOver().
     }
     return reply;
   }
@@ -189,7 +189,7 @@ public final class HandlerCalls {
     final boolean isRead;
     final CompletableFuture<T> result = new CompletableFuture<>();
     final FutureTask<Boolean> task;
-    volatile boolean occupiesThread; // In the handler's method, or in callbacks after it.
+    volatile boolean occupiesThread; // Unlike isInMethod, this includes the result's callbacks.
 
     /** Set before the result is checked: a give-up either sees this, or the method never runs. */
     private volatile boolean isInMethod;
@@ -197,7 +197,7 @@ public final class HandlerCalls {
     Call(Turn turn, boolean isRead, Callable<? extends CompletionStage<? extends T>> handler) {
       this.turn = turn;
       this.isRead = isRead;
-      this.task = new FutureTask<>(() -> run(handler), true);
+      this.task = new FutureTask<>(() -> occupyThread(handler), /* result= */ true);
     }
 
     /** The wait for the turn does not count towards the timeout. */
@@ -217,22 +217,22 @@ public final class HandlerCalls {
       clocks.onTimeout(result, time, () -> giveUp("%s %s ms".formatted(prefix, time.toMillis())));
     }
 
-    private void run(Callable<? extends CompletionStage<? extends T>> handler) {
+    private void occupyThread(Callable<? extends CompletionStage<? extends T>> handler) {
       occupiesThread = true;
       RESULT_OF_RUNNING_CALL.set(result);
       try {
-        callHere(() -> enter(handler), result);
+        callHere(() -> runMethod(handler), result);
       } finally {
         RESULT_OF_RUNNING_CALL.remove();
         occupiesThread = false;
       }
     }
 
-    private CompletionStage<? extends T> enter(
+    private CompletionStage<? extends T> runMethod(
         Callable<? extends CompletionStage<? extends T>> handler) throws Exception {
       isInMethod = true;
       try {
-        return result.isDone() ? result : handler.call();
+        return result.isDone() ? result : handler.call(); // It may be given up already.
       } finally {
         isInMethod = false;
         passTurnIfOver();
@@ -249,7 +249,7 @@ public final class HandlerCalls {
     void giveUp(String reason) {
       if (result.completeExceptionally(HandlerException.of(new GivenUpException(reason)))) {
         task.cancel(true);
-        givenUp.add(this);
+        withLostThread.add(this); // until submit() finds that its thread has returned
       }
     }
   }
