@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An event's id is unique only within its stream, and only while the stream remembers it. So the
  * {@code source} names the stream and the version: {@code holdfast:Order%7C17/3}. If the metadata
- * has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}. An event that
- * came as a CloudEvent keeps both attributes. Such an event has an entry {@code source}, and an
- * entry {@code time} or {@link #ID}.
+ * has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}. But an event
+ * that came as a CloudEvent keeps its own source and id. It is recognized by its metadata, which
+ * has an entry {@code source}, and an entry {@code time} or {@link #ID}.
  *
  * <p>Metadata entries with the names of CloudEvents attributes become these attributes: {@code
  * source}, {@code time}, {@code datacontenttype}, {@code dataschema}. Without an entry {@code
@@ -97,23 +97,12 @@ public final class CloudEventWriter {
   private static final Pattern LEAP_SECOND = Pattern.compile("(?<=:\\d\\d:)60");
   private static final Pattern BELOW_NANOS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 
-  /** {@link EventMetadata} has these as strings. An entry may keep an imported number or flag. */
+  /** {@link EventMetadata} has these ids as strings; see {@link #isTypedId} for other types. */
   private static final Set<String> IDS = Set.of("userid", "correlationid", "causationid");
 
-  /** Attributes that a metadata entry of the same name would overwrite. */
+  /** Further attributes that a metadata entry of the same name must not overwrite. */
   private static final Set<String> TAKEN =
-      Set.of(
-          "specversion",
-          "id",
-          "subject",
-          "type",
-          "data",
-          "userid",
-          "correlationid",
-          "causationid",
-          TAGS,
-          METADATA,
-          QUOTED);
+      Set.of("specversion", "id", "subject", "type", "data", TAGS, METADATA, QUOTED);
 
   private final ObjectMapper mapper;
 
@@ -149,13 +138,7 @@ public final class CloudEventWriter {
     if (isBinary) {
       others.remove(DATA_BASE64);
     }
-    boolean cameAsCloudEvent = entries.containsKey(TIME) || entries.containsKey(ID);
-    String source = json.path(SOURCE).asText();
-    if (source.equals("holdfast")) { // All streams of an imported export may share this one.
-      json.put(SOURCE, place);
-    } else if (!source.equals(place) && !cameAsCloudEvent) {
-      json.put("id", place + "/" + event.id()); // Source and id together must be unique.
-    }
+    makeUnique(json, event, place);
     quoteForbidden(json);
     if (!others.isEmpty()) {
       json.put(METADATA, escapedJson(others));
@@ -167,6 +150,18 @@ public final class CloudEventWriter {
       json.set(isBinary ? DATA_BASE64 : "data", data);
     }
     return json;
+  }
+
+  /** CloudEvents require that source and id together are unique, so one of them gets the place. */
+  private static void makeUnique(ObjectNode json, StreamDomainEvent<?> event, String place) {
+    Map<String, @Nullable Object> entries = event.metadata().entries();
+    boolean cameAsCloudEvent = entries.containsKey(TIME) || entries.containsKey(ID);
+    String source = json.path(SOURCE).asText();
+    if (source.equals("holdfast")) { // All streams of an imported export may share this one.
+      json.put(SOURCE, place);
+    } else if (!source.equals(place) && !cameAsCloudEvent) {
+      json.put("id", place + "/" + event.id());
+    }
   }
 
   private ObjectNode defaultAttributes(StreamDomainEvent<?> event, String place) {
@@ -277,6 +272,7 @@ public final class CloudEventWriter {
       default ->
           (value instanceof Boolean || value instanceof Integer || value instanceof String)
               && ATTRIBUTE.matcher(name).matches()
+              && !IDS.contains(name)
               && !TAKEN.contains(name);
     };
   }
@@ -289,7 +285,7 @@ public final class CloudEventWriter {
     return RFC_3339.matcher(result).matches() ? result : null;
   }
 
-  /** Whether an entry has one of the {@link #IDS} in its original type, such as 17 for "17". */
+  /** Whether an entry keeps one of the {@link #IDS} as it was imported, such as 17 for "17". */
   private static boolean isTypedId(String name, @Nullable Object value, ObjectNode json) {
     return IDS.contains(name)
         && (value instanceof Integer || value instanceof Boolean)

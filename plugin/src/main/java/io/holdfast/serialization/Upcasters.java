@@ -68,6 +68,7 @@ final class Upcasters {
     return upcasters.values().stream().map(Step::change).toList();
   }
 
+  /** Whether an upcaster is registered for such events. */
   boolean take(String type, int schemaVersion) {
     return upcasters.containsKey(new Source(type, schemaVersion));
   }
@@ -85,8 +86,9 @@ final class Upcasters {
   }
 
   /**
-   * Follows the declared results of all upcasters of a type, since each may also keep the type. An
-   * undeclared result or a cycle counts as readable.
+   * Whether a chain of upcasters may turn this type into an event. An upcaster may raise only the
+   * version without declaring that, so those of all versions count. In doubt the answer is yes: for
+   * a type without upcasters, an undeclared result, or a cycle back to a type in {@code path}.
    */
   private boolean mayBeRead(String type, Predicate<String> hasClass, Set<String> path) {
     List<TypeChange> changes =
@@ -143,21 +145,22 @@ final class Upcasters {
       throw SerializationException.withSummary(
           "the upcaster of %s failed".formatted(source), e.getMessage(), e);
     }
-    for (JsonEvent result : results) {
-      if (Source.of(result).equals(source)) {
-        throw SerializationException.withSummary(
-            "the upcaster of %s returned the same type and version; it must change one of them"
-                .formatted(source));
-      }
-      Set<String> declared = step.change().produces().orElse(null);
-      if (declared != null
-          && !declared.contains(result.type())
-          && !result.type().equals(source.type())) {
-        throw SerializationException.withSummary(
-            "the upcaster of %s returned type '%s', but declares only %s; add the type where the upcaster is registered"
-                .formatted(source, result.type(), new TreeSet<>(declared)));
-      }
-    }
+    results.forEach(result -> checkResult(step, source, result));
     return results;
+  }
+
+  private static void checkResult(Step step, Source source, JsonEvent result) {
+    if (Source.of(result).equals(source)) {
+      throw SerializationException.withSummary(
+          "the upcaster of %s returned the same type and version; it must change one of them"
+              .formatted(source));
+    }
+    Set<String> declared = step.change().produces().orElse(null);
+    boolean keepsType = result.type().equals(source.type());
+    if (!keepsType && declared != null && !declared.contains(result.type())) {
+      throw SerializationException.withSummary(
+          "the upcaster of %s returned type '%s', but declares only %s; add the type where the upcaster is registered"
+              .formatted(source, result.type(), new TreeSet<>(declared)));
+    }
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * arrive meanwhile wait, and are the next group. Thread-safe.
  *
  * <p>Queues on other nodes compete for the same streams. A queue that is never idle would starve
- * them, because it always has the newest state. So a busy queue asks for the {@link StreamLock},
- * and asks again after a few groups. A single caller looks idle between its commands, so the queue
- * also asks after a few events.
+ * them, because it always has the newest state. So busy queues take turns at the advisory {@link
+ * StreamLock}, for a few groups each. A single caller looks idle between its commands, so its queue
+ * asks for the lock after every few events. Correctness does not depend on the lock.
  *
  * <p>For example, command 1 opens the stream's {@link Line}, and runs alone. Commands 2 and 3
  * arrive during its append. When it has ended, the line waits for the lock, and runs them as one
@@ -40,7 +41,7 @@ final class CommandQueue<S> {
   /** A rival gives up after ten attempts, each as long as two appends. This lets it in earlier. */
   private static final int EVENTS_WITHOUT_LOCK = 8;
 
-  /** A command. If it is a group's first, {@code newScope} has the state that all decide on. */
+  /** A queued command. A group decides on the state in the {@code newScope} of its first entry. */
   private final class Entry {
     final Command<S> command;
     final Supplier<Scope<S>> newScope;
@@ -112,12 +113,9 @@ final class CommandQueue<S> {
         }
         entry.hasTimer = true;
       }
-      var unused =
-          Stages.unlessDone(
-              entry.command.reply().stage(),
-              entry.command.view().timeout(),
-              () -> expire(entry),
-              SharedThreads.workers());
+      var reply = entry.command.reply().stage();
+      Duration timeout = entry.command.view().timeout();
+      var unused = Stages.unlessDone(reply, timeout, () -> expire(entry), SharedThreads.workers());
     }
 
     /** Fails a command that still waits. One in the running group fails if it returns undecided. */
@@ -144,25 +142,23 @@ final class CommandQueue<S> {
       try {
         group = new Group<>(entries.get(0).newScope.get(), commands);
       } catch (Throwable thrown) {
-        ended(entries, Group.failed(commands, thrown), /* isLockDue= */ false);
+        ended(entries, Group.failed(commands, thrown), /* hasAppendedEnough= */ false);
         return;
       }
       running = group;
-      // A single caller's line closes after each command, and cannot count events. Versions can.
-      Folding<?, ?> stream = group.scope.streams().values().iterator().next();
-      new Handling<>(
-              group,
-              Map.of(streamId, lock),
-              end -> ended(entries, end, stream.hasAppendedMultipleOf(EVENTS_WITHOUT_LOCK)))
-          .start();
+      Folding<?, ?> stream = group.scope.streams().values().iterator().next(); // the only one
+      // A single caller's line closes after each command, so the versions count its events.
+      Consumer<Group.End<S>> onEnd =
+          end -> ended(entries, end, stream.hasAppendedMultipleOf(EVENTS_WITHOUT_LOCK));
+      new Handling<>(group, Map.of(streamId, lock), onEnd).start(); // Decides, appends, retries.
     }
 
-    /** Queues a group's undecided commands again, answers the others, and starts the next group. */
-    private void ended(List<Entry> entries, Group.End<S> end, boolean isLockDue) {
+    /** Requeues the commands that need a new decision, answers the others, and goes on. */
+    private void ended(List<Entry> entries, Group.End<S> end, boolean hasAppendedEnough) {
       running = null;
       boolean anyWaits = queueAgain(entriesOf(entries, end.undecided()));
       boolean isBusy = entries.size() > 1 || anyWaits;
-      CompletableFuture<Void> turn = askForLockIfDue(isBusy || isLockDue);
+      CompletableFuture<Void> turn = askForLockIfDue(isBusy || hasAppendedEnough);
       boolean isClosed = !isBusy && turn.isDone() && closeIfEmpty();
       // The replies come first, so that their callers' next commands are in the next group.
       end.replies().forEach(Runnable::run);
@@ -188,9 +184,12 @@ final class CommandQueue<S> {
     }
 
     private CompletableFuture<Void> askForLockIfDue(boolean mayStarveOthers) {
+      if (lock.isHeld()) {
+        groupsWithLock++;
+      }
       // A holder that asks again gives the lock up, and waits behind the other nodes.
       boolean hasHadItsTurn =
-          lock.isHeld() && (++groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
+          lock.isHeld() && (groupsWithLock >= GROUPS_WITH_LOCK || lock.endsSoon());
       if (hasHadItsTurn || (!lock.isHeld() && mayStarveOthers)) {
         groupsWithLock = 0;
         return lock.acquire().toCompletableFuture();

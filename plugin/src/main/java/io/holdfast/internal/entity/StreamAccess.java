@@ -23,7 +23,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -31,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether streams can be reached from this node. Thread-safe.
+ * Tells whether streams can be reached from this node, and fails the answers that are still missing
+ * when the actor system ends. Thread-safe.
  *
  * <p>Sharding buffers messages until the node has joined a cluster whose shard coordinator answers,
  * and drops them when the node leaves. Requests that wait here instead have certainly not been
@@ -70,9 +70,9 @@ final class StreamAccess {
   private volatile String reason = "streams cannot be reached yet";
 
   /** Completes when requests no longer have to wait, because they are sent or refused. */
-  private volatile CompletableFuture<Void> decided = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> waitEnd = new CompletableFuture<>();
 
-  private volatile boolean refusesUntilJoined;
+  private volatile boolean isJoinOverdue;
 
   private final SystemEnd systemEnd = new SystemEnd();
   private volatile boolean isLeaving;
@@ -112,7 +112,7 @@ final class StreamAccess {
         CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
         task,
         () -> {
-          leaveOrEnd();
+          markLeavingAndEndIfAlone();
           return CompletableFuture.completedFuture(Done.getInstance());
         });
     String exiting = CoordinatedShutdown.PhaseClusterExiting();
@@ -130,7 +130,7 @@ final class StreamAccess {
   /** Checks both waits: first for the cluster, then for a host of streams. */
   private void refuseIfOverdue(long beganNanos, long joinedNanos) {
     if (!hasJoined() && hasTimedOut(beganNanos)) {
-      refusesUntilJoined = true;
+      isJoinOverdue = true;
       refuse(
           ("this node has not joined a cluster (its status is %s), and streams are sharded over the"
                   + " nodes of one. Check pekko.cluster.seed-nodes, and whether those nodes can be"
@@ -146,15 +146,7 @@ final class StreamAccess {
   }
 
   private boolean hasHosts() {
-    if (settings.role().isEmpty()) {
-      return true;
-    }
-    for (Member member : cluster.state().getMembers()) {
-      if (member.hasRole(settings.role())) {
-        return true;
-      }
-    }
-    return false;
+    return settings.role().isEmpty() || cluster.state().getAllRoles().contains(settings.role());
   }
 
   private boolean hasTimedOut(long sinceNanos) {
@@ -169,22 +161,22 @@ final class StreamAccess {
       LOG.warn("Requests to streams are refused as unavailable: {}", why);
     }
     reason = why;
-    decided.complete(null);
+    waitEnd.complete(null);
   }
 
   private synchronized void open() {
     if (state != State.NOT_YET_OPEN) {
       return;
     }
-    if (decided.isDone()) {
+    if (waitEnd.isDone()) {
       LOG.info("Streams can be reached");
     }
     state = State.OPEN;
-    decided.complete(null);
+    waitEnd.complete(null);
   }
 
-  /** Begins the shutdown. Without another host, access ends now: sharding would drop messages. */
-  private synchronized void leaveOrEnd() {
+  /** Notes a shutdown. Access ends once no other host is left: sharding would drop messages. */
+  private synchronized void markLeavingAndEndIfAlone() {
     reason = SHUTS_DOWN;
     isLeaving = true;
     if (state != State.OPEN || !hasJoined() || handoffs.otherRegion() == null) {
@@ -205,13 +197,13 @@ final class StreamAccess {
   private synchronized void end() {
     reason = SHUTS_DOWN;
     state = State.ENDED;
-    decided.complete(null);
+    waitEnd.complete(null);
   }
 
   /** Whether requests can be sent. In a shutdown, it ends the access if no other host is left. */
   boolean isOpen() {
     if (isLeaving) {
-      leaveOrEnd(); // The other hosts may have left meanwhile.
+      markLeavingAndEndIfAlone(); // The other hosts may have left meanwhile.
     }
     return state == State.OPEN;
   }
@@ -227,17 +219,17 @@ final class StreamAccess {
 
   /** Completes when requests are sent or refused. */
   CompletableFuture<Void> decided() {
-    if (refusesUntilJoined && hasJoined()) {
+    if (isJoinOverdue && hasJoined()) {
       waitAgain();
     }
-    return decided;
+    return waitEnd;
   }
 
   /** Lets requests wait again once the node has joined: the coordinator will answer soon. */
   private synchronized void waitAgain() {
-    if (refusesUntilJoined && state == State.NOT_YET_OPEN) {
-      refusesUntilJoined = false;
-      decided = new CompletableFuture<>();
+    if (isJoinOverdue && state == State.NOT_YET_OPEN) {
+      isJoinOverdue = false;
+      waitEnd = new CompletableFuture<>();
     }
   }
 
@@ -280,8 +272,8 @@ final class StreamAccess {
       return newReceiveBuilder()
           .onMessageEquals(Look.INSTANCE, this::onLook)
           .onMessage(ShardRegion.CurrentRegions.class, this::onRegions)
-          .onSignal(Terminated.class, stopped -> onRegionEnd())
-          .onSignal(PostStop.class, stopped -> onEnd())
+          .onSignal(Terminated.class, stopped -> onRegionStop())
+          .onSignal(PostStop.class, stopped -> onOwnStop())
           .build();
     }
 
@@ -302,12 +294,12 @@ final class StreamAccess {
       return this;
     }
 
-    private Behavior<Object> onRegionEnd() {
-      leaveOrEnd();
+    private Behavior<Object> onRegionStop() {
+      markLeavingAndEndIfAlone();
       return hasEnded() ? Behaviors.stopped() : this;
     }
 
-    private Behavior<Object> onEnd() {
+    private Behavior<Object> onOwnStop() {
       end();
       return this;
     }

@@ -62,11 +62,8 @@ import org.jspecify.annotations.Nullable;
  * meantime wait in a bounded queue, and appends share the next write. No answer is based on a
  * version that has not been acknowledged.
  *
- * <p>A part of an append to several streams is a write that ends when its transaction is decided.
- * Until then, appends, changes and linearizable queries wait, and the actor does not stop. An
- * aborted part leaves the stream in doubt, and no further command may come to end that. So the
- * actor looks at the stream at once, which claims it unless another node has. Otherwise the node
- * would have to make all these claims when it stops.
+ * <p>A part of a transaction is a write that ends when the transaction is decided. Until then,
+ * appends, changes and linearizable queries wait, and the actor does not stop.
  *
  * <p>Another node may take the stream over without this actor noticing. A linearizable query or a
  * conflict is therefore answered only after a request has succeeded that began after it arrived.
@@ -131,7 +128,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private final StreamJournal journal;
   private final StoredEvents storedEvents;
-  private final Retention retention;
+  private final Retention retention = new Retention();
   private final PendingCommands pending;
   private final PendingQuestions questions;
   private final RequestTimer timer;
@@ -161,7 +158,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
     EventStoreSettings settings = environment.settings();
     this.journal = new StreamJournal(environment, Adapter.toClassic(context.getSelf()), streamId);
     this.storedEvents = new StoredEvents(streamId, environment);
-    this.retention = new Retention();
     this.pending =
         new PendingCommands(
             settings.maxPendingAppends(), settings.maxPendingBytes(), settings.section());
@@ -169,7 +165,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     this.timer = new RequestTimer(context, settings.journalTimeout());
     this.stream = StreamState.empty(settings);
     this.acknowledged = stream.info();
-    if (shard == null) {
+    if (shard == null) { // A failover retries the requests that were in flight.
       keepEventsForRetries();
     }
     var previous = environment.local().enter(streamId, context.getSelf().narrow());
@@ -211,9 +207,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
       if (!attempt.stamp().earlier().isEmpty()) { // It names unanswered attempts.
         keepEventsForRetries();
       }
-      return onWrite(attempt.command(), attempt.stamp());
+      return onCommand(attempt.command(), attempt.stamp());
     } else if (message instanceof OwnerAnswer answer) {
-      return onJournal(answer);
+      return journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // It may come too late.
     } else if (message instanceof StreamCommand.EndTransaction decision) {
       return onEndTransaction(decision);
     } else if (message instanceof SizedQuery query) {
@@ -237,24 +233,25 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (message instanceof SearchEnded searched) {
       return onSearchEnded(searched);
     } else if (message instanceof StreamCommand.Stop) {
-      return onStop();
+      stopping = true; // Accepted commands are still written. The shard delivers no more of them.
+      return proceed();
     } else if (message instanceof PreviousStopped) {
       return enter(new Unloaded(/* isTaken= */ false));
     } else if (message instanceof CheckContact) {
       return enter(new Unloaded(/* isTaken= */ true));
     }
-    return message instanceof RequestTimer.Fired ? onTimer() : onWrite(message, null);
+    return message instanceof RequestTimer.Fired ? onTimer() : onCommand(message, null);
   }
 
-  private Behavior<Object> onWrite(Object message, @Nullable Stamp stamp) {
+  private Behavior<Object> onCommand(Object message, @Nullable Stamp stamp) {
     if (message instanceof StreamCommand.Append append) {
-      return onCommand(PendingAppend.of(append, stamp));
+      return enqueue(PendingAppend.of(append, stamp));
     } else if (message instanceof StreamCommand.AppendBatch batch) {
-      return onCommand(PendingAppend.of(batch, stamp));
+      return enqueue(PendingAppend.of(batch, stamp));
     } else if (message instanceof StreamCommand.Prepare prepare) {
-      return onCommand(PendingAppend.of(prepare, stamp, getContext().getSelf().narrow()));
+      return enqueue(PendingAppend.of(prepare, stamp, getContext().getSelf().narrow()));
     } else if (message instanceof StreamCommand.Change change) {
-      return onCommand(new PendingChange(change, stamp));
+      return enqueue(new PendingChange(change, stamp));
     }
     return Behaviors.unhandled();
   }
@@ -277,7 +274,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     retention.postpone(environment.settings().appendTryTimeout());
   }
 
-  private Behavior<Object> onCommand(PendingCommands.Pending command) {
+  private Behavior<Object> enqueue(PendingCommands.Pending command) {
     StreamLimits limits = environment.settings().limits();
     Optional<String> problem = limits.checkStreamId(streamId).or(() -> command.problem(limits));
     if (problem.isPresent()) {
@@ -325,12 +322,16 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if ((phase instanceof Owning || phase instanceof Watching) && isRetentionDue()) {
       phase = startRetention();
     }
-    while (hasWork()
-        && !(phase instanceof Busy || phase instanceof Following || phase instanceof CutOff)) {
+    while (hasWork() && !awaitsAnswer() && !(phase instanceof CutOff)) {
       phase = next();
     }
-    boolean isAtRest = !(phase instanceof Busy || phase instanceof Following);
-    return stopping && isAtRest && !pending.isDeferring() ? Behaviors.stopped() : this;
+    boolean isSearching = pending.isDeferring();
+    return stopping && !awaitsAnswer() && !isSearching ? Behaviors.stopped() : this;
+  }
+
+  /** Whether a request is in flight, or the stream's previous actor has yet to stop. */
+  private boolean awaitsAnswer() {
+    return phase instanceof Busy || phase instanceof Following;
   }
 
   private boolean hasWork() {
@@ -349,6 +350,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (phase instanceof Owning owning) {
       return serve(owning.hasLookedAhead());
     }
+    // Another owner has taken the stream, and this node is on the losing side of a partition.
     boolean isLostToOtherSide = phase.isTaken() && environment.local().isCutOff();
     if (!isLostToOtherSide) {
       return pending.isEmpty() ? look() : claim();
@@ -358,7 +360,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return phase;
     }
     getContext().scheduleOnce(CUT_OFF_POLL, getContext().getSelf(), CheckContact.INSTANCE);
-    return new CutOff();
+    return new CutOff(); // It may only be waking from a pause, so its commands wait.
   }
 
   /** The owner's next step. A <em>look ahead</em> is a request that only confirms the ownership. */
@@ -383,7 +385,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       pending.poll();
       return send(ChangeInFlight.of(change, stream));
     }
-    return append();
+    return sendGroupOrRead();
   }
 
   /** Confirms the ownership before the next command is decided, by sending an empty group. */
@@ -416,17 +418,13 @@ final class StreamEntity extends AbstractBehavior<Object> {
   }
 
   private AppendGroup takeGroup(Predicate<PendingAppend> admits) {
+    long nowMillis = environment.clock().millis();
     return AppendGroup.take(
-        pending,
-        stream,
-        environment.clock().millis(),
-        admits,
-        storedEvents::compare,
-        environment.settings());
+        pending, stream, nowMillis, admits, storedEvents::compare, environment.settings());
   }
 
   /** Sends the next group; for queries, an empty one. Or reads what the first append needs. */
-  private StreamPhase append() {
+  private StreamPhase sendGroupOrRead() {
     AppendGroup group = takeGroup(append -> admit(append) == Admission.Verdict.DECIDE);
     if (!group.isEmpty() || pending.isEmpty()) {
       return send(group);
@@ -435,7 +433,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     } else if (group.needsRecentIds()) {
       return read(storedEvents.readRecent(stream.deletedTo(), stream.version()), this::onRecentIds);
     }
-    return phase;
+    return phase; // Still idle, so enter() goes on with the command that is first now.
   }
 
   /**
@@ -526,11 +524,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return phase instanceof Watching ? claim() : send(ChangeInFlight.deletion(deleteTo, stream));
   }
 
-  private Behavior<Object> onJournal(OwnerAnswer answer) {
-    return journal.isEndedBy(answer) ? enter(after(answer)) : this;
-  }
-
-  private StreamPhase after(OwnerAnswer answer) {
+  private StreamPhase afterAnswer(OwnerAnswer answer) {
     if (answer instanceof OwnerAnswer.Failed failed) {
       return afterFailure(failed.cause(), StreamJournal.hasNoEffect(failed.cause()));
     } else if (phase instanceof Writing writing) {
@@ -554,7 +548,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
         : TRUE_ANSWERS.violated("a write takes no answer back", streamId);
     request.succeed();
     updateAdmission(request);
-    pending.endContest(); // The next takeover counts as the first; see afterFailedWrite.
+    pending.endContest(); // No rival has taken the stream; see afterFailedWrite.
     acknowledge();
     return new Owning(writing.looksAhead());
   }
@@ -632,7 +626,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     StreamReply.ToWrite reply =
         nothingStored ? StoredEvents.refusalFor(reason, cause) : new StreamReply.Unknown(reason);
     boolean isTaken = Stages.unwrap(cause) instanceof StreamTakenException;
-    if (isTaken) { // Commands are queued again; those without a stamp only once in a row.
+    if (isTaken) {
+      // Queue the commands again. Two live owners could contest the stream for ever, so a command
+      // without a stamp is refused at the second takeover in a row.
       List<PendingCommands.Pending> withoutEffect = request.withdraw(reply, nothingStored);
       pending.decideAnew(withoutEffect, nothingStored ? reply : InFlight.NOT_CONFIRMED);
     } else {
@@ -643,6 +639,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       keepEventsForRetries();
     }
     phase = new Unloaded(isTaken);
+    // An aborted part leaves the stream in doubt, and no command may come to end that. A look
+    // claims it unless another node has. Otherwise all these claims would fall to the node's stop.
     boolean isAborted = nothingStored && request instanceof AppendGroup group && group.isPrepared();
     return isAborted && !hasWork() ? look() : phase;
   }
@@ -660,12 +658,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
         "the journal gave no answer within %s s"
             .formatted(environment.settings().journalTimeout().toSeconds());
     return enter(afterFailure(new IllegalStateException(reason), /* nothingStored= */ false));
-  }
-
-  /** Commands that were accepted are still written. The shard delivers no more of them. */
-  private Behavior<Object> onStop() {
-    stopping = true;
-    return proceed();
   }
 
   private Behavior<Object> onPostStop() {

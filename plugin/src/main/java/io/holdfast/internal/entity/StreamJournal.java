@@ -13,7 +13,11 @@ import io.holdfast.serialization.RecordedEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.pattern.CircuitBreakerOpenException;
@@ -37,7 +41,7 @@ final class StreamJournal {
   /** Distinguishes answers to the current request from answers to earlier ones. */
   private int currentCorrelation;
 
-  /** Completes when the current request gives up its place among those of the node. */
+  /** Completing it ends the current request's turn, so that another stream's request may begin. */
   private CompletableFuture<Done> turn = CompletableFuture.completedFuture(Done.done());
 
   StreamJournal(StreamEntity.Environment environment, ActorRef self, String streamId) {
@@ -53,7 +57,7 @@ final class StreamJournal {
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */
   void look() {
-    send(new OwnerRequest.Look(streamId, begin(), self), 0);
+    send(new OwnerRequest.Look(streamId, begin(), self), /* bytes= */ 0);
   }
 
   void change(StreamState.Effect effect) {
@@ -63,7 +67,7 @@ final class StreamJournal {
 
   /** Checks that the stream was still unchanged at some moment after this call. */
   void confirm() {
-    send(new OwnerRequest.Confirm(streamId, begin(), self), 0);
+    send(new OwnerRequest.Confirm(streamId, begin(), self), /* bytes= */ 0);
   }
 
   /** Writes the events after {@code version}, all or none. */
@@ -72,26 +76,22 @@ final class StreamJournal {
   }
 
   /**
-   * Writes the events after {@code version} as a part of a transaction, or keeps the stream as it
-   * is if there are none, until the transaction is decided. Success means that events are stored;
-   * if there are none, it comes after any decision.
+   * Holds the stream for a transaction until that is decided. With events, it writes them after
+   * {@code version}, and succeeds only after a commit. Without events, it keeps the stream
+   * unchanged, and succeeds after an abort, too.
    */
   void takePart(
       long version, List<RecordedEvent> events, TransactionPart part, Duration decisionTimeout) {
     int correlation = begin();
     CompletableFuture<Done> ownTurn = turn;
+    UUID id = requireNonNull(part.transaction(), "transaction");
+    Supplier<CompletionStage<Boolean>> onPrepared =
+        () -> {
+          ownTurn.complete(Done.done()); // The transaction's other streams may need the turn.
+          return part.prepared(decisionTimeout); // Tells the caller, and awaits its decision.
+        };
     send(
-        new OwnerRequest.TakePart(
-            streamId,
-            correlation,
-            version,
-            events,
-            requireNonNull(part.transaction(), "transaction"),
-            () -> {
-              ownTurn.complete(Done.done()); // The transaction's other streams may need the place.
-              return part.prepared(decisionTimeout);
-            },
-            self),
+        new OwnerRequest.TakePart(streamId, correlation, version, events, id, onPrepared, self),
         bytesOf(events));
   }
 
@@ -103,7 +103,7 @@ final class StreamJournal {
     return bytes;
   }
 
-  /** Returns the correlation number of a new request. */
+  /** Makes a new request the current one, with its own turn. Returns its correlation number. */
   private int begin() {
     turn = new CompletableFuture<>();
     return ++currentCorrelation;
@@ -111,21 +111,19 @@ final class StreamJournal {
 
   private void send(OwnerRequest request, long bytes) {
     CompletableFuture<Done> ownTurn = turn;
-    environment
-        .turns()
-        .run(
-            bytes,
-            environment.settings().turnTimeout(),
-            () -> {
-              if (!ownTurn.isDone()) {
-                environment.journal().tell(request, self);
-              }
-              return ownTurn;
-            },
-            refusal -> {
-              self.tell(new OwnerAnswer.Failed(request.correlation(), failure(refusal)), self);
-              return Done.done();
-            });
+    Supplier<CompletionStage<Done>> inTurn =
+        () -> {
+          if (!ownTurn.isDone()) { // Otherwise it was abandoned while it waited.
+            environment.journal().tell(request, self);
+          }
+          return ownTurn;
+        };
+    Function<StreamReply.ToAny, Done> ifRefused =
+        refusal -> {
+          self.tell(new OwnerAnswer.Failed(request.correlation(), failure(refusal)), self);
+          return Done.done();
+        };
+    environment.turns().run(bytes, environment.settings().turnTimeout(), inTurn, ifRefused);
   }
 
   private static StorageException failure(StreamReply.ToAny refusal) {

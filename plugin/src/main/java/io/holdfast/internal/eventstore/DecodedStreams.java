@@ -34,9 +34,12 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Implements the reads of single streams for {@link EventStore}. A read asks for the stream's
- * version and row sizes, reads the range from storage, loads any encryption keys, and decodes.
- * {@code checked} turns a rejection into a failed stage; {@code time.answered} adds the timeout.
+ * Implements the reads of single streams for {@link EventStore}. A read asks the stream's actor for
+ * the version and row sizes ({@code infos.sized}), reads the range from storage, and decodes it. In
+ * between, each event becomes {@link Ready}: it gets a codec with its encryption keys.
+ *
+ * <p>{@code checked} turns a thrown rejection into a failed stage. {@code time.answered} does so,
+ * too, and adds the timeout.
  */
 record DecodedStreams(
     Streams streams,
@@ -57,10 +60,8 @@ record DecodedStreams(
         () -> {
           checkRead(streamId, options);
           if (pageBytes < 1) {
-            throw new RejectedException(
-                streamId,
-                "stream '%s': pageBytes is %s, and must be at least 1"
-                    .formatted(streamId, pageBytes));
+            String message = "stream '%s': pageBytes is %s, and must be at least 1";
+            throw new RejectedException(streamId, message.formatted(streamId, pageBytes));
           }
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos
@@ -79,7 +80,7 @@ record DecodedStreams(
       ReadStreamOptions options,
       long pageBytes,
       TypeSelection types) {
-    StreamReader.Range range = range(options, types, before);
+    StreamReader.Range range = keptRange(options, types, before);
     int maxEvents =
         Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
     return pages
@@ -143,7 +144,7 @@ record DecodedStreams(
           checkRead(streamId, options);
           return infos
               .sized(streamId, options.consistency())
-              .thenApply(found -> range(options, types, found).first(limit));
+              .thenApply(found -> keptRange(options, types, found).first(limit));
         };
     Source<VersionedEvent, NotUsed> events =
         streams.stored().read(streamId, () -> checked(findRange));
@@ -181,7 +182,8 @@ record DecodedStreams(
     reject(streamId, settings.limits().checkRange(options.fromVersion(), limit));
   }
 
-  private StreamReader.Range range(
+  /** The wanted versions, without those that are deleted or beyond maxCount or maxAge. */
+  private StreamReader.Range keptRange(
       ReadStreamOptions options, TypeSelection types, StreamInfos.Sized stream) {
     return KeptEvents.range(
             stream.info(),

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, "unavailable" as the first reply is final: nothing was stored. But if attempt 1
  * times out and attempt 2 gets "unavailable", attempt 1 may still be stored. So the retries go on
  * until a reply such as "appended" or "conflict" covers both. Without one, the answer is "unknown".
+ *
+ * <p>No retry begins after the window's <em>timeout</em>. If the window also has a <em>limit</em>,
+ * the caller gets an answer then. Otherwise it waits for the last attempt.
  */
 final class RetryUntilCertain<R extends StreamReply> {
   private static final String NOT_REACHED =
@@ -72,22 +76,20 @@ final class RetryUntilCertain<R extends StreamReply> {
       Function<StreamReply.ToAny, R> unsent,
       RetryWindow window) {
     Moment called = window.clocks().now();
-    return window
-        .streams()
-        .calls()
-        .run(
-            bytes,
-            window.timeout(),
-            () ->
-                new RetryUntilCertain<>(streamId, request, unknown, window.since(called))
-                    .begin(unsent),
-            refusal -> new Answer<>(unsent.apply(refusal), new Call()));
+    Supplier<CompletionStage<Answer<R>>> inTurn =
+        () -> {
+          RetryWindow remaining = window.since(called);
+          return new RetryUntilCertain<>(streamId, request, unknown, remaining).begin(unsent);
+        };
+    Function<StreamReply.ToAny, Answer<R>> ifRefused =
+        refusal -> new Answer<>(unsent.apply(refusal), new Call());
+    return window.streams().calls().run(bytes, window.timeout(), inTurn, ifRefused);
   }
 
   private CompletionStage<Answer<R>> begin(Function<StreamReply.ToAny, R> unsent) {
-    Duration callersLimit = window.limit(); // The time for the whole call, queue included.
+    Duration callersLimit = window.limit(); // The whole call's time, which the messages name.
     if (callersLimit == null) {
-      send(1); // The caller waits for the last attempt, even beyond the timeout.
+      send(/* attempt= */ 1);
     } else {
       sendInTime(unsent, callersLimit.toMillis());
     }
@@ -99,21 +101,21 @@ final class RetryUntilCertain<R extends StreamReply> {
    * latest. If the request still waits then, it is never sent.
    */
   private void sendInTime(Function<StreamReply.ToAny, R> unsent, long limitMillis) {
-    CompletableFuture<Void> sending = window.streams().reachable().toCompletableFuture().copy();
+    CompletableFuture<Void> maySend = window.streams().reachable().toCompletableFuture().copy();
     clocks.onTimeout(
         result,
         window.timeout(),
         () -> {
           String within = String.format(Locale.ROOT, "within %,d ms", limitMillis);
-          boolean isUnsent = sending.cancel(false); // False if the request was sent.
+          boolean isUnsent = maySend.cancel(false); // False if the request was sent.
           R late =
               isUnsent
                   ? unsent.apply(new StreamReply.Unavailable(NOT_REACHED + within))
                   : unknown.apply(new StreamReply.Unknown("no answer came " + within));
-          call.end();
+          call.end(); // From now on, it begins no attempt and commits no transaction.
           result.complete(new Answer<>(late, call));
         });
-    var unused = sending.thenRun(() -> send(1));
+    var unused = maySend.thenRun(() -> send(/* attempt= */ 1));
   }
 
   private void send(int attempt) {
@@ -153,7 +155,7 @@ final class RetryUntilCertain<R extends StreamReply> {
     Duration backoff = Backoff.OF_WRITES.jittered(attempt);
     boolean isTimeOver = clocks.remaining(window.timeout(), began).compareTo(backoff) <= 0;
     if (isTimeOver || call.isUntraceable() || window.streams().hasEnded()) {
-      giveUp(reason(reply, failure));
+      giveUp(whyUnknown(reply, failure));
       return;
     }
     clocks.pause(backoff).thenRun(() -> send(attempt + 1));
@@ -163,7 +165,7 @@ final class RetryUntilCertain<R extends StreamReply> {
     result.complete(new Answer<>(unknown.apply(reason), call));
   }
 
-  private StreamReply.Unknown reason(@Nullable R reply, @Nullable Throwable failure) {
+  private StreamReply.Unknown whyUnknown(@Nullable R reply, @Nullable Throwable failure) {
     if (reply instanceof StreamReply.Unknown said) {
       return said;
     } else if (reply instanceof StreamReply.Unavailable refused) {

@@ -45,7 +45,7 @@ record StreamAppends(
     return withKeys(
         streamId,
         events,
-        withKeys -> withKeys.append(streamId, events, expectedVersion, beganNanos),
+        ready -> ready.append(streamId, events, expectedVersion, beganNanos),
         refused -> ended(AppendOutcome.of(refused), beganNanos));
   }
 
@@ -100,16 +100,16 @@ record StreamAppends(
       return CompletableFuture.completedFuture(ended(AppendOutcome.of(rejected), beganNanos));
     }
     boolean generatedIds = events.stream().allMatch(event -> event.id() == null);
+    long bytes = data.stream().mapToLong(EventData::sizeInBytes).sum();
     // Generated ids cannot be stored before the first attempt, so that one marks them as fresh.
+    // RepeatedAppends also recognizes stored events whose payloads differ only in their bytes.
+    RetryUntilCertain.Request<StreamReply.ToAppend> sendAttempt =
+        (call, isRetry) ->
+            new RepeatedAppends(attempts.streams(), codec, call)
+                .append(streamId, data, expectedVersion, /* freshIds= */ generatedIds && !isRetry);
+    // Unknown outcomes and refusals are of the type ToAppend already.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
-            streamId,
-            data.stream().mapToLong(EventData::sizeInBytes).sum(),
-            (call, isRetry) ->
-                new RepeatedAppends(attempts.streams(), codec, call) // Sends one attempt.
-                    .append(streamId, data, expectedVersion, generatedIds && !isRetry),
-            unknown -> unknown, // These two failures are of the type ToAppend already.
-            unsent -> unsent,
-            attempts)
+            streamId, bytes, sendAttempt, unknown -> unknown, unsent -> unsent, attempts)
         .thenApply(answer -> outcome(streamId, events, data, null, generatedIds, answer.reply()))
         .thenApply(outcome -> ended(outcome, beganNanos));
   }
@@ -122,16 +122,16 @@ record StreamAppends(
       @Nullable UUID transaction,
       boolean generatedIds,
       StreamReply.ToAppend reply) {
+    List<StreamDomainEvent<?>> recorded = new ArrayList<>(data.size());
     if (reply instanceof StreamReply.Appended appended) {
-      long base = appended.currentVersion() - data.size();
-      List<StreamDomainEvent<?>> recorded = new ArrayList<>(data.size());
+      long versionBefore = appended.currentVersion() - data.size();
       for (int i = 0; i < data.size(); i++) {
         recorded.add(
             new StreamDomainEvent<>(
                 data.get(i).id(),
                 streamId,
                 data.get(i).type(),
-                base + i + 1,
+                versionBefore + i + 1,
                 appended.timestampMillis(),
                 events.get(i).payload(),
                 events.get(i).metadata(),
@@ -141,7 +141,7 @@ record StreamAppends(
       }
       return new AppendOutcome.Appended(recorded, appended.currentVersion());
     } else if (reply instanceof StreamReply.AlreadyAppended already) {
-      List<StreamDomainEvent<?>> recorded = new ArrayList<>(data.size());
+      // An earlier attempt or call has stored them, so the result shows what that one recorded.
       for (int i = 0; i < data.size(); i++) {
         StreamReply.EventAt at = already.events().get(i);
         recorded.add(

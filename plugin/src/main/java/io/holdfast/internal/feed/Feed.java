@@ -60,7 +60,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
@@ -84,6 +83,11 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
  * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,
  * the offset belongs to another store, or rows that it needs are deleted.
+ *
+ * <p>Each run resolves its offset to a {@link FeedRange} of log positions. {@link #logRows} finds
+ * the wanted batches there, and {@link #pages} fetches their events. Two kinds of offsets need a
+ * step before that. <em>Streams first</em> scans the stored streams. A <em>merged</em> offset has a
+ * separate place for each of several ranges of slices, which first catch up with the logs' end.
  */
 public final class Feed {
   /** The most memory for shared pages of the logs, and again for those of copies. */
@@ -94,10 +98,10 @@ public final class Feed {
   private final FeedSettings settings;
   private final Clocks clocks = Clocks.system();
   private final LogCache logs;
-  private final LogCursor.Node node;
-  private final CopyReads copies;
+  private final LogCursor.Node node; // The parts that all cursors of this node share.
+  private final CopyReads copies; // Fetches events from the table event_copies.
   private final StateReads states;
-  private final EntryReads reads;
+  private final EntryReads reads; // Fetches events without a copy from their streams.
   private final Measurements measurements;
 
   /** Where all logs end now. Readers that begin together, as for counting lags, share the read. */
@@ -157,29 +161,28 @@ public final class Feed {
   /** The feed of the store at this path of the system's configuration. */
   public static Feed get(ClassicActorSystemProvider system, String store) {
     Feeds all = Id.INSTANCE.get(system);
-    return all.byStore.computeIfAbsent(store, path -> new Feed(all.system, path));
+    return all.byStore().computeIfAbsent(store, path -> new Feed(all.system(), path));
   }
 
   /** The events after an offset, including future ones. The source does not end. */
   public Source<FeedRow, NotUsed> live(FeedFilter filter, FeedOffset from) {
     return isMerged(from)
         ? atEachRun(storeId -> resolveMerged(storeId, filter, from), MergedReads::live)
-        : unmerged(filter, from, /* ends= */ false);
+        : readUnmerged(filter, from, /* ends= */ false);
   }
 
   /** The events after an offset that were acknowledged before the source was run. */
   public Source<FeedRow, NotUsed> current(FeedFilter filter, FeedOffset from) {
     return isMerged(from)
         ? atEachRun(storeId -> resolveMerged(storeId, filter, from), MergedReads::current)
-        : unmerged(filter, from, /* ends= */ true);
+        : readUnmerged(filter, from, /* ends= */ true);
   }
 
-  /** Whether the offset has a separate place for each of several ranges of slices. */
   private static boolean isMerged(FeedOffset offset) {
     return FeedPosition.of(offset).merged().isPresent();
   }
 
-  /** The reader brings each range of slices to the logs' present end, and then reads them all. */
+  /** Finds where each of the filter's ranges of slices begins, and the end at which they meet. */
   private CompletionStage<MergedReads> resolveMerged(
       String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
@@ -213,32 +216,26 @@ public final class Feed {
    *     for all states
    */
   public Source<StateChange, NotUsed> liveStates(StateFilter filter, FeedOffset from) {
-    return lazySource(from, Feed::noEnd, range -> changes(filter, range));
+    return overRange(from, /* ends= */ false, range -> changes(filter, range));
   }
 
   /** Like {@link #liveStates}, but only for the changes before the source was run. */
   public Source<StateChange, NotUsed> currentStates(StateFilter filter, FeedOffset from) {
-    return lazySource(from, this::presentEnd, range -> changes(filter, range));
+    return overRange(from, /* ends= */ true, range -> changes(filter, range));
   }
 
   private Source<StateChange, NotUsed> changes(StateFilter filter, FeedRange range) {
     return states.read(filter, range, next -> logRows(filter, next));
   }
 
-  private static CompletionStage<Optional<FeedSnapshot>> noEnd() {
-    return completedFuture(Optional.empty());
-  }
-
-  private CompletionStage<Optional<FeedSnapshot>> presentEnd() {
-    return logEnds.get().thenApply(Optional::of);
+  private CompletionStage<Optional<FeedSnapshot>> presentEndIf(boolean ends) {
+    return ends ? logEnds.get().thenApply(Optional::of) : completedFuture(Optional.empty());
   }
 
   /** A source that resolves its beginning and then its end at each run, and reads that range. */
-  private <T> Source<T, NotUsed> lazySource(
-      FeedOffset from,
-      Supplier<CompletionStage<Optional<FeedSnapshot>>> end,
-      Function<FeedRange, Source<T, NotUsed>> read) {
-    return atEachRun(storeId -> resolveRange(storeId, from, end), read);
+  private <T> Source<T, NotUsed> overRange(
+      FeedOffset from, boolean ends, Function<FeedRange, Source<T, NotUsed>> read) {
+    return atEachRun(storeId -> resolveRange(storeId, from, ends), read);
   }
 
   private <R, T> Source<T, NotUsed> atEachRun(
@@ -249,21 +246,19 @@ public final class Feed {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private CompletionStage<FeedRange> resolveRange(
-      String storeId, FeedOffset from, Supplier<CompletionStage<Optional<FeedSnapshot>>> end) {
-    return logPositions(FeedPosition.of(from).checkedFor(storeId))
-        .thenCompose(begin -> end.get().thenApply(to -> new FeedRange(storeId, begin, to)));
+  private CompletionStage<FeedRange> resolveRange(String id, FeedOffset from, boolean ends) {
+    return logPositions(FeedPosition.of(from).checkedFor(id))
+        .thenCompose(begin -> presentEndIf(ends).thenApply(end -> new FeedRange(id, begin, end)));
   }
 
-  private Source<FeedRow, NotUsed> unmerged(FeedFilter filter, FeedOffset from, boolean ends) {
-    Supplier<CompletionStage<Optional<FeedSnapshot>>> end = ends ? this::presentEnd : Feed::noEnd;
+  private Source<FeedRow, NotUsed> readUnmerged(FeedFilter filter, FeedOffset from, boolean ends) {
     FeedPosition begin = FeedPosition.of(from);
     boolean resumesStreamScan = begin.logPositions().map(LogPositions::streams).isPresent();
     if (begin.isStreamsFirst() || resumesStreamScan) {
-      return lazySource(from, end, range -> streamsThenLogs(filter, range, new SeenStreams()));
+      return overRange(from, ends, range -> streamsThenLogs(filter, range, new SeenStreams()));
     }
     // Each element that leaves a lazy source costs several messages. So pages are read outside it.
-    return lazySource(from, end, range -> logRows(unseen(filter, new SeenStreams()), range))
+    return overRange(from, ends, range -> logRows(unseen(filter, new SeenStreams()), range))
         .via(pages(filter, budgetUse(ends)))
         .via(systemEnd.flow());
   }
@@ -275,7 +270,8 @@ public final class Feed {
     FeedPages pages = pages(filter, use);
     Function<FeedRange, Source<FeedRow, NotUsed>> logged =
         part -> logRows(unseen(filter, seen), part).via(pages);
-    if (range.begin().streams() == null) {
+    boolean scansStreams = range.begin().streams() != null;
+    if (!scansStreams) {
       return logged.apply(range);
     }
     Function<Tables, StreamGroups> groupsIn =
@@ -338,12 +334,15 @@ public final class Feed {
 
   private CompletionStage<FeedOffset> findUnmerged(String storeId, FeedPosition from) {
     LogPositions known = from.logPositions().orElse(null);
-    return known == null
-        ? logPositions(from).thenApply(found -> FeedPosition.of(found).in(storeId))
-        : logs.check(known).thenCompose(checked -> logs.requireKept(known)).thenApply(kept -> from);
+    if (known == null) {
+      return logPositions(from).thenApply(found -> FeedPosition.of(found).in(storeId));
+    }
+    return logs.check(known) // Fails for positions that no reader of this feed can have reached.
+        .thenCompose(reachable -> logs.requireKept(known))
+        .thenApply(notDeleted -> from);
   }
 
-  /** See {@link LatestSearch}. */
+  /** When the last {@code events} events before a time begin; empty if the feed has fewer. */
   public CompletionStage<Optional<Instant>> findLatest(
       FeedFilter filter, Instant before, int events) {
     return storeId()
@@ -386,21 +385,15 @@ public final class Feed {
   }
 
   /** The feeds of an actor system, by the paths of their stores. */
-  private static final class Feeds implements Extension {
-    final ExtendedActorSystem system;
-    final Map<String, Feed> byStore = new ConcurrentHashMap<>();
-
-    Feeds(ExtendedActorSystem system) {
-      this.system = system;
-    }
-  }
+  private record Feeds(ExtendedActorSystem system, Map<String, Feed> byStore)
+      implements Extension {}
 
   private static final class Id extends AbstractExtensionId<Feeds> implements ExtensionIdProvider {
     static final Id INSTANCE = new Id();
 
     @Override
     public Feeds createExtension(ExtendedActorSystem system) {
-      return new Feeds(system);
+      return new Feeds(system, new ConcurrentHashMap<>());
     }
 
     @Override

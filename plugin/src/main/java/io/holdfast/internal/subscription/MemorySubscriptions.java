@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable subscriptions to a store in memory, for tests. They are lost with the actor system.
- * Thread-safe.
+ * The maps stand for Cassandra's rows, and each string key is a subscription's name. Thread-safe.
  */
 public final class MemorySubscriptions implements SubscriptionStore {
   private static final int NEVER_RESCALED = 0;
@@ -52,22 +52,22 @@ public final class MemorySubscriptions implements SubscriptionStore {
   private final EventStore store;
 
   @GuardedBy("this")
-  private final Map<UUID, Instant> pulses = new HashMap<>();
+  private final Map<UUID, Instant> lastBeats = new HashMap<>(); // by pulse
 
   @GuardedBy("this")
   private final Map<String, Subscription> subscriptions = new HashMap<>();
 
   @GuardedBy("this")
-  private final Map<String, UUID> leases = new HashMap<>();
+  private final Map<String, UUID> leases = new HashMap<>(); // who may replay parked events
 
   @GuardedBy("this")
   private final Map<String, String> builds = new HashMap<>();
 
   @GuardedBy("this")
-  private final Map<String, UUID> interruptions = new HashMap<>();
+  private final Map<String, UUID> interruptions = new HashMap<>(); // the latest request's id
 
   @GuardedBy("this")
-  private final Map<String, Long> pauseStamps = new HashMap<>();
+  private final Map<String, Long> pauseStamps = new HashMap<>(); // counts pauses and resumes
 
   @GuardedBy("this")
   private final Map<InstanceKey, UUID> owners = new HashMap<>();
@@ -103,15 +103,14 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   /** A wrong offset fails with a plain {@link IllegalArgumentException}, as the interface says. */
   private CompletionStage<FeedOffset> resolve(FeedOffset from) {
-    return store
-        .findOffset(from)
-        .exceptionallyCompose(
-            failure ->
-                failedFuture(
-                    Stages.unwrap(failure) instanceof RejectedException rejected
-                            && rejected.getCause() instanceof IllegalArgumentException wrong
-                        ? wrong
-                        : failure));
+    return store.findOffset(from).exceptionallyCompose(failure -> failedFuture(plain(failure)));
+  }
+
+  private static Throwable plain(Throwable failure) {
+    return Stages.unwrap(failure) instanceof RejectedException rejected
+            && rejected.getCause() instanceof IllegalArgumentException wrong
+        ? wrong
+        : failure;
   }
 
   /** Throws if the subscription is missing, or is marked as deleted or renamed. */
@@ -119,7 +118,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
     return Retirement.requireInService(stored(name));
   }
 
-  /** The whole row. Three columns have maps of their own, so they outlast a new generation. */
+  /** The whole row. Its last three values have maps of their own, to outlast a new generation. */
   private synchronized Optional<Subscription> stored(String name) {
     Subscription row = subscriptions.get(name);
     return row == null
@@ -237,7 +236,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
   public synchronized CompletionStage<Void> setPaused(String name, boolean paused) {
     Subscription old = stored(name).orElseGet(() -> requireInService(name)); // Throws if missing.
     pauseStamps.merge(name, 1L, Long::sum);
-    subscriptions.put(name, withOrders(old, paused, old.nextInstances()));
+    subscriptions.put(name, withPausedAndNext(old, paused, old.nextInstances()));
     return completedFuture(null);
   }
 
@@ -249,12 +248,12 @@ public final class MemorySubscriptions implements SubscriptionStore {
         old.generation().equals(before.generation())
             && old.nextInstances() == before.nextInstances();
     if (isSame) {
-      subscriptions.put(name, withOrders(old, old.paused(), next));
+      subscriptions.put(name, withPausedAndNext(old, old.paused(), next));
     }
     return completedFuture(isSame);
   }
 
-  private static Subscription withOrders(Subscription old, boolean paused, int next) {
+  private static Subscription withPausedAndNext(Subscription old, boolean paused, int next) {
     return new Subscription(
         old.instances(), old.generation(), old.beginning(), paused, old.firstInstances(), next);
   }
@@ -264,7 +263,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
       String name, Subscription before, FeedOffset beginning) {
     Subscription old = stored(name).orElseThrow();
     if (old.generation().equals(before.generation())) {
-      int firstInstances = old.partitions(); // The first number of instances, for parked events.
+      int firstInstances = old.partitions(); // Parked events stay in their first partitions.
       subscriptions.put(
           name, newGeneration(before.nextInstances(), beginning, old.paused(), firstInstances));
     }
@@ -284,7 +283,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
     return completedFuture(
         row == null
             ? Optional.empty()
-            : Optional.of(row.withBeat(Optional.ofNullable(pulses.get(row.pulse())))));
+            : Optional.of(row.withBeat(Optional.ofNullable(lastBeats.get(row.pulse())))));
   }
 
   @Override
@@ -294,7 +293,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
 
   @Override
   public synchronized CompletionStage<Void> beat(UUID pulse, Instant at, Duration kept) {
-    pulses.put(pulse, at);
+    lastBeats.put(pulse, at);
     return completedFuture(null);
   }
 
@@ -341,13 +340,9 @@ public final class MemorySubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<List<ParkedEvent>> parked(
       String name, int instance, String streamId, long fromVersion, long toVersion) {
-    return parked(
-        name,
-        instance,
-        event ->
-            event.streamId().equals(streamId)
-                && event.version() >= fromVersion
-                && event.version() <= toVersion);
+    Predicate<ParkedEvent> inRange =
+        event -> event.version() >= fromVersion && event.version() <= toVersion;
+    return parked(name, instance, inRange.and(event -> event.streamId().equals(streamId)));
   }
 
   private synchronized CompletionStage<List<ParkedEvent>> parked(

@@ -66,7 +66,8 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
   /**
    * Completes with the writer's number.
    *
-   * @param from a number that had an entry before the writer's first attempt, or the first number
+   * @param from where the search begins: the first number, or one that was taken before this writer
+   *     first tried, so that an entry from an earlier try is not missed
    */
   CompletionStage<Long> run(long from) {
     return storage
@@ -101,10 +102,10 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     return storage
         .readCandidates(number)
         .thenCompose(
-            ifFree ->
-                ifFree.isEmpty() // It is taken. Another candidate may have entered this writer.
-                    ? search(number, progress.lost())
-                    : enterOrWait(number, new ArrayList<>(ifFree.get()), seen, progress));
+            candidates ->
+                candidates.isPresent() // Absent once the number is taken, perhaps for this writer.
+                    ? enterOrWait(number, new ArrayList<>(candidates.get()), seen, progress)
+                    : search(number, progress.lost()));
   }
 
   private CompletionStage<Long> enterOrWait(
@@ -116,10 +117,11 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
     boolean isDue = clocks.remaining(delay(rank), lastGrowth).isZero();
     boolean isCandidate = rank >= 0; // A keyspace of schema version 2 stores no candidates.
     // A lone candidate waits only if it has met rivals, who may be about to join it.
-    if (!isCandidate || (size == 1 && (isDue || !progress.hasRivals()))) {
+    boolean staysAlone = size == 1 && (isDue || !progress.hasRivals());
+    if (!isCandidate || staysAlone) {
       return enterAlone(number, progress);
     } else if (isDue) {
-      Collections.swap(queue, 0, rank); // The first one gets this number.
+      Collections.swap(queue, 0, rank); // This writer goes first, and so gets this number.
       return enterAll(queue.subList(0, size), number, progress);
     }
     Seen now = new Seen(size, lastGrowth, seen.polls() + 1);
@@ -155,6 +157,7 @@ record Candidacy(WriterListStorage storage, Clocks clocks, UUID writer, Instant 
                     : search(number, page, progress.lost()));
   }
 
+  /** A write that has failed may still be applied, so its retry begins with a search. */
   private CompletionStage<Long> afterEntering(
       CompletionStage<Boolean> write,
       long number,

@@ -22,11 +22,14 @@ import java.util.concurrent.CompletionStage;
  * dies. The result is {@code after = {A: 8}}, with event 5 unproved. The claimer <em>adopts</em>
  * event 5: it logs it again, in a row that readers take after A's row 7.
  *
- * <p>There are two other proofs. Before log rows are {@linkplain LogDeletion deleted}, their failed
- * batches are recorded as unlogged. So a batch of deleted rows is proved if it has no such record.
+ * <p>Without such an entry, the search tries two other proofs before it goes back a batch:
  *
- * <p>A batch is also proved by the recorded {@link AdoptionPlace} in another log. Imports record
- * it, or each claim would log their batch again, after the offset that the import has printed.
+ * <ol>
+ *   <li>The batch's log rows are {@linkplain LogDeletion deleted}, and it is not recorded as
+ *       unlogged. Each failed batch gets such a record before its row is deleted.
+ *   <li>An {@link AdoptionPlace} says that another log has adopted the batch. The tool's import
+ *       records one. Otherwise each claim would log its batch again, after the printed offset.
+ * </ol>
  */
 public final class LogProof {
 
@@ -97,17 +100,14 @@ public final class LogProof {
   }
 
   /**
-   * Accepts an entry as proof if it is below its log's <em>limit</em>: readers may take no row from
-   * there on, because the log is being closed. A batch after the head needs no check: its writer
-   * still owns the stream, and a closing sweeps such streams before it records the log's end.
+   * If a log is being closed, readers may never take its rows from the <em>limit</em> on, so these
+   * prove nothing. A batch after the head needs no check: its writer still owns the stream, and a
+   * closing sweeps such streams before it records the log's end.
    */
   private CompletionStage<Result> checkLimit(
       PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<LogEntry> unproved) {
-    Result proved =
-        new Result(
-            Map.of(batch.writer(), found.position() + 1),
-            unproved,
-            unproved.isEmpty() ? Optional.of(found) : Optional.empty());
+    Optional<LogSearch.Found> ifTail = unproved.isEmpty() ? Optional.of(found) : Optional.empty();
+    Result proved = new Result(Map.of(batch.writer(), found.position() + 1), unproved, ifTail);
     return batch.entry().lastSequenceNr() > previous.head()
         ? completedFuture(proved)
         : storage
@@ -134,17 +134,18 @@ public final class LogProof {
     return storage
         .readAdoption(batch)
         .thenCompose(
-            recorded ->
-                recorded.isEmpty()
-                    ? completedFuture(recorded)
-                    : isAdoptedAt(recorded.get(), batch)
-                        .thenApply(adopted -> recorded.filter(any -> adopted)))
-        .thenApply(verified -> verified.map(place -> Map.of(place.writer(), place.position() + 1)))
-        .thenCompose(
-            afterAdoption ->
-                afterAdoption.isEmpty()
+            place ->
+                place.isEmpty()
                     ? searchBefore(previous, batch, unproved)
-                    : completedFuture(new Result(afterAdoption.get(), unproved)));
+                    : checkAdoption(previous, batch, place.get(), unproved));
+  }
+
+  private CompletionStage<Result> checkAdoption(
+      PreviousOwner previous, LogEntry batch, AdoptionPlace place, List<LogEntry> unproved) {
+    Result proved = new Result(Map.of(place.writer(), place.position() + 1), unproved);
+    return isAdoptedAt(place, batch)
+        .thenCompose(
+            adopted -> adopted ? completedFuture(proved) : searchBefore(previous, batch, unproved));
   }
 
   /**

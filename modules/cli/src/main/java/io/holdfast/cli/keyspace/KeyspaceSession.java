@@ -35,8 +35,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * The connection of a {@link KeyspaceReader}. Like a node, it refuses to read a quorum that is not
- * the one that the keyspace is used with. Unlike a node, it changes nothing.
+ * The connection of a {@link KeyspaceReader}. The tool must read the same quorums as the nodes. So
+ * it takes the consistency, the partition size and the feed's switch from the keyspace's table
+ * {@code settings}, and refuses another data centre than the stored one. It changes nothing.
+ *
+ * <p>{@link #askEachServer} reads the tables that are local to each Cassandra server.
  *
  * @param config the given configuration, with the stored settings in the place of its own
  * @param stored the rows of the table {@code settings}, by name
@@ -77,7 +80,7 @@ record KeyspaceSession(
     }
   }
 
-  /** Reads the keyspace's stored settings with the given ones, and goes on with the stored ones. */
+  /** Uses the given settings only to read the stored ones, and prepares statements with those. */
   private static KeyspaceSession prepare(
       CqlSession session, Config config, CassandraSettings given) {
     // Goes first to name an unknown data centre. A request would only fail to find a node.
@@ -147,8 +150,8 @@ record KeyspaceSession(
             .getProfile(profile)
             .getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     List<NodeQuery.Cells> rows = new ArrayList<>();
-    // Connected nodes go first: only their refusals have the driver's types, as for a missing
-    // permission.
+    // The driver's distance puts connected nodes first. Only their refusals, as for a missing
+    // permission, come as the driver's own exceptions.
     List<Node> servers = new ArrayList<>(session().getMetadata().getNodes().values());
     servers.sort(Comparator.comparing(Node::getDistance));
     for (Node server : servers) {

@@ -60,7 +60,7 @@ public final class BatchReads {
                 new Tail(
                     tail.batchFirstSequenceNr(),
                     tail.sequenceNr(),
-                    maxSkipped.get(),
+                    /* headerlessTo= */ maxSkipped.get(),
                     tail.single(),
                     tail.sizes()));
   }
@@ -86,13 +86,13 @@ public final class BatchReads {
               if (HeaderColumns.isIn(row)) {
                 return CompletableFuture.completedFuture(tailOf(row, persistenceId));
               }
-              maxSkipped.accumulate(EventRows.sequenceNr(row));
-              return readLast(
-                  persistenceId, partitionNr, after, EventRows.sequenceNr(row), maxSkipped);
+              long skipped = EventRows.sequenceNr(row);
+              maxSkipped.accumulate(skipped);
+              return readLast(persistenceId, partitionNr, after, skipped, maxSkipped);
             });
   }
 
-  /** Like {@link #batchOf}. A batch of one row becomes {@link Tail#single}, to save a read. */
+  /** The row's batch. If the row is all of it, the tail carries that batch, to save a read. */
   private static Tail tailOf(Row last, String persistenceId) {
     Tail tail = batchOf(last, persistenceId);
     long first = tail.batchFirstSequenceNr();
@@ -104,7 +104,7 @@ public final class BatchReads {
     return new Tail(first, first, /* headerlessTo= */ 0, batch.stored().orElse(null), tail.sizes());
   }
 
-  /** The batch of a row. Before schema version 3, no header says whether more rows follow. */
+  /** A row's batch. Before schema version 3, headers name no end, so the row counts as the last. */
   private static Tail batchOf(Row row, String persistenceId) {
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long sequenceNr = EventRows.sequenceNr(row);
@@ -148,30 +148,33 @@ public final class BatchReads {
         .thenApply(done -> found);
   }
 
-  /** Reads without paging: Cassandra orders several partitions only if the limit fits a page. */
+  /**
+   * Reads the last row of each stream in one partition. Cassandra refuses to page a query that
+   * orders several partitions, so the page size is unlimited.
+   */
   private CompletionStage<List<StoredBatch>> readLastBatches(
       long partitionNr, Map<String, StreamOwnership> streams) {
     long deletedTo =
         streams.values().stream().mapToLong(StreamOwnership::deletedTo).min().orElse(0);
+    List<String> allIds = List.copyOf(streams.keySet());
     return table
         .requests()
-        .inLimits()
-        .readPartitions(
-            List.copyOf(streams.keySet()),
-            ids ->
-                table.read(
-                    "find the ends of %s streams".formatted(ids.size()),
-                    ids.size() * table.largestRow(),
-                    statements
-                        .get(EventsTable.SELECT_LAST_ROWS)
-                        .bind(ids, partitionNr, deletedTo, ids.size())
-                        .setPageSize(Integer.MAX_VALUE)))
+        .inLimits() // Divides the ids, if Cassandra limits the length of an IN list.
+        .readPartitions(allIds, ids -> selectLastRows(ids, partitionNr, deletedTo))
         .thenApply(
             rows ->
                 rows.stream()
                     .filter(HeaderColumns::isIn)
                     .flatMap(row -> lastBatch(row, partitionNr, streams).stream())
                     .toList());
+  }
+
+  private CompletionStage<List<Row>> selectLastRows(List<String> ids, long partition, long after) {
+    int limit = ids.size();
+    BoundStatement select =
+        statements.get(EventsTable.SELECT_LAST_ROWS).bind(ids, partition, after, limit);
+    String operation = "find the ends of %s streams".formatted(limit);
+    return table.read(operation, limit * table.largestRow(), select.setPageSize(Integer.MAX_VALUE));
   }
 
   private Optional<StoredBatch> lastBatch(

@@ -128,11 +128,12 @@ public final class Attempts {
     }
 
     CompletionStage<Answer> begin() {
-      attempt(silent.isEmpty() ? null : nextCoordinator().map(this::use).orElse(null));
+      attempt(silent.isEmpty() ? null : nextCoordinator().map(this::addUse).orElse(null));
       if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
         budget.countRequest();
+        boolean isRepeatable = rule != RetryRule.SINGLE;
         boolean driverHedges = sent.speculative();
-        watch(halfHedgeDelay, rule == RetryRule.SINGLE || driverHedges ? 0 : MAX_HEDGES);
+        watch(halfHedgeDelay, isRepeatable && !driverHedges ? MAX_HEDGES : 0);
       }
       return result;
     }
@@ -144,14 +145,14 @@ public final class Attempts {
       boolean areAllSilent = connected.stream().allMatch(silent::contains);
       return connected.stream()
           .filter(node -> (areAllSilent || !silent.contains(node)) && !refusers.contains(node))
-          .min(comparingInt(this::uses));
+          .min(comparingInt(this::timesUsed));
     }
 
-    private synchronized int uses(Node node) {
+    private synchronized int timesUsed(Node node) {
       return Collections.frequency(used, node);
     }
 
-    private synchronized Node use(Node node) {
+    private synchronized Node addUse(Node node) {
       used.add(node);
       return node;
     }
@@ -195,11 +196,17 @@ public final class Attempts {
       boolean isOver = result.isDone() || refusers.size() >= RetryRule.MAX_REFUSALS;
       boolean retries = !isOver && rule.retries(Failure.of(error), isClean, hasTime);
       Optional<Node> next = retries ? nextCoordinator() : Optional.empty();
-      if (next.isEmpty()) {
-        return --openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
+      if (next.isPresent()) {
+        return retryOn(next.get());
       }
-      int uses = uses(next.get());
-      Node chosen = use(next.get());
+      openAttempts--;
+      return openAttempts == 0 ? () -> result.completeExceptionally(reported) : () -> {};
+    }
+
+    /** A node that was used before gets a backoff, and no retry if the result comes meanwhile. */
+    private synchronized Runnable retryOn(Node chosen) {
+      int uses = timesUsed(chosen);
+      used.add(chosen);
       return uses == 0
           ? () -> attempt(chosen)
           : () -> clocks.onTimeout(result, Backoff.OF_WRITES.jittered(uses), () -> attempt(chosen));
@@ -207,7 +214,7 @@ public final class Attempts {
 
     private synchronized void noteCoordinators(@Nullable Node chosen, Throwable error) {
       if (chosen == null) { // The error names the nodes that the driver has tried.
-        Failures.byNode(error).forEach(each -> noteIfRefused(use(each.getKey()), each.getValue()));
+        Failures.byNode(error).forEach(one -> noteIfRefused(addUse(one.getKey()), one.getValue()));
       } else {
         noteIfRefused(chosen, error);
       }
@@ -255,9 +262,9 @@ public final class Attempts {
       }
       Optional<Node> coordinator =
           nextCoordinator()
-              .filter(node -> !silent.contains(node) && (isAnySilent || uses(node) == 0))
+              .filter(node -> !silent.contains(node) && (isAnySilent || timesUsed(node) == 0))
               .filter(node -> budget.tryHedge(isAnySilent))
-              .map(this::use);
+              .map(this::addUse);
       openAttempts += coordinator.isPresent() ? 1 : 0;
       return coordinator;
     }

@@ -62,7 +62,7 @@ public final class SnapshotLoads {
         Use.byNode(roomTimeout),
         "load a snapshot of '%s'".formatted(persistenceId),
         oneRow(),
-        room -> load(persistenceId, criteria, /* lacksChunk= */ null, room).thenCompose(use));
+        room -> attempt(persistenceId, criteria, /* suspectId= */ null, room).thenCompose(use));
   }
 
   /** The room to begin with. Bytes count twice, because they are copied for the serializer. */
@@ -70,13 +70,10 @@ public final class SnapshotLoads {
     return Need.of(Math.max(USUAL_ROW_BYTES, SnapshotChunksTable.COPIES * largestRow.bytes()));
   }
 
-  /** {@code lacksChunk} is the snapshot of which the previous attempt has missed a chunk. */
-  private CompletionStage<Optional<SnapshotRow>> load(
-      String persistenceId,
-      SnapshotCriteria criteria,
-      @Nullable UUID lacksChunk,
-      Reservation room) {
-    return latest(persistenceId, criteria, Set.of())
+  /** {@code suspectId} names the snapshot of which the previous attempt has missed a chunk. */
+  private CompletionStage<Optional<SnapshotRow>> attempt(
+      String persistenceId, SnapshotCriteria criteria, @Nullable UUID suspectId, Reservation room) {
+    return latest(persistenceId, criteria, /* skippedIds= */ Set.of())
         .thenCompose(
             latest -> {
               if (latest.isEmpty()) {
@@ -84,26 +81,30 @@ public final class SnapshotLoads {
               }
               Row row = latest.get();
               SnapshotKey key = SnapshotKey.of(row);
-              if (key.id().equals(lacksChunk)) {
-                throw new DamageException(
-                    persistenceId,
-                    ("the snapshot of '%s' at %s is there, but some of its %s chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
-                            + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
-                        .formatted(persistenceId, key.sequenceNr(), key.chunks()));
+              if (key.id().equals(suspectId)) {
+                throw chunksLost(persistenceId, key);
               }
               long heldBytes = SnapshotChunksTable.COPIES * Columns.sizeOf(row);
               if (key.chunks() <= 0 && !room.resize(heldBytes)) {
-                // The row is larger than its room. Drop it, wait for more room, and read it again.
+                // The room cannot grow to the row's size now. Drop the row, wait, and read again.
                 return room.reserve(Need.of(heldBytes))
-                    .thenCompose(admitted -> load(persistenceId, criteria, lacksChunk, room));
+                    .thenCompose(admitted -> attempt(persistenceId, criteria, suspectId, room));
               }
               return snapshot(persistenceId, row, room)
                   .thenCompose(
                       snapshot ->
                           snapshot.isPresent()
                               ? completedFuture(Optional.of(checked(snapshot.get(), key)))
-                              : load(persistenceId, criteria, key.id(), room));
+                              : attempt(persistenceId, criteria, key.id(), room));
             });
+  }
+
+  private static DamageException chunksLost(String persistenceId, SnapshotKey key) {
+    return new DamageException(
+        persistenceId,
+        ("the snapshot of '%s' at %s is there, but some of its %s chunks are missing: it was damaged. Try again when all replicas are up; if it stays so, run"
+                + " 'holdfast repair --stopped', which deletes it if events can rebuild it")
+            .formatted(persistenceId, key.sequenceNr(), key.chunks()));
   }
 
   /** The snapshot of a whole row; empty if a chunk is missing. */
@@ -154,25 +155,23 @@ public final class SnapshotLoads {
     }
     String persistenceId = stored.persistenceId();
     SnapshotKey key = new SnapshotKey(stored.sequenceNr(), stored.id(), null, stored.chunks());
+    Function<Reservation, CompletionStage<Optional<SnapshotRow>>> readIfWhole =
+        room ->
+            rows.read(persistenceId, key)
+                .thenCompose(
+                    found ->
+                        found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
+                            ? completedFuture(Optional.<SnapshotRow>empty())
+                            : snapshot(persistenceId, found.get(0), room));
     return budget
-        .with(
-            Use.byNode(),
-            "check a snapshot of '%s'".formatted(persistenceId),
-            oneRow(),
-            room ->
-                rows.read(persistenceId, key)
-                    .thenCompose(
-                        found ->
-                            found.isEmpty() || !SnapshotsTable.isWhole(found.get(0))
-                                ? completedFuture(Optional.<SnapshotRow>empty())
-                                : snapshot(persistenceId, found.get(0), room)))
+        .with(Use.byNode(), "check a snapshot of '" + persistenceId + "'", oneRow(), readIfWhole)
         .thenApply(
             found ->
                 found.isPresent()
                     && ChecksumIds.isSnapshotChanged(key.id(), found.get().checksum()));
   }
 
-  /** The latest whole row. Timestamps and skipped ids need a search through the keys first. */
+  /** The latest whole row. To filter by time or id, it first finds the key, and then reads that. */
   private CompletionStage<Optional<Row>> latest(
       String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds) {
     if (!criteria.hasTimeBounds() && skippedIds.isEmpty()) {
@@ -183,15 +182,15 @@ public final class SnapshotLoads {
                       ? completedFuture(Optional.empty())
                       : wholeOrNext(persistenceId, criteria, skippedIds, found.get(0)));
     }
-    return rows.find(persistenceId, criteria, 1, skippedIds)
+    return rows.find(persistenceId, criteria, /* limit= */ 1, skippedIds)
         .thenCompose(
             keys ->
                 keys.isEmpty()
                     ? completedFuture(Optional.empty())
-                    : read(persistenceId, criteria, skippedIds, keys.get(0).key()));
+                    : readByKey(persistenceId, criteria, skippedIds, keys.get(0).key()));
   }
 
-  private CompletionStage<Optional<Row>> read(
+  private CompletionStage<Optional<Row>> readByKey(
       String persistenceId, SnapshotCriteria criteria, Set<UUID> skippedIds, SnapshotKey key) {
     return rows.read(persistenceId, key)
         .thenCompose(

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the objects of a decider's state, each with its fields and elements (its {@link Parts}).
  * For a cart with the list [a], it records "cart: list" and "list: a". If a decider then adds b,
- * {@link #hasChanged} notices it, and {@link #undoing} refills the same list with a. A {@link
- * #copy} of the list also copies the cart, its <em>owner</em>. An imprint calls no method of the
- * state but those of collections and the constructors of records. A <em>view</em>, such as a
- * sublist or a key set, shows another collection and changes with it.
+ * {@link #hasChanged} notices it, and {@link #undoing} refills the same list with a.
+ *
+ * <p>It also copies objects, so that such an undoing does not reach them. A copy of the list needs
+ * a copy of the cart, its <em>owner</em>. An imprint calls no method of the state but those of
+ * collections and the constructors of records. A <em>view</em>, such as a sublist or a key set,
+ * shows another collection and changes with it.
  */
 @SuppressWarnings("ReferenceEquality")
 public final class Imprint {
@@ -25,7 +27,7 @@ public final class Imprint {
   private record Node(Object object, List<?> parts, List<Node> owners) {}
 
   private final Parts inspector;
-  private final List<Node> nodes = new ArrayList<>(); // Roots first: warnings name node 0's class.
+  private final List<Node> nodes = new ArrayList<>(); // Roots first.
   private final IdentityHashMap<Object, Node> byObject = new IdentityHashMap<>(2);
   private final List<Object> skipped = new ArrayList<>();
   private boolean isMutable;
@@ -55,7 +57,7 @@ public final class Imprint {
     Node node = byObject.get(object);
     if (node == null) {
       if (owner != null && Constants.isFieldOf(object.getClass(), object)) {
-        return; // A state only refers to a singleton, as it does to the constant of an enum.
+        return; // A singleton in a static field of its class is a leaf, like an enum's constant.
       } else if (isSkipped.test(object)) {
         skipped.add(object);
         return;
@@ -100,8 +102,13 @@ public final class Imprint {
     }
   }
 
+  private Class<?> rootClass() {
+    return nodes.get(0).object().getClass();
+  }
+
+  /** Warns if the state was changed in place, once for each class of state. */
   void reportChanges() {
-    if (isMutable && !inspector.hasReportedChange(nodes.get(0).object().getClass())) {
+    if (isMutable && !inspector.hasReportedChange(rootClass())) {
       var unused = findAndReportChanges();
     }
   }
@@ -117,14 +124,10 @@ public final class Imprint {
 
   /** Finds the objects that were changed in place, and warns, because others may share them. */
   private List<Node> findAndReportChanges() {
-    List<Node> changed =
-        isMutable
-            ? nodes.stream()
-                .filter(node -> Parts.isMutable(node.object()) && isChanged(node))
-                .toList()
-            : List.of();
+    Predicate<Node> isMutated = node -> Parts.isMutable(node.object()) && isChanged(node);
+    List<Node> changed = isMutable ? nodes.stream().filter(isMutated).toList() : List.of();
     if (!changed.isEmpty()) {
-      inspector.reportChange(nodes.get(0).object().getClass());
+      inspector.reportChange(rootClass());
     }
     return changed;
   }
@@ -149,13 +152,16 @@ public final class Imprint {
           part -> (Parts.isMutable(part) || JdkParts.isView(part)) && isChosen.test(part);
       return mayChange ? new Copy(needsCopy, /* keepsViews= */ false).of(root) : root;
     } catch (ReflectiveOperationException | RuntimeException | StackOverflowError e) {
-      unknownClass = nodes.get(0).object().getClass();
+      unknownClass = rootClass();
       reportUnknown();
       return root;
     }
   }
 
-  /** Gives a state its own copies of the shared objects, recorded here, that an event changed. */
+  /**
+   * For an imprint of objects that all streams share: gives a state its own copies of those that an
+   * event has changed. The caller then undoes the changes to the originals.
+   */
   <T> T withChangesCopied(T state) {
     if (!hasChanged()) {
       return state;
@@ -227,7 +233,7 @@ public final class Imprint {
       }
       List<@Nullable Object> copies = new ArrayList<>();
       for (Object part : node.parts()) {
-        // An inner class's outer object may be the decider, so this reference causes no copy.
+        // An inner class's outer object may be the decider: use a copy only if one exists already.
         copies.add(
             part instanceof Parts.Outer outer
                 ? new Parts.Outer(copyByOriginal.getOrDefault(outer.object(), outer.object()))

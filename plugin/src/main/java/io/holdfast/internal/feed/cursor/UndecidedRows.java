@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  *       from its stream. It leaves out unwanted entries, so their streams cannot hold the reader
  *       up.
  *   <li>{@link #passDecided} delivers the valid entries, and moves on behind row 7.
- *   <li>If an early entry's event is missing, and its epoch cannot be revoked ({@code UNREVOKED}),
- *       it joins the {@link AwaitedEntries}. {@link #askForAwaited} keeps looking for that event.
+ *   <li>An <em>early</em> entry is logged before its event is stored. If the event is missing, and
+ *       Cassandra refuses to revoke its epoch ({@code UNREVOKED}), it may still come. The reader
+ *       moves on, and {@link #askForAwaited} keeps looking for these {@link AwaitedEntries}.
  * </ol>
  */
 final class UndecidedRows {
@@ -56,7 +58,7 @@ final class UndecidedRows {
     /** When the log last grew, or the row was last asked for. */
     Moment since;
 
-    long readTo; // how far the log was read at the last look, to notice that it grows
+    long readTo; // How far the log was read at the last look, to notice that it grows.
     boolean isInFlight;
 
     /** By index; null until the reader can pass the row with them. */
@@ -114,7 +116,8 @@ final class UndecidedRows {
         }
       }
     }
-    if (longestSilent != null && (lastAsked == null || !lastAsked.isInFlight)) {
+    boolean isAsking = lastAsked != null && lastAsked.isInFlight;
+    if (longestSilent != null && !isAsking) {
       lastAsked = longestSilent;
       askForVerdicts(merge, longestSilent);
     }
@@ -170,7 +173,7 @@ final class UndecidedRows {
     wait.verdicts = verdicts;
   }
 
-  /** Reports no batch that is only missing: within seconds, the reader tries to revoke it. */
+  /** Tells why the reader waits. {@code MISSING} is no stall: a revocation is tried in seconds. */
   private void reportStall(UUID writer, LogRow row, int index, Verdict verdict) {
     if (verdict == Verdict.IN_DOUBT) { // Its stream is being claimed.
       stalls.inDoubt(writer, row, index);
@@ -188,14 +191,12 @@ final class UndecidedRows {
     }
     isAskingForAwaited = true;
     Map<EntryPlace, Verdict> found = new ConcurrentHashMap<>();
-    steps.then(
-        Stages.tryEach(
-            undecided,
-            one ->
-                node.verdicts()
-                    .decide(one.writer(), one.row(), one.place().index())
-                    .thenAccept(verdict -> found.put(one.place(), verdict))),
-        done -> updateAwaited(undecided, found));
+    Function<Awaited, CompletionStage<?>> findVerdict =
+        one ->
+            node.verdicts()
+                .decide(one.writer(), one.row(), one.place().index())
+                .thenAccept(verdict -> found.put(one.place(), verdict));
+    steps.then(Stages.tryEach(undecided, findVerdict), done -> updateAwaited(undecided, found));
   }
 
   private void updateAwaited(List<Awaited> asked, Map<EntryPlace, Verdict> found) {
@@ -226,8 +227,8 @@ final class UndecidedRows {
    * @return whether it has passed a row
    */
   boolean passDecided(LogMerge merge, List<WantedRow> wanted) {
-    // A partly delivered row comes before all other events.
-    if (selection.positions().usedPart() == null) {
+    boolean isWithinRow = selection.positions().usedPart() != null;
+    if (!isWithinRow) { // The rest of a partly delivered row comes before all other events.
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
     }
     forgetDecided(merge);
@@ -241,6 +242,7 @@ final class UndecidedRows {
     return hasPassed;
   }
 
+  /** Takes the row out of the merge, delivers its valid entries, and awaits the unrevoked ones. */
   private void pass(LogMerge merge, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();

@@ -33,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +47,9 @@ import org.slf4j.LoggerFactory;
  * rows soon. So do all readers of logs that have ended.
  *
  * <p>A reader calls {@link #listen}. Whenever it is woken, it tries {@link #latest}, which answers
- * from a log's cached <em>tail</em>, and then {@link #readShared}. Reads fetch only the {@link
- * Lanes}, or groups of streams, that the node's readers want. A <em>hint</em> is a notification.
+ * from the log's cached last rows (its <em>tail</em>), and then {@link #readShared}. Reads fetch
+ * only the {@link Lanes} that the node's readers want. A <em>hint</em> is a notification. A
+ * <em>gap</em> is a missing row that later rows show as stored: it may be deleted or lost.
  */
 public final class LogCache {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
@@ -216,14 +218,13 @@ public final class LogCache {
     CompletableFuture<List<LogRow>> newRead;
     synchronized (this) {
       CachedLogTail tail = tails.get(writer);
-      boolean cannotJoin =
-          tail != null && tail.reading != null && (isKnownStored || tail.readFrom != from);
       boolean isAtGap = from < storedTo(writer); // Only readAlone checks for a deletion.
-      if (tail == null || tail.end() != from || cannotJoin || isAtGap) {
+      if (tail == null || tail.end() != from || isAtGap) {
         return readAlone(writer, from);
       }
       if (tail.reading != null) {
-        return tail.reading;
+        boolean mayJoin = !isKnownStored && tail.readFrom == from;
+        return mayJoin ? tail.reading : readAlone(writer, from);
       }
       newRead = new CompletableFuture<>();
       tail.reading = newRead;
@@ -298,7 +299,7 @@ public final class LogCache {
               if (rows.isEmpty() && isKnownStored) {
                 return readRow(writer, from).thenApply(List::of);
               } else if (rows.isEmpty() && isRowCached) {
-                // Its other lanes have no quorum yet. Without a pause, the reader would spin.
+                // The cached row lacks lanes, and no quorum has it yet. Pause, or the reader spins.
                 return clocks.pause(settings.pollInterval()).thenApply(passed -> rows);
               }
               return completedFuture(rows);
@@ -331,15 +332,7 @@ public final class LogCache {
     readPage(writer, from)
         .whenComplete(
             (page, failure) -> {
-              boolean isNews = false;
-              synchronized (this) {
-                CachedLogTail tail = tails.get(writer);
-                if (tail != null) {
-                  tail.reading = null;
-                  isNews = failure == null && tail.add(from, page);
-                }
-              }
-              if (isNews) {
+              if (endTailRead(writer, from, failure == null ? page : null)) {
                 // One reader alone may have asked for these rows. Later reads begin after them, so
                 // the other readers would not learn of them.
                 listeners.wake();
@@ -347,6 +340,16 @@ public final class LogCache {
               Stages.complete(result, failure == null ? page.rows() : null, failure);
             });
     return result;
+  }
+
+  /** Adds the page, which is null after a failure. Returns whether readers have more to read. */
+  private synchronized boolean endTailRead(UUID writer, long from, @Nullable LogPage page) {
+    CachedLogTail tail = tails.get(writer);
+    if (tail == null) {
+      return false;
+    }
+    tail.reading = null;
+    return page != null && tail.add(from, page);
   }
 
   /**

@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  *   <li>Build B selects orders and invoices. It is rolled back to A, which selects only orders. B
  *       is now <em>awaited</em>: the {@link BuildHistory} expects it to come back.
  *   <li>If A skipped an invoice, B would never get it. So A reads with the {@link #widest} filter.
- *   <li>{@link #sort} triages events: it lets orders through, and defers each that only B selects
- *       or knows. That stays parked until the stored build or the awaited ones change.
+ *   <li>{@link #sort} lets orders through, and defers events that only B selects or can decode.
+ *       They stay parked until B is back, or an operator <em>accepts</em> the rollback.
  * </ol>
  *
  * <p>A decoded event does not show why it was selected, so a doubtful one is read again with each
@@ -74,47 +74,41 @@ public final class Selection {
   /** The ids of the stored build and of the awaited ones; empty if none is awaited. */
   private final List<String> buildIds;
 
-  private final Class<?> payloadType;
-  private final Set<String> abandonedTypeHashes;
+  private final Class<?> payloadType; // The class that the handler takes.
+  private final Set<String> abandonedTypeHashes; // Only builds of accepted rollbacks knew these.
 
-  /** The parked rows that are known to be deferred, by the unique id of their parking. */
+  /** The parked rows that are known to be deferred. A row's "generation" is its unique id. */
   private final Set<UUID> deferredRows = ConcurrentHashMap.newKeySet();
 
   /** Compares this node's build with the one in the subscription's row, if that names any. */
   Selection(EventConsumer consumer, Build build, Optional<Build.Stored> stored) {
-    Build running = stored.map(Build.Stored::build).orElse(build);
+    Build elected = stored.map(Build.Stored::build).orElse(build);
     this.store = consumer.store();
     this.own = consumer.filter();
     this.payloadType = consumer.handling().payloadType();
     BuildHistory history =
         stored.map(Build.Stored::lineage).orElseGet(() -> BuildHistory.beginningWith(build));
     this.awaited = history.awaited();
-    this.abandonedTypeHashes = history.abandonedBy(running);
+    this.abandonedTypeHashes = history.abandonedBy(elected);
     this.knownTypes = store.knownTypes();
     this.awaitedFilters = awaited.stream().map(other -> filterFor(List.of(other), build)).toList();
-    this.widest =
-        awaited.isEmpty()
-            ? own
-            : filterFor(Stream.concat(Stream.of(build), awaited.stream()).toList(), build);
-    this.buildIds =
-        awaited.isEmpty()
-            ? List.of()
-            : Stream.concat(Stream.of(running), awaited.stream()).map(Build::id).toList();
+    List<Build> ownAndAwaited = Stream.concat(Stream.of(build), awaited.stream()).toList();
+    this.widest = awaited.isEmpty() ? own : filterFor(ownAndAwaited, build);
+    Stream<Build> electedAndAwaited = Stream.concat(Stream.of(elected), awaited.stream());
+    this.buildIds = awaited.isEmpty() ? List.of() : electedAndAwaited.map(Build::id).toList();
     this.reason =
         "waits for a newer build, which knows it: build %s has replaced %s. Start the newer one again, or give its events up with acceptRollback() or holdfast subscriptions accept-rollback"
-            .formatted(running.shortId(), awaited.stream().map(Build::shortId).toList());
+            .formatted(elected.shortId(), awaited.stream().map(Build::shortId).toList());
   }
 
   /**
-   * The narrowest filter with which a reader gets all events of some builds. It leaves out the
-   * reader's damaged streams.
+   * The narrowest filter that selects all events of some builds. The {@code reader} is this node's
+   * build, whose excepted (damaged) streams stay left out.
    */
   private static FeedFilter filterFor(List<Build> builds, Build reader) {
-    FeedFilter filter =
-        FeedFilter.all()
-            .slices(
-                builds.stream().mapToInt(build -> build.slices().min()).min().orElseThrow(),
-                builds.stream().mapToInt(build -> build.slices().max()).max().orElseThrow());
+    int minSlice = builds.stream().mapToInt(build -> build.slices().min()).min().orElseThrow();
+    int maxSlice = builds.stream().mapToInt(build -> build.slices().max()).max().orElseThrow();
+    FeedFilter filter = FeedFilter.all().slices(minSlice, maxSlice);
     String[] entities = union(builds, build -> build.values("entityType"));
     String[] categories = union(builds, build -> build.values("category"));
     String[] tags = union(builds, build -> build.values("tag"));
@@ -150,7 +144,7 @@ public final class Selection {
     return widest;
   }
 
-  /** Warns if only persistent actors write the streams of a store's filter, or the reverse. */
+  /** A warning if the filter names only actors' streams in an event store, or the reverse. */
   public CompletionStage<Optional<String>> blindSpot() {
     Streams streams = StoreView.of(store).streams();
     return streams == null ? completedFuture(Optional.empty()) : streams.stored().blindSpot(own);
@@ -206,11 +200,15 @@ public final class Selection {
   }
 
   private boolean isForHandler(StreamDomainEvent<?> event) {
-    return payloadType.isInstance(event.payload())
-        || payloadType.equals(Object.class)
-        || event.payload() instanceof ErasedPayload
-        || (!knownTypes.containsKey(event.type())
-            && !abandonedTypeHashes.contains(Build.typeHash(event.type(), /* version= */ 1)));
+    if (payloadType.isInstance(event.payload()) || payloadType.equals(Object.class)) {
+      return true;
+    }
+    return event.payload() instanceof ErasedPayload || isUnexpected(event.type());
+  }
+
+  private boolean isUnexpected(String type) {
+    return !knownTypes.containsKey(type)
+        && !abandonedTypeHashes.contains(Build.typeHash(type, /* version= */ 1));
   }
 
   public CompletionStage<Boolean> defers(String stream, long version) {

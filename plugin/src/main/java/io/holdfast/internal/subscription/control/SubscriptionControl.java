@@ -35,7 +35,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -57,7 +56,7 @@ public final class SubscriptionControl {
   private final String name;
   private final Executor executor;
   private final CompletableFuture<Started> started;
-  private final HandledCalls calls;
+  private final HandledCalls calls; // The calls of awaitHandled.
   private final EventConsumer consumer;
   private final Clocks clocks;
   private final Optional<SubscriptionStart> start; // Empty if the actor system had ended.
@@ -76,7 +75,7 @@ public final class SubscriptionControl {
     this.calls =
         new HandledCalls(
             consumer,
-            started.thenApply(all -> all.caller()::tell),
+            started.thenApply(parts -> parts.caller()::tell), // the actor that asks the instances
             clocks,
             stopped().toCompletableFuture());
   }
@@ -122,12 +121,12 @@ public final class SubscriptionControl {
 
   public CompletionStage<Void> rescale(int instances) {
     return afterStart(
-        local -> local.read().thenCompose(now -> rescale(local, now, instances)), WRITES);
+        local -> local.read().thenCompose(row -> rescale(local, row, instances)), WRITES);
   }
 
-  private CompletionStage<Void> rescale(LocalSubscription local, Subscription now, int instances) {
+  private CompletionStage<Void> rescale(LocalSubscription local, Subscription row, int instances) {
     consumer.requireSlices(instances);
-    Optional<String> obstacle = local.progress().obstacle(now.instances(), instances);
+    Optional<String> obstacle = local.progress().obstacle(row.instances(), instances);
     if (obstacle.isPresent()) {
       throw new IllegalArgumentException(obstacle.get());
     }
@@ -140,13 +139,8 @@ public final class SubscriptionControl {
 
   private CompletionStage<Void> awaitRescaled(
       LocalSubscription local, int instances, Moment began) {
-    Supplier<CompletionStage<Boolean>> isRescaled = // The handover removes the requested number.
-        () ->
-            local
-                .read()
-                .handle((now, failure) -> failure == null && now.nextInstances() != instances);
     return new Polling(local.clocks(), RESCALE_PAUSES, RESCALE_TIMEOUT, Runnable::run)
-        .until(began, isRescaled, isDone -> isDone || local.isNodeStopping())
+        .until(began, () -> isRescaled(local, instances), done -> done || local.isNodeStopping())
         .thenAccept(
             isDone -> {
               if (!isDone) {
@@ -159,13 +153,18 @@ public final class SubscriptionControl {
             });
   }
 
+  /** The end of the handover removes the requested number from the subscription's row. */
+  private static CompletionStage<Boolean> isRescaled(LocalSubscription local, int wanted) {
+    return local.read().handle((row, failure) -> failure == null && row.nextInstances() != wanted);
+  }
+
   public CompletionStage<Void> setPaused(boolean paused) {
     return afterStart(
         local ->
-            // A resume confirms only a restore that was seen, so the handler's store is read first.
+            // A resume accepts a restore of the handler's database only if it was seen before.
             (paused ? completedFuture(true) : local.progress().beforeResume())
                 .thenCompose(seen -> local.store().setPaused(name, paused))
-                // A renaming that has begun meanwhile may have missed the change. Then this fails.
+                // A renaming may have begun meanwhile and missed the change. Then this read fails.
                 .thenCompose(done -> local.read())
                 .thenAccept(inService -> {}),
         WRITES);
@@ -190,7 +189,7 @@ public final class SubscriptionControl {
     return store
         .reset(name, to)
         .thenCompose(done -> store.read(name))
-        .thenAccept(now -> calls.reset(now.generation())); // So awaitHandled waits anew.
+        .thenAccept(row -> calls.reset(row.generation())); // So awaitHandled waits anew.
   }
 
   private RejectedException noReset() {
@@ -214,7 +213,7 @@ public final class SubscriptionControl {
 
   public CompletionStage<Void> discardParked(ParkedEvent event) {
     return afterStart(
-        local -> local.read().thenCompose(now -> new Discards(local.parked(now)).discard(event)),
+        local -> local.read().thenCompose(row -> new Discards(local.parked(row)).discard(event)),
         WRITES);
   }
 

@@ -19,6 +19,7 @@ import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The instance's side of {@code awaitHandled}. An event is <em>passed</em> once it is handled or
- * parked. {@link #answer} then checks that no restore has undone that, and tells which it was.
+ * parked. {@link #answer} tells which, unless a restore of the handler's database has undone it.
  *
  * <p>The instance remembers what it has passed since its start. Normally the awaited event is
  * there, or is delivered within milliseconds. Otherwise it may have been handled before the start,
@@ -81,7 +82,7 @@ final class HandledQuestions {
   private @Nullable Delivery lastParked;
 
   /** Counts the calls of {@link #doubt}. A read's result is used only if none came meanwhile. */
-  private int doubts;
+  private int offsetLosses;
 
   private boolean knowsOffset;
 
@@ -105,7 +106,7 @@ final class HandledQuestions {
 
   /** Events may have to be handled again, so nobody is told "handled" until {@link #begin}. */
   void doubt() {
-    doubts++;
+    offsetLosses++;
     knowsOffset = false;
     passedVersions.clear();
   }
@@ -134,7 +135,7 @@ final class HandledQuestions {
       return;
     }
     addWaiter(events, waitTime, reply);
-    readAheadAfter(min(timeToDeliver(events), waitTime.dividedBy(2)));
+    readAheadAfter(Collections.min(List.of(timeToDeliver(events), waitTime.dividedBy(2))));
   }
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
@@ -146,10 +147,6 @@ final class HandledQuestions {
   private Duration timeToDeliver(AwaitedEvents events) {
     long ageMillis = loop.now().toEpochMilli() - events.recordedAtMillis();
     return Duration.ofMillis(Math.max(0, DELIVERY_TIME.toMillis() - Math.max(0, ageMillis)));
-  }
-
-  private static Duration min(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 
   private void finish(Waiter waiter) {
@@ -186,14 +183,15 @@ final class HandledQuestions {
 
   /** Answers for passed events, after reading the stored position: a restore may have undone it. */
   private void answer(AwaitedEvents events, Consumer<HandledAnswer> reply) {
-    int doubtsBefore = doubts;
+    int offsetLossesBefore = offsetLosses;
     loop.whenComplete(
         session.current(progress.get().offset()),
         (position, failure) -> {
           if (position == null) { // The read has failed.
             String error = FailureText.of(requireNonNull(failure));
-            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
-          } else if (position.isEmpty() || doubtsBefore != doubts) { // Empty if others changed it.
+            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, /* lag= */ null));
+          } else if (position.isEmpty() || offsetLossesBefore != offsetLosses) {
+            // Somebody else has moved the offset, or may have. So the events may come again.
             addWaiter(events, local.settings().heartbeatInterval(), reply);
             readAheadAfter(local.settings().pollInterval());
           } else {
@@ -207,7 +205,8 @@ final class HandledQuestions {
   /**
    * Tells handled events from parked ones. If that fails, the caller gets no reply, and asks again.
    *
-   * @param isListed whether the stored position lists one of them as parked. Its row may be missing
+   * @param isListed whether the handler's database lists one of them as parked. Its row in
+   *     Cassandra may be missing, and then there is no reply either
    */
   private void answerWhetherParked(
       AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
@@ -215,11 +214,11 @@ final class HandledQuestions {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
-    int doubtsBefore = doubts;
+    int offsetLossesBefore = offsetLosses;
     loop.whenComplete(
         rows.ofStream(events.streamId(), events.fromVersion(), events.toVersion()),
         (parked, failure) -> {
-          if (parked == null || doubtsBefore != doubts) {
+          if (parked == null || offsetLossesBefore != offsetLosses) {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
           } else if (!parked.isEmpty()) {
             answerForQueue(parked.get(0), reply);
@@ -241,6 +240,7 @@ final class HandledQuestions {
     queue.thenAccept(found -> answerByFirst(found.stream().findFirst().orElse(row), row, reply));
   }
 
+  /** The first of a stream's parked events holds {@code row} back, so its reason decides. */
   private void answerByFirst(ParkedEvent first, ParkedEvent row, Consumer<HandledAnswer> reply) {
     loop.whenComplete(
         WaitReason.ofFirst(first, local.selection(local.definition())),
@@ -249,7 +249,7 @@ final class HandledQuestions {
             reply.accept(new HandledAnswer.Parked(row.version(), row.error()));
           } else if (ParkedRows.isRetried(first)) {
             String error = local.retries().describe(first);
-            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, null));
+            reply.accept(new HandledAnswer.Behind(State.RETRYING, error, /* lag= */ null));
           } else {
             reply.accept(new HandledAnswer.Behind(progress.get().state(), row.error(), null));
           }
@@ -274,17 +274,17 @@ final class HandledQuestions {
       return;
     }
     if (!knowsOffset) {
-      answerFromAhead(waiters, null);
+      answerFromAhead(waiters, /* ahead= */ null);
       return;
     }
-    int doubtsBefore = doubts;
+    int offsetLossesBefore = offsetLosses;
     loop.whenComplete(
         completedFuture(progress.get().offset()).thenCompose(eventsAfter),
         (found, failure) -> {
           if (failure != null) {
             LOG.debug("Cannot read the events ahead: {}", failure.toString());
           }
-          boolean isOutdated = doubtsBefore != doubts;
+          boolean isOutdated = offsetLossesBefore != offsetLosses;
           answerFromAhead(waiters, found == null || isOutdated ? null : found.orElse(null));
         });
   }
@@ -314,7 +314,7 @@ final class HandledQuestions {
 
   private void replyBehind(Waiter waiter, @Nullable EventsAhead ahead) {
     InstanceProgress now = progress.get();
-    if (now.state() != State.UNKNOWN) {
+    if (now.state() != State.UNKNOWN) { // A starting instance has no state to tell yet.
       waiter.reply.accept(
           new HandledAnswer.Behind(now.state(), now.error(), ahead == null ? null : ahead.lag()));
     }

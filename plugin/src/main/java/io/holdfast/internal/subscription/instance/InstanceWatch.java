@@ -41,7 +41,7 @@ final class InstanceWatch {
   private boolean hasPassedSinceLook;
   private Instant lastMove;
   private boolean isStandstillLogged;
-  private Instant quietUntil = Instant.MIN;
+  private Instant noWarningUntil = Instant.MIN;
   private int unloggedFailures;
 
   InstanceWatch(LocalSubscription local, int number, Instant now) {
@@ -66,11 +66,10 @@ final class InstanceWatch {
         && failed.report().progress().state() == State.STOPPED) {
       warn("ends, and cannot store its offset: " + failed.error());
     } else if (input instanceof InstanceInput.Opened opened) {
-      if (hasOpened
-          && !opened.offset().equals(before.progress().offset())
-          && !now.isBefore(quietUntil)) {
+      boolean hasJumped = hasOpened && !opened.offset().equals(before.progress().offset());
+      if (hasJumped && !now.isBefore(noWarningUntil)) {
         warn("continues at another offset, which somebody has stored");
-        quietUntil = now.plus(WARNING_INTERVAL);
+        noWarningUntil = now.plus(WARNING_INTERVAL);
       }
       hasOpened = true;
     } else if (input instanceof InstanceInput.MustPark parking) {
@@ -91,46 +90,53 @@ final class InstanceWatch {
   void warnOfRetry(String operation, String error, Instant now) {
     local.meters().failed();
     unloggedFailures++;
-    if (!now.isBefore(quietUntil)) {
+    if (!now.isBefore(noWarningUntil)) {
       String count =
           unloggedFailures == 1
               ? ""
               : " (failure %s since the last warning)".formatted(unloggedFailures);
       warn("cannot %s yet, and tries again%s: %s".formatted(operation, count, error));
       unloggedFailures = 0;
-      quietUntil = now.plus(WARNING_INTERVAL);
+      noWarningUntil = now.plus(WARNING_INTERVAL);
     }
   }
 
-  /** Must be called in each poll interval. */
+  /** Updates the meters and reports problems. Must be called in each poll interval. */
   void look(InstanceState state, int parked, Instant now) {
     InstanceProgress progress = state.progress();
-    boolean isIdle = state.isWaiting() && progress.error() == null;
+    boolean isIdle = state.isWaiting() && progress.error() == null; // It has no event to pass.
     if (isIdle && !wasOfferedSinceLook && progress.state() == State.RUNNING) {
       lagSince = now;
     }
-    boolean isStarting = state.wanted() == null;
-    String label = isStarting ? "starting" : progress.state().name().toLowerCase(Locale.ROOT);
-    Duration lag = lagSince.isAfter(now) ? Duration.ZERO : Duration.between(lagSince, now);
-    local.meters().set(number, new SubscriptionMeters.Instance(label, lag, parked));
-    if (progress.attempts() >= REPORTED_FAILURES) {
-      report(
-          Problem.SUBSCRIPTION_FAILING,
-          "has failed %s times in a row".formatted(progress.attempts()));
-    }
-    if (parked > 0) {
-      report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked);
-    }
+    setMeters(state, parked, now);
+    reportFailures(progress, parked);
     if (isIdle || hasPassedSinceLook) {
       lastMove = now;
       isStandstillLogged = false;
     }
     wasOfferedSinceLook = false;
     hasPassedSinceLook = false;
-    lookAtStandstill(Duration.between(lastMove, now), progress.error());
+    reportStandstill(Duration.between(lastMove, now), progress.error());
   }
 
-  private void lookAtStandstill(Duration time, @Nullable String error) {
+  private void setMeters(InstanceState state, int parked, Instant now) {
+    boolean hasRow = state.wanted() != null; // Its orders come when it has taken its row.
+    String label = hasRow ? state.progress().state().name().toLowerCase(Locale.ROOT) : "starting";
+    Duration lag = lagSince.isAfter(now) ? Duration.ZERO : Duration.between(lagSince, now);
+    local.meters().set(number, new SubscriptionMeters.Instance(label, lag, parked));
+  }
+
+  private void reportFailures(InstanceProgress progress, int parked) {
+    if (progress.attempts() >= REPORTED_FAILURES) {
+      String text = "has failed %s times in a row".formatted(progress.attempts());
+      report(Problem.SUBSCRIPTION_FAILING, text);
+    }
+    if (parked > 0) {
+      report(Problem.SUBSCRIPTION_PARKED, "has parked events: " + parked);
+    }
+  }
+
+  private void reportStandstill(Duration time, @Nullable String error) {
     if (time.compareTo(MAX_STANDSTILL) >= 0) {
       String cause = error == null ? "its offset cannot be stored or handed over" : error;
       String problem = "has made no progress for %s minutes: %s".formatted(time.toMinutes(), cause);
