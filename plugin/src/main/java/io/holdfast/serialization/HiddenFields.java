@@ -75,13 +75,14 @@ final class HiddenFields extends BeanSerializerModifier {
           .filter(BeanPropertyDefinition::couldSerialize)
           .forEach(property -> written.add(property.getInternalName()));
       List<Field> wanted = wantedFields(config, description, written);
-      // The first field of a name uses its property up, so a namesake in a superclass is hidden.
-      List<HiddenField> hidden =
-          wanted.stream()
-              .filter(field -> !written.remove(field.getName()))
-              .map(field -> HiddenField.of(field, description, mapper))
-              .toList();
-      beans.put(description.getBeanClass(), new Bean(wanted, hidden));
+      List<HiddenField> hidden = new ArrayList<>();
+      for (Field field : wanted) {
+        // A property stands for one field, so a superclass's field of the same name is hidden.
+        if (!written.remove(field.getName())) {
+          hidden.add(HiddenField.of(field, description, mapper));
+        }
+      }
+      beans.put(description.getBeanClass(), new Bean(wanted, List.copyOf(hidden)));
       if (!hidden.isEmpty()) {
         hasFoundAny = true;
       }
@@ -104,9 +105,8 @@ final class HiddenFields extends BeanSerializerModifier {
     JsonIncludeProperties.Value only =
         config.getDefaultPropertyInclusions(bean.getBeanClass(), bean.getClassInfo());
     AnnotatedClass type = config.introspectClassAnnotations(field.getType()).getClassInfo();
-    return (only != null
-            && only.getIncluded() != null
-            && !only.getIncluded().contains(field.getName()))
+    Set<String> included = only == null ? null : only.getIncluded();
+    return (included != null && !included.contains(field.getName()))
         || Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(type))
         || Boolean.TRUE.equals(config.getConfigOverride(field.getType()).getIsIgnoredType());
   }
@@ -120,6 +120,23 @@ final class HiddenFields extends BeanSerializerModifier {
     if (listed != null) {
       listed.getIgnored().forEach(name -> names.add(plainName(name)));
     }
+    for (AnnotatedMember member : membersOf(type)) {
+      AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(member);
+      if (annotations.hasIgnoreMarker(member)
+          || annotations.findPropertyAccess(member) == JsonProperty.Access.WRITE_ONLY
+          || annotations.findInjectableValue(member) != null
+          || (reference != null && reference.isBackReference())) {
+        // Its field may be named like the member, like x for getX(), or as an annotation says.
+        PropertyName given = annotations.findNameForDeserialization(member);
+        names.add(plainName(member.getName()));
+        names.add(plainName(member.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
+        names.add(given == null ? "" : plainName(given.getSimpleName()));
+      }
+    }
+    return names;
+  }
+
+  private static List<AnnotatedMember> membersOf(AnnotatedClass type) {
     List<AnnotatedMember> members = new ArrayList<>();
     type.fields().forEach(members::add);
     type.memberMethods().forEach(members::add);
@@ -128,19 +145,7 @@ final class HiddenFields extends BeanSerializerModifier {
         members.add(constructor.getParameter(i));
       }
     }
-    for (AnnotatedMember member : members) {
-      AnnotationIntrospector.ReferenceProperty reference = annotations.findReferenceType(member);
-      if (annotations.hasIgnoreMarker(member)
-          || annotations.findPropertyAccess(member) == JsonProperty.Access.WRITE_ONLY
-          || annotations.findInjectableValue(member) != null
-          || (reference != null && reference.isBackReference())) {
-        PropertyName given = annotations.findNameForDeserialization(member);
-        names.add(plainName(member.getName()));
-        names.add(plainName(member.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
-        names.add(given == null ? "" : plainName(given.getSimpleName()));
-      }
-    }
-    return names;
+    return members;
   }
 
   /** The objects with hidden fields in a payload. */
@@ -162,13 +167,13 @@ final class HiddenFields extends BeanSerializerModifier {
   }
 
   private Bean bean(Class<?> type) {
-    Bean bean = beans.get(type);
-    return bean == null ? new Bean(List.of(), List.of()) : bean;
+    return beans.getOrDefault(type, new Bean(List.of(), List.of()));
   }
 
   /**
    * A field whose value is lost; empty if any of the copies has all values of the owner.
    *
+   * @param copies the {@link #owners} in the payload that was read back from the JSON
    * @param likelyIndex the index of the owner's copy, unless a set has changed its order
    */
   Optional<Field> lostField(

@@ -45,6 +45,12 @@ public final class JdbcReadModel {
   /** How long a rebuild waits for the start, like the operations of a subscription. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * The parts of a running read model.
+   *
+   * @param transactions applies events and rebuilds, together with the offsets in Holdfast's tables
+   * @param blocking for work that waits for the database
+   */
   private record Started(
       DurableSubscription subscription, LedgerTransactions transactions, Executor blocking) {}
 
@@ -92,9 +98,10 @@ public final class JdbcReadModel {
   public static CompletionStage<Void> delete(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
     requireValidName(name);
-    // Retiring makes the change in Cassandra and in SQL, and then stops the subscription here.
+    // retire() applies the change to Cassandra and to the rows in SQL. Then it stops the
+    // subscription on this node.
     return SubscriptionRegistry.get(system, store)
-        .retire(name, rowsIn(dataSource), names -> names.delete(name));
+        .retire(name, rowsIn(dataSource), subscriptions -> subscriptions.delete(name));
   }
 
   /**
@@ -108,7 +115,7 @@ public final class JdbcReadModel {
     requireValidName(from);
     requireValidName(to);
     return SubscriptionRegistry.get(system, store)
-        .retire(from, rowsIn(dataSource), names -> names.rename(from, to));
+        .retire(from, rowsIn(dataSource), subscriptions -> subscriptions.rename(from, to));
   }
 
   private static void requireValidName(String name) {
@@ -155,8 +162,13 @@ public final class JdbcReadModel {
   }
 
   /**
-   * @param runner begins and ends each transaction that may run the application's code
-   * @param binding lets a framework see the connection while that code runs
+   * All starts end here. They differ in which of two tasks a framework takes: none, only the
+   * binding, or both. A {@link TransactionRunner} has a method for each task.
+   *
+   * @param runner its {@code run} begins and ends each transaction that may run the application's
+   *     code. {@link PlainTransactions} does that with JDBC alone
+   * @param binding wraps each call of that code, so that a framework can see the connection. A
+   *     runner's {@code call} does this; by default it only runs the code
    */
   private synchronized JdbcReadModel start(
       ActorSystem<?> system, TransactionRunner runner, Transaction.Binding binding) {

@@ -62,7 +62,7 @@ record FoldedState<S>(
         limits,
         subjects,
         System.nanoTime(),
-        new CommandIds(version + 1, List.of()));
+        new CommandIds(/* from= */ version + 1, List.of()));
   }
 
   static <S> FoldedState<S> unread(DecisionModel<S> initial) {
@@ -80,11 +80,9 @@ record FoldedState<S>(
    * between the state and the next page; the append's expected version checks the rest.
    */
   boolean isPartOf(StreamInfo stream) {
-    return limits.equals(stream.metadata())
-        && (isExpiring()
-            ? stream.firstVersion() <= version + 1
-            : firstVersion == stream.firstVersion())
-        && version <= stream.version();
+    boolean hasNoGap = stream.firstVersion() <= version + 1;
+    boolean beginningFits = isExpiring() ? hasNoGap : firstVersion == stream.firstVersion();
+    return limits.equals(stream.metadata()) && beginningFits && version <= stream.version();
   }
 
   /** Whether the stream has limits, so that events may drop out of it without a deletion. */
@@ -159,8 +157,8 @@ record FoldedState<S>(
   }
 
   /**
-   * Whether another first version means that somebody has deleted events. In a stream that limits
-   * their age, they may also be deleted because they are too old, at any time.
+   * Whether this state holds only while the stream keeps its first version. Not with a {@code
+   * maxAge}: there the first version may rise at any time, although nobody has changed the stream.
    */
   private boolean pinsFirstVersion() {
     return firstVersion > UNREAD && limits.maxAge().isEmpty();

@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -61,10 +62,12 @@ final class WireMessages {
    * that accepts a message writes it, and the last entry with a manifest reads it.
    */
   List<WireMessage<?, ?>> all() {
-    return Stream.concat(appendsAndChanges(), others().stream()).toList();
+    return Stream.of(appendsAndChanges(), attemptsAndTransactions(), queries(), replies())
+        .flatMap(List::stream)
+        .toList();
   }
 
-  private Stream<WireMessage<?, ?>> appendsAndChanges() {
+  private List<WireMessage<?, ?>> appendsAndChanges() {
     WireMessage<Append, WireFormat.Append> append =
         new WireMessage<>(
             "A1",
@@ -134,34 +137,34 @@ final class WireMessages {
             withAttempt(batch),
             withAttempt(prepare),
             withAttempt(change))
-        .flatMap(List::stream);
+        .flatMap(List::stream)
+        .toList();
   }
 
-  /** Adds an entry that writes attempts with a stamp, and reads bodies with or without one. */
+  /**
+   * Adds a second entry with the same manifest, for the command within an {@link Attempt}. Its body
+   * also has a stamp, which names the attempt's ticket. As the later entry, it reads both kinds.
+   */
   private static <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
       WireMessage<M, B> plain) {
     Class<M> type = plain.message();
+    Function<Attempt, B> unstamped = sent -> plain.writer().apply(type.cast(sent.command()));
+    Function<Attempt, B> writer =
+        sent -> unstamped.apply(sent).with(WireFormat.Stamped.of(sent.stamp()));
+    Function<B, Object> reader =
+        body -> {
+          StreamCommand command = (StreamCommand) plain.reader().apply(body);
+          WireFormat.Stamped stamp = body.stamp();
+          return stamp == null ? command : new Attempt(command, stamp.toStamp());
+        };
+    Predicate<Attempt> writes =
+        sent -> type.isInstance(sent.command()) && plain.writes().test(type.cast(sent.command()));
     return List.of(
         plain,
-        new WireMessage<>(
-            plain.manifest(),
-            Attempt.class,
-            plain.body(),
-            sent ->
-                plain
-                    .writer()
-                    .apply(type.cast(sent.command()))
-                    .with(WireFormat.Stamped.of(sent.stamp())),
-            body -> {
-              StreamCommand command = (StreamCommand) plain.reader().apply(body);
-              WireFormat.Stamped stamp = body.stamp();
-              return stamp == null ? command : new Attempt(command, stamp.toStamp());
-            },
-            sent ->
-                type.isInstance(sent.command()) && plain.writes().test(type.cast(sent.command()))));
+        new WireMessage<>(plain.manifest(), Attempt.class, plain.body(), writer, reader, writes));
   }
 
-  private List<WireMessage<?, ?>> others() {
+  private List<WireMessage<?, ?>> attemptsAndTransactions() {
     return List.of(
         new WireMessage<>(
             "k1",
@@ -192,7 +195,11 @@ final class WireMessages {
             Prepared.class,
             WireFormat.Prepared.class,
             reply -> new WireFormat.Prepared(reply.stream() == null ? null : path(reply.stream())),
-            body -> new Prepared(body.stream() == null ? null : ref(body.stream()))),
+            body -> new Prepared(body.stream() == null ? null : ref(body.stream()))));
+  }
+
+  private List<WireMessage<?, ?>> queries() {
+    return List.of(
         new WireMessage<>(
             "R1",
             Read.class,
@@ -227,37 +234,14 @@ final class WireMessages {
             ask -> askBody(ask.consistency(), ask.replyTo()),
             body -> new Exists(WireFormat.consistency(body.consistency()), ref(body.replyTo()))),
         // Three queries share "I1". Optional fields tell them apart; see infoQuery.
-        new WireMessage<>(
-            "I1",
-            GetInfo.class,
-            WireFormat.Ask.class,
-            ask -> askBody(ask.consistency(), ask.replyTo()),
-            this::getInfo),
-        new WireMessage<>(
-            "I1",
-            SizedQuery.class,
-            WireFormat.Ask.class,
-            query ->
-                new WireFormat.Ask(
-                    path(query.command().replyTo()),
-                    WireFormat.nullable(query.command().consistency()),
-                    /* sized= */ true,
-                    /* lock= */ null),
-            this::infoQuery,
-            /* writes= */ query -> true),
-        new WireMessage<>(
-            "I1",
-            AdvisoryLock.Request.class,
-            WireFormat.Ask.class,
-            request ->
-                new WireFormat.Ask(
-                    path(request.query().replyTo()),
-                    WireFormat.nullable(request.query().consistency()),
-                    /* sized= */ null,
-                    new WireFormat.Lock(request.owner(), request.wanted())),
-            this::infoQuery,
-            /* writes= */ request -> true),
-        // Only replies follow. Their manifests are in lower case.
+        infoEntry(GetInfo.class, ask -> askBody(ask.consistency(), ask.replyTo())),
+        infoEntry(
+            SizedQuery.class, ask -> infoBody(ask.command(), /* sized= */ true, /* lock= */ null)),
+        infoEntry(AdvisoryLock.Request.class, this::lockBody));
+  }
+
+  private static List<WireMessage<?, ?>> replies() {
+    return List.of(
         new WireMessage<>(
             "a1",
             Appended.class,
@@ -304,9 +288,9 @@ final class WireMessages {
             "i1",
             Info.class,
             WireFormat.Info.class,
-            info -> WireFormat.Info.of(info, null),
+            info -> WireFormat.Info.of(info, /* sizes= */ null),
             WireFormat.Info::info),
-        new WireMessage<>(
+        new WireMessage<>( // Reads both kinds of "i1", and tells them apart by the sizes.
             "i1",
             SizedQuery.Answer.class,
             WireFormat.Info.class,
@@ -367,6 +351,23 @@ final class WireMessages {
 
   private WireFormat.Ask askBody(ReadConsistency consistency, ActorRef<?> replyTo) {
     return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null, null);
+  }
+
+  private <M> WireMessage<M, WireFormat.Ask> infoEntry(
+      Class<M> query, Function<M, WireFormat.Ask> writer) {
+    return new WireMessage<>(
+        "I1", query, WireFormat.Ask.class, writer, this::infoQuery, /* writes= */ any -> true);
+  }
+
+  private WireFormat.Ask lockBody(AdvisoryLock.Request request) {
+    WireFormat.Lock lock = new WireFormat.Lock(request.owner(), request.wanted());
+    return infoBody(request.query(), /* sized= */ null, lock);
+  }
+
+  private WireFormat.Ask infoBody(
+      GetInfo query, @Nullable Boolean sized, WireFormat.@Nullable Lock lock) {
+    String consistency = WireFormat.nullable(query.consistency());
+    return new WireFormat.Ask(path(query.replyTo()), consistency, sized, lock);
   }
 
   private Object infoQuery(WireFormat.Ask body) {

@@ -9,8 +9,8 @@ import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -87,27 +87,26 @@ final class StoredEvents {
   }
 
   /** Answers an append that may be a retry, from the events at the versions that it would have. */
-  void compare(PendingAppend append, StreamState.Compare place, long streamVersion) {
+  void compare(PendingAppend append, StreamState.Compare retry, long streamVersion) {
     int count = append.events().size();
-    long last = Math.min(place.fromVersion() + count - 1, streamVersion);
-    readPage(
-            StreamReader.Range.of(place.fromVersion(), last, /* reverse= */ false),
-            count,
-            // Ample for a retry, whose events were written as one batch.
-            2L * environment.settings().limits().maxBatchBytes())
+    long last = Math.min(retry.fromVersion() + count - 1, streamVersion);
+    // Ample for a retry, whose events were written as one batch.
+    long maxBytes = 2L * environment.settings().limits().maxBatchBytes();
+    var versions = StreamReader.Range.of(retry.fromVersion(), last, /* reverse= */ false);
+    readPage(versions, count, maxBytes)
         .whenComplete(
             (page, failure) -> {
               StreamReply.ToAppend reply =
                   failure == null
-                      ? replyFromStored(append, place, page.events(), streamVersion)
+                      ? replyFromStored(append, retry, page.events(), streamVersion)
                       : refusal("whether the events are stored already could not be read", failure);
               append.replyTo().tell(reply);
             });
   }
 
   private static StreamReply.ToAppend replyFromStored(
-      PendingAppend append, StreamState.Compare place, List<VersionedEvent> stored, long version) {
-    boolean isFirstDeleted = stored.isEmpty() || stored.get(0).version() != place.fromVersion();
+      PendingAppend append, StreamState.Compare retry, List<VersionedEvent> stored, long version) {
+    boolean isFirstDeleted = stored.isEmpty() || stored.get(0).version() != retry.fromVersion();
     // An earlier attempt of this call may have stored the events that are missing now. A conflict
     // would then be a false answer.
     if (isFirstDeleted && !append.earlier().isEmpty()) {
@@ -119,10 +118,10 @@ final class StoredEvents {
         stored.stream().map(StoredEvents::forReply).toList(),
         append.expectedVersion(),
         version,
-        place.otherwise());
+        retry.otherwise()); // the answer if none of the events is stored there
   }
 
-  /** Searches until an event matches or the range ends. */
+  /** Shows the search the events in its range, until one matches. It keeps the result itself. */
   CompletionStage<Void> search(EventSearch search) {
     return environment.reader().visit(streamId, search.above() + 1, search.to(), search::visit);
   }
@@ -133,7 +132,7 @@ final class StoredEvents {
     return refusalFor(what + ": " + cause.getMessage(), cause);
   }
 
-  /** The answer after any failure that has stored nothing; {@code reason} is its whole text. */
+  /** The answer after any failure that has stored nothing. If data is damaged, it says that. */
   static StreamReply.ToAny refusalFor(String reason, Throwable cause) {
     return FailureKind.of(cause) == FailureKind.OVERLOAD
         ? new StreamReply.Overloaded(reason)
@@ -148,29 +147,28 @@ final class StoredEvents {
 
   /** The ids that fall into the stream's window of recent ids, ordered by version. */
   CompletionStage<List<KnownId>> readRecent(long deletedTo, long version) {
-    return collectRecent(new ArrayList<>(), deletedTo + 1, /* to= */ version, version);
+    return collectRecent(new ArrayDeque<>(), deletedTo + 1, /* to= */ version, version);
   }
 
+  /** Reads backwards, page by page, until an event is both too old and too far from the end. */
   private CompletionStage<List<KnownId>> collectRecent(
-      List<KnownId> youngestFirst, long from, long to, long lastVersion) {
+      Deque<KnownId> ids, long from, long to, long lastVersion) {
     EventStoreSettings settings = environment.settings();
     long now = environment.clock().millis();
-    return readPage(
-            StreamReader.Range.of(from, to, /* reverse= */ true),
-            settings.recentIds().events(),
-            settings.readBytes().page())
+    StreamReader.Range backwards = StreamReader.Range.of(from, to, /* reverse= */ true);
+    return readPage(backwards, settings.recentIds().events(), settings.readBytes().page())
         .thenCompose(
             page -> {
               for (VersionedEvent event : page.events()) {
                 long millis = event.event().timestampMillis();
                 if (settings.recentIds().excludes(lastVersion - event.version(), millis, now)) {
-                  return oldestFirst(youngestFirst);
+                  return CompletableFuture.completedFuture(List.copyOf(ids));
                 }
-                youngestFirst.add(new KnownId(event.event().data().id(), event.version(), millis));
+                ids.addFirst(new KnownId(event.event().data().id(), event.version(), millis));
               }
               return page.continueFrom().isPresent()
-                  ? collectRecent(youngestFirst, from, page.continueFrom().getAsLong(), lastVersion)
-                  : oldestFirst(youngestFirst);
+                  ? collectRecent(ids, from, page.continueFrom().getAsLong(), lastVersion)
+                  : CompletableFuture.completedFuture(List.copyOf(ids));
             });
   }
 
@@ -187,10 +185,9 @@ final class StoredEvents {
   /** Finds the expired events in one page. Nobody waits for the rest, so the next call finds it. */
   CompletionStage<Expired> expired(StreamReply.Info info) {
     long oldest = KeptEvents.oldestMillis(info.metadata(), environment.clock().instant());
-    return readPage(
-            StreamReader.Range.of(info.deletedTo() + 1, info.version(), /* reverse= */ false),
-            environment.reader().pageSize(),
-            environment.settings().readBytes().page())
+    var kept = StreamReader.Range.of(info.deletedTo() + 1, info.version(), /* reverse= */ false);
+    long maxBytes = environment.settings().readBytes().page();
+    return readPage(kept, environment.reader().pageSize(), maxBytes)
         .thenApply(
             page -> {
               long expiredTo = 0;
@@ -202,10 +199,5 @@ final class StoredEvents {
               }
               return new Expired(expiredTo, page.continueFrom().isPresent());
             });
-  }
-
-  private static CompletionStage<List<KnownId>> oldestFirst(List<KnownId> youngestFirst) {
-    Collections.reverse(youngestFirst);
-    return CompletableFuture.completedFuture(youngestFirst);
   }
 }

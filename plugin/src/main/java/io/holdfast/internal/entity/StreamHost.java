@@ -74,7 +74,9 @@ public final class StreamHost {
         new HostSetup(hosted.settings, hosted.clock).requireSame(settings, clock);
         return hosted;
       }
-      StreamHost begun = create(system, settings, clock == null ? InstantSource.system() : clock);
+      checkSettings(system, settings);
+      StreamHost begun =
+          new StreamHost(system, settings, clock == null ? InstantSource.system() : clock);
       byEntityType.put(settings.entityType(), begun);
       return begun;
     }
@@ -102,22 +104,26 @@ public final class StreamHost {
   @GuardedBy("this")
   private org.apache.pekko.actor.typed.@Nullable ActorRef<AppendAll> severalStreams;
 
-  private StreamHost(
-      EventStoreSettings settings,
-      InstantSource clock,
-      ClusterSharding sharding,
-      EntityTypeKey<StreamCommand> typeKey,
-      Handoffs handoffs,
-      CallQueue calls,
-      StreamAccess access,
-      Failover failover,
-      ActorSystem<?> system) {
+  private StreamHost(ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
+    this.system = system;
     this.settings = settings;
     this.clock = clock;
-    this.sharding = sharding;
-    this.typeKey = typeKey;
-    this.access = access;
-    this.failover = failover;
+    StreamReader reader = new StreamReader(system, settings.store());
+    ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
+    this.failover = new Failover(system, settings.failover());
+    StreamEntity.Environment environment = environment(journal, reader);
+    this.typeKey = EntityTypeKey.create(StreamCommand.class, settings.entityType());
+    this.sharding = ClusterSharding.get(system);
+    ActorRef region = startRegion(environment);
+    Handoffs handoffs = new Handoffs(failover, region);
+    this.calls = newQueue();
+    this.access = StreamAccess.to(region, handoffs, calls, system, settings);
+    access.onSystemEnd(failover.requests()::end); // Fails the requests in flight.
+    failover.start(
+        region,
+        streamId -> StreamEntity.create(streamId, environment, /* shard= */ null), // a stand-in
+        DISPATCHER_PATH,
+        () -> ShardedStreams.connect(system, settings)); // completes when Cassandra is usable
     this.requests =
         new StreamRequests(
             handoffs,
@@ -128,11 +134,30 @@ public final class StreamHost {
             settings.appendTimeout(),
             system.scheduler(),
             Clocks.of(InstantSource.system(), system.executionContext()));
-    this.calls = calls;
-    this.system = system;
   }
 
-  private static CallQueue queue(ActorSystem<?> system, EventStoreSettings settings) {
+  /** The objects that the actors of all streams on this node share. */
+  private StreamEntity.Environment environment(ActorRef journal, StreamReader reader) {
+    OpenTerms termsOfEvictedActors = new OpenTerms(settings.appendTimeout(), System::nanoTime);
+    CallQueue journalRequests = newQueue();
+    return new StreamEntity.Environment(
+        settings, journal, reader, clock, failover.local(), termsOfEvictedActors, journalRequests);
+  }
+
+  private ActorRef startRegion(StreamEntity.Environment environment) {
+    Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
+        Entity.of(typeKey, at -> StreamEntity.create(at.getEntityId(), environment, at.getShard()))
+            .withEntityProps(DISPATCHER)
+            .withAllocationStrategy(ShardedStreams.allocation(system, settings))
+            .withStopMessage(StreamCommand.Stop.INSTANCE)
+            .withSettings(ShardingTuning.of(system, settings))
+            .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
+    var placed = settings.role().isEmpty() ? entity : entity.withRole(settings.role());
+    return Adapter.toClassic(sharding.init(placed));
+  }
+
+  /** One queue limits this node's calls, and another its actors' requests to the journal. */
+  private CallQueue newQueue() {
     Measurements measurements = Measurements.get(system);
     return new CallQueue(
         settings.node(),
@@ -195,49 +220,6 @@ public final class StreamHost {
               .formatted(provider));
     }
     settings.contradiction(system.settings().config()).ifPresent(LOG::warn); // between timeouts
-  }
-
-  private static StreamHost create(
-      ActorSystem<?> system, EventStoreSettings settings, InstantSource clock) {
-    checkSettings(system, settings);
-    StreamReader reader = new StreamReader(system, settings.store());
-    ActorRef journal = PluginActors.journal(system.classicSystem(), settings.journal());
-    Failover failover = new Failover(system, settings.failover());
-    StreamEntity.Environment environment =
-        new StreamEntity.Environment(
-            settings,
-            journal,
-            reader,
-            clock,
-            failover.local(),
-            new OpenTerms(settings.appendTimeout(), System::nanoTime),
-            queue(system, settings)); // A queue of its own limits the requests to the journal.
-    EntityTypeKey<StreamCommand> typeKey =
-        EntityTypeKey.create(StreamCommand.class, settings.entityType());
-    ClusterSharding sharding = ClusterSharding.get(system);
-    Entity<StreamCommand, ShardingEnvelope<StreamCommand>> entity =
-        Entity.of(
-                typeKey,
-                context ->
-                    StreamEntity.create(context.getEntityId(), environment, context.getShard()))
-            .withEntityProps(DISPATCHER)
-            .withAllocationStrategy(ShardedStreams.allocation(system, settings))
-            .withStopMessage(StreamCommand.Stop.INSTANCE)
-            .withSettings(ShardingTuning.of(system, settings))
-            .withMessageExtractor(new HashCodeMessageExtractor<>(settings.numberOfShards()));
-    var placed = settings.role().isEmpty() ? entity : entity.withRole(settings.role());
-    ActorRef region = Adapter.toClassic(sharding.init(placed));
-    Handoffs handoffs = new Handoffs(failover, region);
-    CallQueue calls = queue(system, settings);
-    StreamAccess access = StreamAccess.to(region, handoffs, calls, system, settings);
-    access.onSystemEnd(failover.requests()::end); // Fails the requests in flight.
-    failover.start(
-        region,
-        streamId -> StreamEntity.create(streamId, environment, /* shard= */ null), // a stand-in
-        DISPATCHER_PATH,
-        () -> ShardedStreams.connect(system, settings));
-    return new StreamHost(
-        settings, clock, sharding, typeKey, handoffs, calls, access, failover, system);
   }
 
   /** The clock that sets the timestamps of events of the streams on this node. */

@@ -34,10 +34,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts events between their API form and their serialized form. Thread-safe if the serializer
- * and the id generator are. With {@link ActorPayloads}, Pekko decodes persistent actors' events.
+ * and the id generator are. Encoding and decoding must not block, so a caller first awaits the
+ * codec of {@link #toEncode} or {@link #toDecode}. With encryption, that codec has a {@link
+ * SubjectSerializer} with the keys of these events. If the serializer is {@link ActorPayloads}, the
+ * events are those of persistent actors, and each has a future of the payloads that Pekko decodes.
  *
- * @param encryption {@code null} if no payload is encrypted for a subject. A serializer must not
- *     block, so {@link #toEncode} and {@link #toDecode} first load the keys into a new codec
+ * @param encryption {@code null} if no payload is encrypted for a subject
  * @param written caches the serialized payloads; {@code null} except after {@link #forOneAppend}
  */
 record EventCodec(
@@ -115,10 +117,10 @@ record EventCodec(
   }
 
   private String typeOf(NewEvent<?> event) {
-    return event.type() == null ? typeOf(event.payload()) : event.type();
-  }
-
-  private String typeOf(Object payload) {
+    if (event.type() != null) {
+      return event.type();
+    }
+    Object payload = event.payload();
     return serializer
         .typeOf(payload)
         .orElseThrow(
@@ -128,7 +130,7 @@ record EventCodec(
                         .formatted(payload.getClass().getName())));
   }
 
-  /** The subject for whom an event would be encrypted. */
+  /** The subject for whom an event would be encrypted; empty if the serializer knows none. */
   Optional<String> subjectOf(NewEvent<?> event) {
     return serializer instanceof WithholdingSerializer withSubjects
         ? withSubjects.subjectOf(typeOf(event), event.payload())
@@ -170,11 +172,7 @@ record EventCodec(
       if (subject != null && isRedacted(subject, data.payload())) {
         metadata = metadata.with(EventMetadata.REDACTED, subject);
       }
-      CompletableFuture<List<TypedPayload>> decodedByPekko = versioned.payloads();
-      List<TypedPayload> payloads =
-          decodedByPekko != null
-              ? decodedByPekko.join() // A persistent actor's event; toDecode has waited for it.
-              : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
+      List<TypedPayload> payloads = payloadsOf(versioned, data);
       List<StreamDomainEvent<?>> events = new ArrayList<>(payloads.size());
       for (TypedPayload read : payloads) {
         int part = events.size();
@@ -195,6 +193,13 @@ record EventCodec(
     } catch (Exception e) { // a serializer may throw any exception
       throw new UnreadableEventException(streamId, versioned.version(), data.type(), offset, e);
     }
+  }
+
+  private List<TypedPayload> payloadsOf(VersionedEvent versioned, EventData data) throws Exception {
+    CompletableFuture<List<TypedPayload>> decodedByPekko = versioned.payloads();
+    return decodedByPekko != null
+        ? decodedByPekko.join() // toDecode has waited for it.
+        : ErrorsAsExceptions.call(() -> serializer.deserialize(data.type(), data.payload()));
   }
 
   private boolean isRedacted(String subject, SerializedPayload stored) {

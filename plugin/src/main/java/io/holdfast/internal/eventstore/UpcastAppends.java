@@ -113,14 +113,12 @@ record UpcastAppends(
       checks.replaceAll(this::toSend);
       return new AppendToStreams(
           input.batches().stream()
-              .map(
-                  batch ->
-                      batch.withExpectedVersion(toSend(batch.streamId(), batch.expectedVersion())))
+              .map(one -> one.withExpectedVersion(toSend(one.streamId(), one.expectedVersion())))
               .toList(),
           checks);
     }
 
-    /** Runs rounds until one has no conflict, or a real one. Its refusals are all of one kind. */
+    /** Runs rounds until one has no conflict, or a real one. {@code O} is the outcome. */
     <O> CompletionStage<O> run(
         Function<Duration, CompletionStage<O>> send,
         Function<O, List<AppendOutcome.Refused>> refusalsIn,
@@ -130,10 +128,12 @@ record UpcastAppends(
           .thenCompose(
               outcome -> {
                 List<AppendOutcome.Refused> reported = refusalsIn.apply(outcome);
+                // An outcome's refusals are all of one kind, so the first stands for all.
                 if (reported.isEmpty() || !(reported.get(0) instanceof AppendOutcome.Conflict)) {
                   return completedFuture(outcome);
                 }
-                return finalRefusals(reported)
+                return Stages.results(reported, one -> check(one.exception()))
+                    .thenApply(this::finalRefusals)
                     .thenCompose(
                         refusals ->
                             refusals.isEmpty()
@@ -147,20 +147,15 @@ record UpcastAppends(
     }
 
     /** The real conflicts, or else the first failure of a check. Empty if a round should follow. */
-    private CompletionStage<List<AppendOutcome.Refused>> finalRefusals(
-        List<AppendOutcome.Refused> reported) {
-      return Stages.results(reported, one -> check(one.exception()))
-          .thenApply(
-              refusals -> {
-                List<AppendOutcome.Refused> all =
-                    refusals.stream()
-                        .flatMap(Optional::stream)
-                        .map(refusal -> (AppendOutcome.Refused) AppendOutcome.of(refusal))
-                        .toList();
-                List<AppendOutcome.Refused> conflicts =
-                    all.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
-                return conflicts.isEmpty() ? all.stream().limit(1).toList() : conflicts;
-              });
+    private List<AppendOutcome.Refused> finalRefusals(List<Optional<EventStoreException>> checks) {
+      List<AppendOutcome.Refused> refusals =
+          checks.stream()
+              .flatMap(Optional::stream)
+              .map(exception -> (AppendOutcome.Refused) AppendOutcome.of(exception))
+              .toList();
+      List<AppendOutcome.Refused> conflicts =
+          refusals.stream().filter(AppendOutcome.Conflict.class::isInstance).toList();
+      return conflicts.isEmpty() ? refusals.stream().limit(1).toList() : conflicts;
     }
 
     /** The final refusal for one stream; empty if its conflict is not real, and rounds are left. */
@@ -183,7 +178,7 @@ record UpcastAppends(
     /** Beyond the minimum, rounds stop at half time: a late one could have an unknown outcome. */
     private Optional<EventStoreException> refusalIfLastRound(String streamId) {
       boolean hasTime = timeLeft().compareTo(timeout.dividedBy(2)) > 0;
-      if (round < (hasTime ? MAX_ROUNDS : MIN_ROUNDS)) {
+      if (round < MIN_ROUNDS || (hasTime && round < MAX_ROUNDS)) {
         return Optional.empty();
       }
       return Optional.of(

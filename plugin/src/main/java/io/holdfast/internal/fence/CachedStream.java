@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * pass them on through the futures that order them.
  */
 final class CachedStream {
-  /** How far the tenure (this writer's epoch) and the content (numbers, properties) hold. */
+  /** Whether {@link #tenure} and {@link #content} can be trusted. */
   private enum Status {
     /** They must be read from storage. */
     UNKNOWN,
@@ -49,8 +49,8 @@ final class CachedStream {
   final String persistenceId;
 
   private Status status = Status.UNKNOWN;
-  private Tenure tenure = Tenure.NONE;
-  private StreamContent content = StreamContent.EMPTY;
+  private Tenure tenure = Tenure.NONE; // this writer's epoch, and whether a bid has won it
+  private StreamContent content = StreamContent.EMPTY; // sequence numbers and properties
 
   /** Bounds the rows' sizes, for paging. From the last batch that this writer read or wrote. */
   private SizeBound sizes = SizeBound.NONE;
@@ -95,7 +95,7 @@ final class CachedStream {
   /** Storage shows that this writer still owns the stream, which it had forgotten. */
   CachedStream foundOwned(Tenure found, StreamContent stored) {
     ONE_OWNER.require(!isInDoubt(), "no read ends a doubt", this);
-    // The stream's row does not show that a deletion has left rows, so that memory stays.
+    // Only this writer knows how far deleted events are purged (their rows removed), so keep that.
     return know(found, isPurged() ? stored : stored.withPurgedTo(content.purgedTo()));
   }
 
@@ -104,7 +104,7 @@ final class CachedStream {
     status = isInDoubt() ? Status.IN_DOUBT : Status.UNKNOWN;
   }
 
-  /** Must be called before the first request of a batch, a change or a check. */
+  /** Must precede each batch, deletion, change of properties, and check by a transaction. */
   void beginWrite() {
     ONE_OWNER.require(isKnown(), "a write begins in a known state", this);
     status = Status.IN_DOUBT;
@@ -243,8 +243,8 @@ final class CachedStream {
   }
 
   /**
-   * Whether the latest takeover directly follows {@code before}, with the same content. The content
-   * alone does not tell: an owner in between may have given answers without changing the stream.
+   * Whether an actor's state from {@code before} the latest takeover still holds. The same content
+   * is not enough: an owner in between may have given answers without changing the stream.
    */
   boolean continues(RecoveredStream before) {
     return replacedEpoch == before.epoch() && recovered().hasContentOf(before);
@@ -295,7 +295,7 @@ final class CachedStream {
         highestSequenceNr(), deletedTo(), content.properties(), epoch(), sizes);
   }
 
-  /** All state that can make a difference later. */
+  /** The search in the tests compares states by this string, so it has all that matters later. */
   @Override
   public String toString() {
     StreamOwnership wonRow = tenure.wonRow();

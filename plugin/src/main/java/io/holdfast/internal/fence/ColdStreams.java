@@ -75,7 +75,7 @@ final class ColdStreams {
       return none();
     }
     String id = stream.persistenceId;
-    // The row is read last, because a deletion may have removed later batches.
+    // The row is read last: if later batches were written and deleted, only the row shows it.
     CompletionStage<Tail> later =
         end instanceof SealedEnd
             ? completedFuture(Tail.NONE)
@@ -86,7 +86,7 @@ final class ColdStreams {
             now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes())));
   }
 
-  /** Empty unless the stream is sealed, and as its seal promises. */
+  /** Empty unless the owner's seal covers the stream, and the stored rows agree with that seal. */
   CompletionStage<Optional<SealedEnd>> findSealedEnd(CachedStream stream, StreamOwnership row) {
     if (stream.coldEnd() instanceof SealedEnd known && known.row().equals(row)) {
       return completedFuture(Optional.of(known));
@@ -118,21 +118,23 @@ final class ColdStreams {
   }
 
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {
-    long head = Math.max(row.settledTo(), tail.sequenceNr());
+    long head = Math.max(row.settledTo(), tail.sequenceNr()); // settledTo: its head or deletion
     boolean ownerHasBatch = head > row.settledTo();
     // A birth may time out, and arrive after its writer has found no row and dropped its doubt.
     // The seal then seems to cover a stream that the writer never won. Only a batch rules that out.
     if (seal == null || (!ownerHasBatch && row.hasOnlyBirths())) {
       return new OpenEnd(row, head);
     }
-    // An owner's log makes readers wait for earlier owners' logs. Without a batch, its seal must.
+    // Feed readers must read the former owners' logs first. The log row of the owner's batch makes
+    // them do so. Without a batch, these positions may be only in the seal.
     Map<UUID, Long> after = new HashMap<>(ownerHasBatch ? Map.of() : seal.after());
-    if (seal.hasRows()) {
+    if (seal.hasRows()) { // in the owner's log
       after.put(row.owner(), seal.logEnd());
     }
     return new SealedEnd(row, head, Map.copyOf(after));
   }
 
+  /** Whether no claim can remove the tail, provided that a later read finds the row unchanged. */
   private CompletionStage<Boolean> isSettledIfUnchanged(
       String id, StreamOwnership row, Tail tail, boolean isSealed) {
     if (tail.hasHeaderlessRows()) {

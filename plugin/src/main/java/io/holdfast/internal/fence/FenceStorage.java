@@ -36,8 +36,8 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   }
 
   /**
-   * Completes when the writer may store batches: a command that locks the store will put a notice
-   * into its inbox, as a {@link LogClosing} does. Fails with effect {@code NONE}.
+   * Registers a writer before its first batch, so that a command that locks the store can find and
+   * stop it. Completes when the writer may store batches. Fails with effect {@code NONE}.
    */
   CompletionStage<Void> admit(UUID writer);
 
@@ -48,14 +48,14 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    * Adds a bid to the stream's row, without a condition. All reads that begin after the end of this
    * write return the bid, until the stream is claimed, or has a bid that follows a later seal.
    *
-   * @return whether the stream must be claimed before it has events, because there may be writers
-   *     that do not know births
+   * @return whether older builds may run, which do not know births. A bid is then not enough: the
+   *     stream must be claimed before it has events
    */
   CompletionStage<Boolean> announce(String persistenceId, Bid bid);
 
   /**
    * Marks the stream's row as contested, without a condition, so that no bid wins. The mark counts
-   * while the row has this <em>claimed epoch</em>: the one that {@link #replaceRow} stored last.
+   * until the next claim: {@code claimedEpoch} is the epoch that {@link #replaceRow} stored last.
    */
   CompletionStage<Void> contest(String persistenceId, long claimedEpoch);
 
@@ -121,8 +121,8 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Decision> decide(UUID transaction, Decision wanted);
 
   /**
-   * The epoch of the row that follows {@code head}; 0 if there is none. The rest of that row's
-   * batch need not be readable.
+   * The epoch of the event after {@code head}, which tells the owner's row from a former owner's; 0
+   * if there is none. The rest of that row's batch need not be readable.
    */
   CompletionStage<Long> epochAfter(String persistenceId, long head);
 
@@ -146,25 +146,25 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Void> insert(
       Batch<R> batch, long batchFirst, long epoch, UUID writer, long logPosition);
 
-  /** The bound on the sizes of the rows of this batch alone. Makes no request. */
+  /** Bounds this batch's row sizes, so that readers can reserve less memory. Makes no request. */
   default SizeBound sizesOf(Batch<R> batch) {
     return SizeBound.NONE;
   }
 
-  /** The bound on row sizes that was stored with an event. */
+  /** The bound on row sizes that an event has stored, for its batch and the earlier ones. */
   default CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
     return CompletableFuture.completedFuture(SizeBound.NONE);
   }
 
-  /** The bytes of a batch's {@link BatchCopy}; null if it gets none. Makes no request. */
+  /** The {@link BatchCopy} for the feed, as bytes; null if there is none. Makes no request. */
   default @Nullable ByteBuffer copyOf(Batch<R> batch, LogEntry entry) {
     return null;
   }
 
   /**
-   * Removes the copies of a stream's batches, also those that arrive later.
+   * Removes a stream's copies before its first deletion, also those that arrive later.
    *
-   * @param highestSequenceNr the end of the stream; all events are settled, and none is deleted
+   * @param highestSequenceNr the end of the stream; all its events must be settled
    */
   default CompletionStage<Void> removeCopies(String persistenceId, long highestSequenceNr) {
     return CompletableFuture.completedFuture(null);

@@ -19,13 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds unknown settings of a store, whose name or section is wrong. Without this check they would
  * have no effect, and no message would say so. An application may have settings of its own beside
- * the store's sections, if they do not resemble ours.
+ * the store's sections, if they do not resemble ours; these get only a warning.
  */
 final class UnknownSettings {
-  /**
-   * Settings that are not in {@code reference.conf}. An empty section may have any keys, as in
-   * {@code reference.conf}.
-   */
+  /** Settings that are not in {@code reference.conf}. An empty section may have any keys. */
   private static final Config OTHERS =
       ConfigFactory.parseString(
           """
@@ -42,20 +39,15 @@ final class UnknownSettings {
   /** For sections that Pekko reads, the paths of Pekko's defaults. */
   private static final Map<String, String> PEKKO_DEFAULTS =
       Map.of(
-          "journal",
-          "pekko.persistence.journal-plugin-fallback",
-          "query",
-          "pekko.persistence.journal-plugin-fallback",
-          "snapshot-store",
-          "pekko.persistence.snapshot-store-plugin-fallback",
-          "journal-dispatcher",
-          "pekko.actor.default-dispatcher",
-          "stream-dispatcher",
-          "pekko.actor.default-dispatcher");
+          "journal", "pekko.persistence.journal-plugin-fallback",
+          "query", "pekko.persistence.journal-plugin-fallback",
+          "snapshot-store", "pekko.persistence.snapshot-store-plugin-fallback",
+          "journal-dispatcher", "pekko.actor.default-dispatcher",
+          "stream-dispatcher", "pekko.actor.default-dispatcher");
 
   private final String store;
   private final ConfigObject known;
-  private final List<String> suggestions = new ArrayList<>();
+  private final List<String> currentPaths = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
   private UnknownSettings(String store, ConfigObject current) {
@@ -90,31 +82,32 @@ final class UnknownSettings {
     section.forEach(
         (key, value) -> {
           String path = prefix + ConfigUtil.joinPath(key);
-          suggestions.add(path);
+          currentPaths.add(path);
           if (value instanceof ConfigObject inner) {
             addPaths(path + ".", inner);
           }
         });
   }
 
-  private void compare(String prefix, ConfigObject section, ConfigObject reference) {
+  private void compare(String prefix, ConfigObject section, ConfigObject knownSection) {
     for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(section).entrySet()) {
       String key = entry.getKey();
       ConfigValue value = entry.getValue();
       String path = prefix + ConfigUtil.joinPath(key);
-      ConfigValue expected = reference.getOrDefault(key, sectionOfSamePlugin(value));
-      if (expected == null && prefix.isEmpty() && belongsToApplication(key, value)) {
-        FormerSettings.warn(
+      ConfigValue knownValue = knownSection.getOrDefault(key, sectionOfSamePlugin(value));
+      boolean isTopLevel = prefix.isEmpty();
+      if (knownValue == null && isTopLevel && belongsToApplication(key, value)) {
+        FormerSettings.warn( // Logs each text only once.
             "%s.%s is no setting of Holdfast, and is ignored; the nearest is %s.%s. Put settings of your own outside '%s'"
                 .formatted(store, path, store, nearest(path), store));
-      } else if (expected == null) {
+      } else if (knownValue == null) {
         problems.add(
             "%s.%s: there is no such setting; the nearest is %s.%s"
                 .formatted(store, path, store, nearest(path)));
       } else if (value instanceof ConfigObject inner
-          && expected instanceof ConfigObject inReference
-          && !inReference.isEmpty()) {
-        compare(path + ".", inner, inReference);
+          && knownValue instanceof ConfigObject knownInner
+          && !knownInner.isEmpty()) { // An empty section allows any keys.
+        compare(path + ".", inner, knownInner);
       }
     }
   }
@@ -193,7 +186,7 @@ final class UnknownSettings {
   /** Prefers a setting with the same name in another section. */
   private String nearest(String path) {
     return Collections.min(
-        suggestions,
+        currentPaths,
         Comparator.comparingInt((String other) -> distance(name(path), name(other)))
             .thenComparingInt(other -> distance(path, other)));
   }

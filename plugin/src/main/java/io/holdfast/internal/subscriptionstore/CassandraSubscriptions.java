@@ -10,6 +10,7 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
+import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable;
 import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable subscriptions in a store's keyspace. {@link WayBack} keeps their rows readable for
- * earlier releases: it refuses a write, or gives an offset that they can parse. Thread-safe.
+ * earlier releases: it refuses a write, or gives a <em>portable</em> offset that they can parse. A
+ * subscription is <em>in service</em> unless it is being deleted or renamed. Thread-safe.
  */
 public final class CassandraSubscriptions implements SubscriptionStore {
   private final CassandraStorage storage;
@@ -49,6 +51,10 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   private <T> CompletionStage<T> definitions(
       Function<SubscriptionsTable, CompletionStage<T>> operation) {
     return storage.with(tables -> operation.apply(tables.subscriptions()));
+  }
+
+  private <T> CompletionStage<T> parkedRows(Function<ParkedEventsTable, CompletionStage<T>> call) {
+    return storage.with(tables -> call.apply(tables.parkedEvents()));
   }
 
   private <T> CompletionStage<T> instances(
@@ -180,8 +186,9 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning) {
     UUID generation = before.generation();
     int next = before.nextInstances();
+    int parkedPartitions = before.partitions(); // Never changes, so parked events need not move.
     return definitions(
-        table -> table.rescale(name, generation, before.partitions(), next, beginning.toString()));
+        table -> table.rescale(name, generation, parkedPartitions, next, beginning.toString()));
   }
 
   @Override
@@ -209,14 +216,16 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   public CompletionStage<Optional<Progress>> progress(String name, int instance) {
     return instances(table -> table.read(name, instance))
         .thenApply(found -> found.flatMap(CassandraSubscriptions::reported))
-        .thenCompose(
-            found -> {
-              UUID pulse = found.map(Progress::pulse).orElse(null);
-              return pulse == null
-                  ? completedFuture(found)
-                  : instances(table -> table.lastBeat(pulse))
-                      .thenApply(beat -> found.map(report -> report.withBeat(beat)));
-            });
+        .thenCompose(this::withLastBeat);
+  }
+
+  /** The report of an idle instance names its node's pulse, which shows that it is still alive. */
+  private CompletionStage<Optional<Progress>> withLastBeat(Optional<Progress> found) {
+    UUID pulse = found.map(Progress::pulse).orElse(null);
+    return pulse == null
+        ? completedFuture(found)
+        : instances(table -> table.lastBeat(pulse))
+            .thenApply(beat -> found.map(report -> report.withBeat(beat)));
   }
 
   @Override
@@ -252,6 +261,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         .thenCompose(portable -> write(name, instance, owner, owner, progress, portable));
   }
 
+  /** A checkpoint keeps this offset if its new one has no portable form. */
   private CompletionStage<FeedOffset> storedOffset(String name, int instance, UUID generation) {
     return progress(name, instance)
         .thenCombine(
@@ -282,36 +292,31 @@ public final class CassandraSubscriptions implements SubscriptionStore {
     return instances(table -> table.checkpoint(name, instance, expectedOwner, nextOwner, row));
   }
 
-  /** Stores two offsets: a portable one, and the exact one, which may name a part of an event. */
+  /** Stores two offsets: a portable one, and that of {@link #row}, which may name a part. */
   @Override
   public CompletionStage<Void> park(String name, ParkedEvent event) {
     return wayBack
         .ofParked(event.offset())
-        .thenCompose(
-            portable ->
-                storage.with(
-                    tables -> tables.parkedEvents().insert(name, row(event), portable.toString())));
+        .thenApply(FeedOffset::toString)
+        .thenCompose(portable -> parkedRows(table -> table.insert(name, row(event), portable)));
   }
 
   @Override
   public CompletionStage<List<ParkedEvent>> parked(String name, int instance) {
-    return storage
-        .with(tables -> tables.parkedEvents().read(name, instance))
+    return parkedRows(table -> table.read(name, instance))
         .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
   }
 
   @Override
   public CompletionStage<List<ParkedEvent>> parked(
       String name, int instance, String streamId, long fromVersion, long toVersion) {
-    return storage
-        .with(
-            tables -> tables.parkedEvents().read(name, instance, streamId, fromVersion, toVersion))
+    return parkedRows(table -> table.read(name, instance, streamId, fromVersion, toVersion))
         .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
   }
 
   @Override
   public CompletionStage<Void> removeParked(String name, ParkedEvent event) {
-    return storage.with(tables -> tables.parkedEvents().delete(name, row(event)));
+    return parkedRows(table -> table.delete(name, row(event)));
   }
 
   static Subscription subscription(SubscriptionRow row) {
@@ -359,7 +364,8 @@ public final class CassandraSubscriptions implements SubscriptionStore {
         event.streamId(),
         event.version(),
         event.generation(),
-        FeedPosition.of(event.offset()).withoutAwaited().toString(), // For earlier releases.
+        // Earlier releases cannot parse an offset's list of awaited, undecided log entries.
+        FeedPosition.of(event.offset()).withoutAwaited().toString(),
         event.attempts(),
         event.error(),
         event.parkedAt());

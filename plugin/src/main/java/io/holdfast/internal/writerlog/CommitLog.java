@@ -56,8 +56,7 @@ import org.jspecify.annotations.Nullable;
  * stay the last one of its stream for any time. So it is recorded as unlogged before the rows say
  * that its place may be deleted.
  *
- * <p>An {@linkplain #appendEarly early entry} joins a row while the rows of its batch are in
- * flight.
+ * <p>An {@linkplain #appendEarly early entry} joins a row while its events are still in flight.
  *
  * <p>When a row is decided, the {@linkplain BatchCopy copies} of its acknowledged batches are sent
  * together with the next row, and share its sync.
@@ -69,7 +68,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommitLog {
   static final Duration MARKER_DELAY = Duration.ofMillis(10);
 
-  /** The default of the shortest wait before an early entry without its rows becomes void. */
+  /** The default of the shortest wait before an early entry without its events becomes void. */
   public static final Duration MIN_VOID_DELAY = Duration.ofMillis(10);
 
   private static final Duration MAX_WRITE_TIME = Duration.ofMillis(100);
@@ -121,17 +120,17 @@ public final class CommitLog {
   @GuardedBy("this")
   private boolean retriesStopped;
 
-  /** Whether an unanswered row is retried no more, so that no later row can be decided. */
+  /** Whether a row was left unanswered after {@link #close}. No later row can be decided then. */
   @GuardedBy("this")
   private boolean abandoned;
 
-  private final Runnable send = this::send; // One object, so that equal deferrals run once.
+  private final Runnable send = this::sendNextRow; // One object, so equal deferrals run once.
 
   /**
    * @param maxOpenRows the most rows that are in flight, or wait for the outcome of their batches,
    *     at a time; 0 for no log
    * @param minVoidDelay the shortest time for which an early entry in a stored row waits for the
-   *     rows of its batch
+   *     events of its batch
    * @param onRowStored gets each stored row. Must be quick and must not throw
    * @param confirmation completes if a read that begins after the call finds that nobody closes
    *     this log
@@ -185,7 +184,7 @@ public final class CommitLog {
    */
   public CompletionStage<?> register() {
     synchronized (this) {
-      if (ending != null || abandoned) {
+      if (refusesBatches()) {
         return failedFuture(StorageException.withoutEffect(endedFailure()));
       }
     }
@@ -193,7 +192,7 @@ public final class CommitLog {
   }
 
   /**
-   * Logs a batch whose rows are stored.
+   * Logs a batch whose events are stored.
    *
    * @param fenced completes when the batch has passed the fence
    * @return completes when the batch is acknowledged; fails with effect {@code UNKNOWN}
@@ -208,14 +207,14 @@ public final class CommitLog {
     if (!enabled) {
       return fenced;
     }
-    return answerAfter(enter(entry, copy, /* isEarly= */ false), fenced);
+    return answerAfter(enqueue(entry, copy, /* isEarly= */ false), fenced);
   }
 
   /**
-   * Logs a batch beside the write of its rows, so that both can share a sync. If this <em>early
-   * entry</em> becomes void before the rows are stored, the batch is logged again after them.
+   * Logs a batch beside the write of its events, so that both can share a sync. If this <em>early
+   * entry</em> becomes void before the events are stored, the batch is logged again after them.
    *
-   * @param stored completes when the rows are stored
+   * @param stored completes when the events are stored
    * @param fence begins the fence read
    * @return completes when the batch is acknowledged, and never before {@code stored}; fails like
    *     {@code stored}, or with effect {@code UNKNOWN}
@@ -228,7 +227,7 @@ public final class CommitLog {
     if (!enabled) {
       return stored.thenCompose(rows -> append(entry, copy, fence.get()));
     }
-    Pending batch = enter(entry, copy, /* isEarly= */ true);
+    Pending batch = enqueue(entry, copy, /* isEarly= */ true);
     return stored
         .whenComplete(
             (rows, failure) -> {
@@ -243,13 +242,13 @@ public final class CommitLog {
                     : append(entry, copy, fence.get()));
   }
 
-  private Pending enter(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
+  private Pending enqueue(LogEntry entry, @Nullable BatchCopy copy, boolean isEarly) {
     // The copy's entry is the same, but also tells readers where the copy is.
     Pending batch = new Pending(List.of(copy == null ? entry : copy.entry()));
     batch.copy = copy;
     batch.awaitsRows = isEarly;
     synchronized (this) {
-      if (ending != null || abandoned) {
+      if (refusesBatches()) {
         batch.fail();
         batch.answer.completeExceptionally(endedFailure());
         return batch;
@@ -265,13 +264,13 @@ public final class CommitLog {
     return batch.answer;
   }
 
-  /** Notes that the rows of an early entry are stored. Returns false if it is void already. */
+  /** Notes that the events of an early entry are stored. Returns false if it is void already. */
   private synchronized boolean keepEarlyEntry(Pending batch) {
     batch.awaitsRows = false;
     return !batch.decided;
   }
 
-  /** Voids the early entries whose rows are overdue, so that one slow stream holds up no other. */
+  /** Voids the early entries whose events are overdue, so that a slow stream holds up no other. */
   private void voidOverdueEntries(OpenRow row) {
     synchronized (this) {
       List<Pending> overdue = row.awaitingRows();
@@ -308,15 +307,20 @@ public final class CommitLog {
 
   private CompletionStage<Void> adoptTogether(List<LogEntry> batches) {
     Pending adoption = new Pending(batches);
-    adoption.fencePassed = true; // Its check comes after its rows; see adopt.
+    adoption.fencePassed = true; // It awaits no fence read: adopt() calls confirm() afterwards.
     synchronized (this) {
-      if (ending != null || abandoned) {
+      if (refusesBatches()) {
         return failedFuture(endedFailure());
       }
       backlog.addAdoption(adoption);
     }
-    send();
+    sendNextRow();
     return adoption.answer;
+  }
+
+  @GuardedBy("this")
+  private boolean refusesBatches() {
+    return ending != null || abandoned;
   }
 
   private StorageException endedFailure() {
@@ -357,7 +361,7 @@ public final class CommitLog {
   }
 
   /** Sends the next row, if there is something to send and not too many rows are undecided. */
-  private void send() {
+  private void sendNextRow() {
     OpenRow row;
     synchronized (this) {
       if (backlog.isEmpty() || open.size() >= maxOpenRows) {
@@ -411,9 +415,9 @@ public final class CommitLog {
                 onStored(row);
               } else if (emptyIfRefused(row, failure)) {
                 fail(row.waiting, StorageException.ofUnknownEffect(failure));
-                insert(row);
+                insert(row); // Now without batches, so that its position is no gap.
               } else {
-                retry(row, StorageException.ofUnknownEffect(failure));
+                failWaitingAndRetry(row, StorageException.ofUnknownEffect(failure));
               }
             });
   }
@@ -431,7 +435,7 @@ public final class CommitLog {
     return row.replaceIfRefused(failure);
   }
 
-  private void retry(OpenRow row, StorageException failure) {
+  private void failWaitingAndRetry(OpenRow row, StorageException failure) {
     row.failure = failure;
     fail(waitingFor(row), failure);
     clocks.pause(RETRY_DELAY).thenAccept(paused -> insertAgain(row));
@@ -511,12 +515,11 @@ public final class CommitLog {
 
   /** The seal for this log; empty unless it has {@linkplain #end ended} with all rows stored. */
   public synchronized Optional<Seal> seal(Set<Integer> doubts) {
-    return ending == null || !ending.isDone() || abandoned || isExpired()
-        ? Optional.empty()
-        : Optional.of(
-            enabled
-                ? new Seal(next.position(), next.dependencies(), doubts)
-                : new Seal(StoredBatch.UNLOGGED, Map.of(), doubts));
+    if (ending == null || !ending.isDone() || abandoned || isExpired()) {
+      return Optional.empty();
+    }
+    long logEnd = enabled ? next.position() : StoredBatch.UNLOGGED;
+    return Optional.of(new Seal(logEnd, enabled ? next.dependencies() : Map.of(), doubts));
   }
 
   private synchronized long nextPosition() {
@@ -561,19 +564,19 @@ public final class CommitLog {
     failed.forEach(batch -> batch.answer.completeExceptionally(Stages.unwrap(failure)));
   }
 
-  private void onStored(OpenRow stored) {
-    long twiceNanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(stored.made));
-    writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), twiceNanos));
+  private void onStored(OpenRow row) {
+    long expectedNanos = Math.min(MAX_WRITE_TIME.toNanos(), 2 * clocks.nanosSince(row.made));
+    writeTime = Duration.ofNanos(Math.max(MARKER_DELAY.toNanos(), expectedNanos));
     List<Pending> acknowledged;
     boolean earlyEntriesWait;
     synchronized (this) {
-      stored.stored = true;
-      earlyEntriesWait = !stored.awaitingRows().isEmpty();
+      row.stored = true;
+      earlyEntriesWait = !row.awaitingRows().isEmpty();
       acknowledged = acknowledgeInStoredRows();
     }
     if (earlyEntriesWait) {
-      Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), twiceNanos));
-      clocks.pause(delay).thenAccept(paused -> voidOverdueEntries(stored));
+      Duration delay = Duration.ofNanos(Math.max(minVoidDelay.toNanos(), expectedNanos));
+      clocks.pause(delay).thenAccept(paused -> voidOverdueEntries(row));
     }
     passDecidedRows();
     acknowledged.forEach(batch -> batch.answer.complete(null));
@@ -611,7 +614,7 @@ public final class CommitLog {
         next.decide(row);
       }
     }
-    send();
+    sendNextRow();
     scheduleMarker();
     endIfQuiet();
   }

@@ -91,18 +91,40 @@ final class PekkoImportCommand extends HoldfastCommand {
 
   @Mixin private Confirmation confirmation = new Confirmation();
 
+  /** Tells how to replace the old plugin's settings in the application's configuration. */
+  private final class Advice {
+    private final OldSettings oldSettings =
+        new OldSettings(connection().config(), connection().store());
+    private final List<SettingAdvice> items = new ArrayList<>();
+
+    /** Only a dry run goes through all settings. */
+    Advice() {
+      if (dryRun) {
+        items.addAll(oldSettings.advice(source.config(connection())));
+      }
+    }
+
+    /**
+     * The old eventsByTag delivers deleted events, and Holdfast's needs a setting for that. Only a
+     * finished run shows whether this matters to the application.
+     */
+    void addForDeletedTags(ImportRun run) {
+      oldSettings
+          .forDeletedTags()
+          .filter(unused -> run.hasTagsAndDeletions())
+          .ifPresent(items::add);
+    }
+  }
+
   @Override
   public Integer call() {
     Mode mode = mode();
     Limits limits = Limits.of(Section.ofStore(connection().config(), connection().store()));
     Choices choices = new Choices(mode, duplicates, gaps, deleteRemoved, limits);
-    // A dry run advises how to replace the old plugin's settings in the application.
-    OldSettings oldSettings = new OldSettings(connection().config(), connection().store());
-    List<SettingAdvice> advice =
-        dryRun ? oldSettings.advice(source.config(connection())) : List.of();
-    Pace pace = new Pace(rate);
+    Advice advice = new Advice();
+    Pace pace = new Pace(rate); // Limits the reads of the source, and can stop them.
     long sourceBegan = System.nanoTime();
-    try (SourceSession session = connect(pace, advice)) {
+    try (SourceSession session = connectToSource(pace, advice)) {
       SourceTables tables = source.tables(session);
       long sourceConnectNanos = System.nanoTime() - sourceBegan;
       boolean hasTarget = prepareTarget(mode, tables.name());
@@ -113,14 +135,11 @@ final class PekkoImportCommand extends HoldfastCommand {
         // The time to connect, for the estimate of the next run. It leaves out the wait for the
         // operator's answer, and the setup of the keyspace.
         long connectNanos = sourceConnectNanos + System.nanoTime() - targetBegan;
-        if (target != null && mode == Mode.IMPORT) {
-          // Warns if the table of fingerprints is missing: each run then compares all events.
-          target.fingerprints().advice().ifPresent(this::tell);
-        }
+        warnIfWithoutFingerprints(target, mode);
         ImportRun run = new ImportRun(tables, target, choices, results);
         // Ctrl-C stops the reads, and leaves the run some time to print its report.
         return GracefulEnd.run(
-            pace::stop, () -> runAndReport(run, pace, connectNanos, results, oldSettings, advice));
+            pace::stop, () -> runAndReport(run, pace, connectNanos, results, advice));
       }
     }
   }
@@ -135,42 +154,39 @@ final class PekkoImportCommand extends HoldfastCommand {
     return verify ? Mode.VERIFY : Mode.IMPORT;
   }
 
+  /** Without the table of fingerprints, each import must compare all events. */
+  private void warnIfWithoutFingerprints(@Nullable Target target, Mode mode) {
+    if (target != null && mode == Mode.IMPORT) {
+      target.fingerprints().advice().ifPresent(this::tell);
+    }
+  }
+
   /** Null for a dry run without a keyspace. */
-  private @Nullable Target startTarget(@Nullable KeyspaceReader keyspace, String from, Mode mode) {
-    return keyspace == null ? null : Target.start(new Reads(keyspace, rate), from, mode);
+  private @Nullable Target startTarget(
+      @Nullable KeyspaceReader keyspace, String sourceName, Mode mode) {
+    return keyspace == null ? null : Target.start(new Reads(keyspace, rate), sourceName, mode);
   }
 
   /** Returns the exit code. */
   private int runAndReport(
-      ImportRun run,
-      Pace pace,
-      long connectNanos,
-      Results results,
-      OldSettings oldSettings,
-      List<SettingAdvice> advice) {
-    List<SettingAdvice> allAdvice = new ArrayList<>(advice);
+      ImportRun run, Pace pace, long connectNanos, Results results, Advice advice) {
     try {
       run.run(new PassRunner(pace, parallel, this::tell), connectNanos);
-      // The old eventsByTag delivers deleted events, and Holdfast's needs a setting for that. Only
-      // the run shows whether this matters to the application.
-      oldSettings
-          .forDeletedTags()
-          .filter(unused -> run.hasTagsAndDeletions())
-          .ifPresent(allAdvice::add);
+      advice.addForDeletedTags(run);
     } finally {
       // The results so far, even if the run has ended early.
-      ImportReport report = results.report(allAdvice);
+      ImportReport report = results.report(advice.items);
       print(report, report::print);
     }
     return results.exitCode();
   }
 
   /** Prints the advice if it fails: the cause may be a setting that only the old plugin reads. */
-  private SourceSession connect(Pace pace, List<SettingAdvice> advice) {
+  private SourceSession connectToSource(Pace pace, Advice advice) {
     try {
       return source.connect(connection(), pace);
     } catch (RuntimeException e) {
-      advice.forEach(setting -> tell(setting.line()));
+      advice.items.forEach(setting -> tell(setting.line()));
       throw e;
     }
   }
@@ -180,10 +196,10 @@ final class PekkoImportCommand extends HoldfastCommand {
    *
    * @return false for a dry run without a keyspace
    */
-  private boolean prepareTarget(Mode mode, String from) {
+  private boolean prepareTarget(Mode mode, String sourceName) {
     TargetKeyspace keyspace = TargetKeyspace.inspect(connection());
     if (mode == Mode.IMPORT) {
-      confirmAndSetUp(keyspace, from);
+      confirmAndSetUp(keyspace, sourceName);
     } else if (!keyspace.isSetUp()) {
       if (mode == Mode.DRY_RUN) {
         tell(
@@ -197,14 +213,14 @@ final class PekkoImportCommand extends HoldfastCommand {
     return true;
   }
 
-  private void confirmAndSetUp(TargetKeyspace keyspace, String from) {
+  private void confirmAndSetUp(TargetKeyspace keyspace, String sourceName) {
     String aboutSetup =
         keyspace.isSetUp()
             ? ""
             : ", which is set up with the settings of --config, or else the defaults";
     confirmation.require(
         "The events and snapshots of %s are imported into keyspace '%s'%s."
-            .formatted(from, keyspace.name(), aboutSetup),
+            .formatted(sourceName, keyspace.name(), aboutSetup),
         this::tell);
     if (!keyspace.isSetUp()) {
       LocalNode.setUp(connection().config(), connection().store());

@@ -54,20 +54,29 @@ public final class RestorePreparation {
     this.keyspace = replicas.keyspace();
     // Has each table's name, and each column as "table.column".
     Set<String> names = replicas.names();
-    List<String> signsOfHoldfast =
-        Stream.of(PLAN, "events.partition_nr", "streams.epoch").filter(names::contains).toList();
-    if (signsOfHoldfast.isEmpty()) {
-      throw new IllegalArgumentException(
-          "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
-              .formatted(keyspace));
-    }
+    String existingTable = requireTableOfHoldfast(names);
     List<String> dropped =
         Stream.concat(tables().stream(), Stream.of(PLAN)).filter(names::contains).toList();
     // The right to create is tested on a table that exists, so that the test changes nothing.
-    String existingTable = tableOf(signsOfHoldfast.get(0));
     SchemaRights.require(replicas, existingTable, dropped);
-    // Refuses a table that cannot be dropped, before the command locks the store.
-    tables().stream().filter(names::contains).forEach(this::describe);
+    tables().stream().filter(names::contains).forEach(this::requireDroppable);
+  }
+
+  /** A table that shows that the keyspace is Holdfast's. An interrupted run may leave only PLAN. */
+  private String requireTableOfHoldfast(Set<String> names) {
+    for (String sign : List.of(PLAN, "events.partition_nr", "streams.epoch")) {
+      if (names.contains(sign)) {
+        return tableOf(sign);
+      }
+    }
+    throw new IllegalArgumentException(
+        "keyspace '%s' does not have the tables of Holdfast. To restore into a new keyspace, create it with the statements of `holdfast schema print`"
+            .formatted(keyspace));
+  }
+
+  /** Lets {@link #describe} refuse a table with a view now, before the command locks the store. */
+  private void requireDroppable(String table) {
+    var unused = describe(table);
   }
 
   private static String tableOf(String tableOrColumn) {
@@ -99,32 +108,41 @@ public final class RestorePreparation {
    */
   public void run(Consumer<String> progress) {
     replicas.awaitSchema(); // An interrupted run may have left a change on its way.
-    List<String> plan = plan();
+    List<String> plan = storedOrNewPlan();
+    dropTables(progress);
+    progress.accept("Creating the tables");
+    createTables(plan);
+    replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
+  }
+
+  private void dropTables(Consumer<String> progress) {
     // Skip dropped tables: their rights are gone, and Cassandra checks rights despite IF EXISTS.
     for (String table : tables().stream().filter(replicas.names()::contains).toList()) {
       replicas.beginSchemaChange("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, table));
       progress.accept("Dropped " + table);
     }
     replicas.awaitSchema();
-    progress.accept("Creating the tables");
+  }
+
+  private void createTables(List<String> plan) {
     for (String statement : plan) {
       replicas.beginSchemaChange(withNewTableId(statement));
       // The store's lock stops a frozen writer by a notice in its inbox, in the table revocations.
       // The notices were dropped with that table. It is created first, so that it has them again
       // before any event can be stored.
-      if (statement.equals(plan.get(0))) {
-        ExclusiveUse.of(replicas).stopWriters();
+      boolean hasCreatedRevocations = statement.equals(plan.get(0));
+      if (hasCreatedRevocations) {
+        ExclusiveUse.of(replicas).stopWriters(); // Stores the notices again.
       }
     }
     replicas.awaitSchema();
-    replicas.changeSchema("DROP TABLE IF EXISTS %s.%s".formatted(keyspace, PLAN));
   }
 
   /**
    * The statements that create the tables: those of an interrupted run, or new ones, which it
    * stores.
    */
-  private List<String> plan() {
+  private List<String> storedOrNewPlan() {
     Set<String> names = replicas.names();
     if (names.contains(PLAN)) {
       List<Row> stored = replicas.execute("SELECT statements FROM %s.%s".formatted(keyspace, PLAN));
@@ -132,6 +150,13 @@ public final class RestorePreparation {
         return requireNonNull(stored.get(0).getList(0, String.class), "statements");
       }
     }
+    List<String> plan = newPlan(names);
+    storePlan(plan);
+    return plan;
+  }
+
+  /** An existing table is created as it is now, and a missing one as this build defines it. */
+  private List<String> newPlan(Set<String> names) {
     List<String> plan = new ArrayList<>();
     Set<TableDefinition> inboxesFirst = new LinkedHashSet<>(List.of(RevocationsTable.DEFINITION));
     inboxesFirst.addAll(Schema.TABLES);
@@ -142,15 +167,23 @@ public final class RestorePreparation {
         plan.addAll(describe(table.name()));
       }
     }
+    return plan;
+  }
+
+  private void storePlan(List<String> plan) {
     replicas.changeSchema(
         "CREATE TABLE IF NOT EXISTS %s.%s (id int PRIMARY KEY, statements frozen<list<text>>)"
             .formatted(keyspace, PLAN));
     replicas.execute(
         "INSERT INTO %s.%s (id, statements) VALUES (0, ?)".formatted(keyspace, PLAN), plan);
-    return plan;
   }
 
-  /** Includes options, indexes and dropped columns, which the files of a backup may still have. */
+  /**
+   * The statements that create a table again. They include options, indexes and dropped columns,
+   * which the files of a backup may still have.
+   *
+   * @throws IllegalArgumentException if the table has a materialized view
+   */
   private List<String> describe(String table) {
     List<String> statements = new ArrayList<>();
     for (Row row :

@@ -57,10 +57,10 @@ final class LogPasses {
 
   /** Notes all logged batches, and finds missing rows of logs. */
   Pass note() {
-    return new Pass("Writer logs", parts.size(), index -> note(parts.get(index)));
+    return new Pass("Writer logs", parts.size(), index -> notePart(parts.get(index)));
   }
 
-  private void note(Part part) {
+  private void notePart(Part part) {
     String writer = part.writer().toString();
     LogReader.Batches addToFilter =
         (row, decided) ->
@@ -77,13 +77,13 @@ final class LogPasses {
     return new Pass("Latest log rows", 1, index -> noteLatest());
   }
 
-  /** Notes the batches that were logged since the last call. */
+  /** Notes the batches that were logged since the last call. {@link UnloggedPass} needs them. */
   void noteLatest() {
     LogEnds.read(reads)
         .forEach(
             (writer, end) -> {
               long from = notedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
-              Part.of(writer, from, end).forEach(this::note);
+              Part.of(writer, from, end).forEach(this::notePart);
               notedTo.put(writer, end);
             });
   }
@@ -98,7 +98,7 @@ final class LogPasses {
     private final List<LoggedBatch> suspects = new ArrayList<>();
 
     /** Up to where the events of streams are deleted. */
-    private final Map<String, Long> deletedTo = new HashMap<>();
+    private final Map<String, Long> cachedDeletions = new HashMap<>();
 
     void run(Part part) {
       logs.read(
@@ -106,14 +106,14 @@ final class LogPasses {
           (row, decided) -> {
             // An undecided batch may never have been acknowledged, so it need not have rows.
             if (decided) {
-              compare(row);
+              collectSuspects(row);
             }
           },
           (first, last) -> {}); // Step 1 has reported the gaps.
       reportSuspects();
     }
 
-    private void compare(Taken row) {
+    private void collectSuspects(Taken row) {
       List<LoggedBatch> notStored =
           row.entries().entrySet().stream()
               .filter(entry -> !knowledge.stored().mayHave(KeyFilter.batch(entry.getValue())))
@@ -133,25 +133,29 @@ final class LogPasses {
     }
 
     private boolean isDeleted(LoggedBatch batch) {
-      return deletedTo.getOrDefault(batch.persistenceId(), 0L) >= batch.lastSequenceNr();
+      return cachedDeletions.getOrDefault(batch.persistenceId(), 0L) >= batch.lastSequenceNr();
     }
 
     private void readDeletions(List<String> persistenceIds) {
-      if (deletedTo.size() > MAX_CACHED_DELETIONS) {
-        deletedTo.clear();
+      if (cachedDeletions.size() > MAX_CACHED_DELETIONS) {
+        cachedDeletions.clear();
       }
       if (!persistenceIds.isEmpty()) {
         Map<String, StreamOwnership> owners = reads.owners(persistenceIds);
         persistenceIds.forEach(
-            id -> deletedTo.put(id, deletedTo(Optional.ofNullable(owners.get(id)))));
+            id -> cachedDeletions.put(id, deletedTo(Optional.ofNullable(owners.get(id)))));
       }
     }
 
+    /**
+     * A change in flight looks like damage for a moment. So {@code confirm} repeats the check for a
+     * while, and returns only the faults that stay.
+     */
     private void reportSuspects() {
       for (Missing missing : reads.confirm(suspects, LogPasses.this::findMissing)) {
         knowledge.findings().addAll(missing.findings());
         if (missing.hasNoRows()) {
-          Knowledge.addTo(knowledge.lost(), missing.batch());
+          Knowledge.addTo(knowledge.lost(), missing.batch()); // A bounded set, for a repair.
         }
       }
       suspects.clear();
@@ -170,6 +174,7 @@ final class LogPasses {
     String id = batch.persistenceId();
     long first = batch.firstSequenceNr();
     long last = batch.lastSequenceNr();
+    // A whole batch lies in one partition, which follows from the end of the batch before it.
     long partitionNr = reads.keyspace().partitions().after(first - 1);
     // A row with the epoch 0 has lost its header, and may be of this batch.
     List<StoredEvent> rows =
@@ -177,8 +182,8 @@ final class LogPasses {
             .filter(row -> row.epoch() == 0 || row.epoch() == batch.epoch())
             .toList();
     // Read the stream's row after the events: a deletion is recorded there before it removes rows.
-    long deletedTo = deletedTo(reads.owner(id));
-    List<Finding> missing = faultsIn(id, rows, Math.max(first, deletedTo + 1), last);
+    long firstKept = Math.max(first, deletedTo(reads.owner(id)) + 1);
+    List<Finding> missing = faultsIn(id, rows, firstKept, last);
     return missing.isEmpty() ? List.of() : List.of(new Missing(batch, rows.isEmpty(), missing));
   }
 

@@ -21,23 +21,18 @@ import org.jspecify.annotations.Nullable;
  * <p>A row's <em>epoch</em> identifies the owner that wrote it. Each new owner has a higher one, so
  * epochs never fall along a stream. A row without a header has the epoch 0.
  *
- * <p>It also passes the end of each unbroken batch to {@link BatchEnds}.
+ * <p>Its {@link BatchTracker} passes the end of each unbroken batch to {@link BatchEnds}.
  */
 final class PartitionRows {
   private static final int MAX_FINDINGS = 100;
-  private static final long BROKEN = 0;
 
   private final Partitions partitions;
-  private final BatchEnds ends;
+  private final BatchTracker batches;
   private final List<Finding> suspicions = new ArrayList<>();
   private final StoredEvent first;
   private @Nullable StoredEvent last;
   private long lastEpoch;
   private long lastEpochBegins;
-  private long lastBatchBegins;
-
-  /** From where on all rows of the present batch were there and complete; or {@link #BROKEN}. */
-  private long unbrokenFrom = BROKEN;
 
   /** Is told of each batch that ends without a gap. */
   interface BatchEnds {
@@ -51,7 +46,7 @@ final class PartitionRows {
 
   PartitionRows(Partitions partitions, StoredEvent first, BatchEnds ends) {
     this.partitions = partitions;
-    this.ends = ends;
+    this.batches = new BatchTracker(ends);
     this.first = first;
     add(first);
   }
@@ -62,7 +57,7 @@ final class PartitionRows {
     if (previous != null && !follows) {
       suspect(gap(previous, previous.sequenceNr() + 1, row));
     }
-    String signOfChange = row.change();
+    String signOfChange = row.change(); // Null unless the row was altered after its write.
     if (!row.isComplete()) {
       suspect(incomplete(row));
     } else if (signOfChange != null) {
@@ -72,7 +67,7 @@ final class PartitionRows {
       checkPartition(row);
       trackEpoch(row);
     }
-    trackBatch(previous, row, follows);
+    batches.add(previous, row, follows);
     last = row;
   }
 
@@ -97,42 +92,6 @@ final class PartitionRows {
       lastEpoch = row.epoch();
       lastEpochBegins = row.sequenceNr();
     }
-  }
-
-  /** Notes where the row's batch begins, and tells {@link #ends} if the row completes it. */
-  private void trackBatch(@Nullable StoredEvent previous, StoredEvent row, boolean follows) {
-    boolean sameBatch = previous != null && isSameBatch(previous, row);
-    // A row without a header names itself as the first of its batch, so the lowest one counts.
-    lastBatchBegins =
-        sameBatch
-            ? Math.min(lastBatchBegins, row.batchFirstSequenceNr())
-            : row.batchFirstSequenceNr();
-    trackUnbroken(row, /* isFirstRow= */ previous == null, /* continues= */ follows && sameBatch);
-    if (unbrokenFrom > BROKEN && row.sequenceNr() == row.batchLastSequenceNr()) {
-      ends.accept(row, /* whole= */ unbrokenFrom == row.batchFirstSequenceNr());
-    }
-  }
-
-  /** An incomplete row or a gap breaks a batch. The first row of the next batch begins anew. */
-  private void trackUnbroken(StoredEvent row, boolean isFirstRow, boolean continues) {
-    if (!row.isComplete()) {
-      unbrokenFrom = BROKEN;
-    } else if (isFirstRow || row.sequenceNr() == row.batchFirstSequenceNr()) {
-      unbrokenFrom = row.sequenceNr();
-    } else if (!continues) {
-      unbrokenFrom = BROKEN;
-    }
-  }
-
-  /** A row without a header counts to the batch around it. */
-  private static boolean isSameBatch(StoredEvent previous, StoredEvent row) {
-    boolean previousLacksHeader = previous.epoch() == 0;
-    boolean rowLacksHeader = row.epoch() == 0;
-    if (rowLacksHeader) {
-      return previousLacksHeader || previous.batchLastSequenceNr() >= row.sequenceNr();
-    }
-    boolean batchCoversPrevious = row.batchFirstSequenceNr() <= previous.sequenceNr();
-    return batchCoversPrevious && (previousLacksHeader || previous.epoch() == row.epoch());
   }
 
   private void suspect(Finding finding) {
@@ -163,9 +122,10 @@ final class PartitionRows {
    * @param from the first missing sequence number
    */
   static Finding gap(@Nullable StoredEvent previous, long from, StoredEvent next) {
-    boolean partial =
-        next.batchFirstSequenceNr() <= from
-            || (previous != null && previous.batchLastSequenceNr() >= next.sequenceNr() - 1);
+    boolean isInNextBatch = next.batchFirstSequenceNr() <= from;
+    boolean isInPreviousBatch =
+        previous != null && previous.batchLastSequenceNr() >= next.sequenceNr() - 1;
+    boolean partial = isInNextBatch || isInPreviousBatch;
     return new Finding(
         partial ? FindingKind.PARTIAL_BATCH : FindingKind.MISSING_EVENTS,
         next.persistenceId(),
@@ -205,7 +165,7 @@ final class PartitionRows {
 
   /** The first sequence number of the batch to which the last row belongs. */
   long lastBatchBegins() {
-    return lastBatchBegins;
+    return batches.lastBatchBegins();
   }
 
   /** The suspicions that the rows raise by themselves. */

@@ -86,7 +86,7 @@ public final class EventPages implements PageCursor<EventRow> {
   private final PreparedStatement selectListed;
   private final String persistenceId;
   private final Range range;
-  private final Supplier<CompletionStage<Long>> deletedTo;
+  private final Supplier<CompletionStage<Long>> readDeletedTo;
   private final @Nullable List<QueryItem> indexQuery;
   private RangeCursor cursor;
 
@@ -111,7 +111,7 @@ public final class EventPages implements PageCursor<EventRow> {
     this.selectListed = selectListed;
     this.persistenceId = persistenceId;
     this.range = range;
-    this.deletedTo = deletedTo;
+    this.readDeletedTo = deletedTo;
     this.cursor = new RangeCursor(range, table.partitions(), /* only= */ null);
     this.remaining = range.limit();
     this.indexQuery = range.to() - range.from() < MIN_INDEXED_ROWS ? null : range.query();
@@ -181,14 +181,47 @@ public final class EventPages implements PageCursor<EventRow> {
     return goneTo;
   }
 
-  /** Takes the rows that fit, chooses the next request, and checks for gaps and duplicates. */
+  /** The rows of one answer that fit its room. Taking them moves the cursor. */
+  private final class Taken {
+    final long partitionNr = cursor.partitionNr();
+    final List<EventRow> selected = new ArrayList<>();
+    final List<EventRow> toIndex = new ArrayList<>();
+    final List<Gap> gaps = new ArrayList<>();
+    long selectedBytes;
+    long lastSequenceNr;
+
+    void add(Row row, long sequenceNr, int size) {
+      cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
+      lastSequenceNr = sequenceNr;
+      EventRow event = EventRows.read(persistenceId, row).orElse(null); // null for a filler
+      if (event != null && indexQuery != null) {
+        toIndex.add(event);
+      }
+      if (event != null && range.filter().test(event)) {
+        selected.add(event);
+        selectedBytes += size;
+      }
+    }
+
+    CompletionStage<Page> checkedPage() {
+      CompletionStage<Void> checked = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
+      if (lastSequenceNr > 0 && !range.reverse()) {
+        checked = checked.thenCompose(done -> failIfAlsoInNextPartition());
+      }
+      if (!toIndex.isEmpty()) { // After the checks: a row that is stored twice may be wrong.
+        checked = checked.thenRun(() -> table.index().add(persistenceId, toIndex));
+      }
+      return checked.thenApply(done -> new Page(selected, selectedBytes));
+    }
+
+    private CompletionStage<Void> failIfAlsoInNextPartition() {
+      return table.duplicates().check(persistenceId, partitionNr, range.from(), lastSequenceNr);
+    }
+  }
+
+  /** Takes the rows that fit, and chooses the next request. */
   private CompletionStage<Page> take(AsyncResultSet answer, long room) {
-    long partition = cursor.partitionNr();
-    long lastTaken = 0;
-    List<EventRow> toIndex = new ArrayList<>();
-    List<EventRow> rows = new ArrayList<>(answer.remaining());
-    List<Gap> gaps = new ArrayList<>();
-    long bytes = 0;
+    Taken taken = new Taken();
     int largest = 0;
     boolean isCut = false; // whether a row did not fit
     for (Row row : answer.currentPage()) {
@@ -198,49 +231,28 @@ public final class EventPages implements PageCursor<EventRow> {
       }
       int size = Columns.sizeOf(row);
       largest = Math.max(largest, size);
-      isCut = !PageSize.fits(rows.size() + 1, bytes + size, room);
+      isCut = !PageSize.fits(taken.selected.size() + 1, taken.selectedBytes + size, room);
       if (isCut) {
         break;
       }
-      cursor.pass(sequenceNr).ifPresent(gaps::add); // the numbers missing before this row
-      lastTaken = sequenceNr;
-      Optional<EventRow> stored = EventRows.read(persistenceId, row);
-      if (indexQuery != null) {
-        stored.ifPresent(toIndex::add);
-      }
-      Optional<EventRow> event = stored.filter(range.filter());
-      event.ifPresent(rows::add);
-      bytes += event.isPresent() ? size : 0;
+      taken.add(row, sequenceNr, size);
     }
     if (largest > 0) {
       largestRow = Math.max(largest, largestRow / 2);
       table.lately().saw(largest); // Other reads of this table estimate their pages by it.
     }
-    remaining -= rows.size();
+    remaining -= taken.selected.size();
     if (remaining <= 0) {
       nextRequest = null;
     } else {
-      nextRequest = isCut ? reopenPartition() : requestAfter(answer, gaps);
+      nextRequest = isCut ? reopenPartition() : requestAfter(answer, taken.gaps);
     }
-    CompletionStage<Void> checked = checkGapsAndDuplicates(gaps, partition, lastTaken);
-    if (!toIndex.isEmpty()) { // After the checks, because a row that is stored twice may be wrong.
-      checked = checked.thenRun(() -> table.index().add(persistenceId, toIndex));
-    }
-    Page page = new Page(rows, bytes);
-    return checked.thenApply(done -> page);
-  }
-
-  private CompletionStage<Void> checkGapsAndDuplicates(List<Gap> gaps, long partition, long to) {
-    CompletionStage<Void> explained = gaps.isEmpty() ? completedFuture(null) : explain(gaps);
-    return to > 0 && !range.reverse()
-        ? explained.thenCompose( // The next partition must not have the same rows.
-            done -> table.duplicates().check(persistenceId, partition, range.from(), to))
-        : explained;
+    return taken.checkedPage();
   }
 
   /** Fails if a gap is not explained by a deletion. Events may be deleted while they are read. */
   private CompletionStage<Void> explain(List<Gap> gaps) {
-    return deletedTo
+    return readDeletedTo
         .get()
         .thenAccept(
             to -> {
@@ -284,7 +296,7 @@ public final class EventPages implements PageCursor<EventRow> {
       boolean isDenseWithNext =
           part.isEmpty() || Math.abs(next - part.get(0)) <= maxAverageDistance * part.size();
       if (!isDenseWithNext && part.size() >= maxListed) {
-        break;
+        break; // With it, the part would be too sparse for a run, and too long for a list.
       }
       isRun = isDenseWithNext; // The density is an average, so it holds for the whole part.
       part.add(next);

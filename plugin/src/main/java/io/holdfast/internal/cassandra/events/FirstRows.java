@@ -52,7 +52,8 @@ public final class FirstRows {
   private static final int FEW_STREAMS = 8;
   private static final String OPERATION = "read the first events of streams";
 
-  // The columns after EventsTable.COLUMNS. A row's epoch is the write time of its header.
+  // The columns after EventsTable.COLUMNS. A row's epoch is the write time of its header. A row of
+  // schema version 1 has no header, so a second write time is selected, and the later one counts.
   private static final int EPOCH = Columns.count(EventsTable.COLUMNS);
   private static final int VERSION_1_EPOCH = EPOCH + 1;
   private static final int PERSISTENCE_ID = EPOCH + 2;
@@ -118,20 +119,17 @@ public final class FirstRows {
       unread.values().removeIf(stream -> stream.deletedTo() >= limit);
     }
 
+    /** Reserves memory for a request, sends it, and repeats that while more streams can be read. */
     CompletionStage<List<Found>> readRest() {
       long budgetBytes = table.budget().maxBytes();
       PageSize size = table.pageSize(/* largestOfReader= */ 0, /* maxRows= */ Long.MAX_VALUE);
-      long rowBytes = size.rowBytes();
-      // At most a quarter of the budget, which may admit a larger read even if it does not fit.
-      long maxRequestBytes = Math.min(size.rows() * rowBytes, budgetBytes / 4);
-      long minRequestBytes = 2 * rowBytes; // half of the row limit must be at least one row
-      if (unread.isEmpty()
-          || resultBytes >= MAX_RESULT_BYTES
-          || maxRequestBytes < minRequestBytes) {
+      // The budget may admit a read of more than a quarter even if it does not fit, so stay within.
+      long mostBytes = Math.min(size.rows() * size.rowBytes(), budgetBytes / 4);
+      long twoRowsBytes = 2 * size.rowBytes(); // One stream gets only half of the rows; see send.
+      if (unread.isEmpty() || resultBytes >= MAX_RESULT_BYTES || mostBytes < twoRowsBytes) {
         return completedFuture(found);
       }
-      Need need =
-          new Need(Math.max(minRequestBytes, size.need(budgetBytes).least()), maxRequestBytes);
+      Need need = new Need(Math.max(twoRowsBytes, size.need(budgetBytes).least()), mostBytes);
       return table
           .budget()
           .with(use, OPERATION, need, room -> send(size.rowsIn(room.bytes())))
@@ -194,11 +192,8 @@ public final class FirstRows {
       List<EventRow> events = new ArrayList<>(rows.size());
       long streamBytes = 0;
       boolean areAllDecoded = true;
-      boolean isLastPartition = true;
       for (Row row : rows) {
-        long sequenceNr = EventRows.sequenceNr(row);
-        isLastPartition = table.partitions().after(sequenceNr) == 0; // A next batch would be in it.
-        if (sequenceNr > ownership.deletedTo()) {
+        if (EventRows.sequenceNr(row) > ownership.deletedTo()) {
           streamBytes += Columns.sizeOf(row);
           if (areAllDecoded) { // After the first row that is left out, rows are only measured.
             boolean fits = resultBytes + streamBytes <= MAX_RESULT_BYTES;
@@ -208,8 +203,10 @@ public final class FirstRows {
       }
       resultBytes += streamBytes;
       sawStream(rows.size(), streamBytes);
-      boolean isAll = isWholePartition && isLastPartition && areAllDecoded;
-      found.add(new Found(new Scan(id, ownership, scanned, isAll), events));
+      long last = rows.isEmpty() ? 0 : EventRows.sequenceNr(rows.get(rows.size() - 1));
+      boolean mayGoOnInNextPartition = table.partitions().after(last) != 0;
+      boolean isWholeStream = isWholePartition && areAllDecoded && !mayGoOnInNextPartition;
+      found.add(new Found(new Scan(id, ownership, scanned, isWholeStream), events));
     }
   }
 

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,59 +67,52 @@ public final class CopyRemoval {
   }
 
   public CompletionStage<Void> remove(String persistenceId, long highestSequenceNr, LogReads logs) {
-    Removal removal =
-        new Removal(
-            persistenceId,
-            Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR), // Later events have no copies.
-            new LogSearch(logs));
+    long lastCopied = Math.min(highestSequenceNr, CopyFormat.MAX_SEQUENCE_NR);
+    Removal removal = new Removal(persistenceId, lastCopied, new LogSearch(logs));
     return removal.removeByHeaders(0).thenCompose(done -> removal.removeRemaining());
   }
 
   private final class Removal {
     private final String persistenceId;
-    private final long to;
+    private final long lastCopied; // Later events have no copies.
     private final LogSearch logs;
 
-    /** The sequence numbers whose batches are known. */
+    /** The sequence numbers whose copy has a known place, or that are known to have none. */
     private final BitSet known = new BitSet();
 
-    /** By the first sequence numbers of their batches. */
+    /** Where a search of the log can begin, by the first sequence numbers of the batches. */
     private final NavigableMap<Long, CopyPlace> places = new TreeMap<>();
 
-    Removal(String persistenceId, long to, LogSearch logs) {
+    Removal(String persistenceId, long lastCopied, LogSearch logs) {
       this.persistenceId = persistenceId;
-      this.to = to;
+      this.lastCopied = lastCopied;
       this.logs = logs;
     }
 
     CompletionStage<Void> removeByHeaders(long partitionNr) {
-      return partitionNr > partitions.highestOf(to)
-          ? completedFuture(null)
-          : removeAll(
-                  largestRow,
-                  statements
-                      .get(EventsTable.SELECT_OUTLINES)
-                      .bind(persistenceId, partitionNr, 1L, to),
-                  this::noteBatchOf)
-              .thenCompose(removed -> removeByHeaders(partitionNr + 1));
+      if (partitionNr > partitions.highestOf(lastCopied)) {
+        return completedFuture(null);
+      }
+      var withoutPayloads = statements.get(EventsTable.SELECT_OUTLINES);
+      BoundStatement select = withoutPayloads.bind(persistenceId, partitionNr, 1L, lastCopied);
+      return removeAll(largestRow, select, this::noteBatchOf)
+          .thenCompose(removed -> removeByHeaders(partitionNr + 1));
     }
 
+    /** Steps 2 and 3, for each event whose header is lost. One scan covers all of them. */
     CompletionStage<Void> removeRemaining() {
       long lost = known.nextClearBit(1);
-      if (lost > to) {
+      if (lost > lastCopied) {
         return completedFuture(null);
       }
       return findInLog(lost)
-          .thenCompose(
-              batch -> {
-                if (batch.isEmpty()) {
-                  return removeByScan(lost);
-                }
-                markKnown(batch.get());
-                return copies
-                    .remove(batch.filter(one -> one.copy() != null).stream().toList())
-                    .thenCompose(removed -> removeRemaining());
-              });
+          .thenCompose(batch -> batch.isEmpty() ? removeByScan(lost) : removeAndGoOn(batch.get()));
+    }
+
+    private CompletionStage<Void> removeAndGoOn(LogEntry batch) {
+      markKnown(batch);
+      List<LogEntry> copied = batch.copy() == null ? List.of() : List.of(batch);
+      return copies.remove(copied).thenCompose(removed -> removeRemaining());
     }
 
     /** Searches the log after the previous known batch or, without one, before the next one. */
@@ -128,16 +122,11 @@ public final class CopyRemoval {
       }
       Map.Entry<Long, CopyPlace> before = places.floorEntry(lost);
       CopyPlace near = requireNonNull(before == null ? places.firstEntry() : before).getValue();
-      long from =
-          Math.max(LogRow.FIRST_POSITION, near.position() - (before == null ? MAX_LOG_ROWS : 0));
-      return logs.find(
-              near.writer(),
-              from,
-              from + MAX_LOG_ROWS,
-              entry ->
-                  isOfStream(entry)
-                      && entry.firstSequenceNr() <= lost
-                      && lost <= entry.lastSequenceNr())
+      long rowsBack = before == null ? MAX_LOG_ROWS : 0;
+      long from = Math.max(LogRow.FIRST_POSITION, near.position() - rowsBack);
+      Predicate<LogEntry> hasLostEvent =
+          one -> isOfStream(one) && one.firstSequenceNr() <= lost && lost <= one.lastSequenceNr();
+      return logs.find(near.writer(), from, from + MAX_LOG_ROWS, hasLostEvent)
           .thenApply(
               found -> found.filter(LogSearch.Found::isAcknowledged).map(LogSearch.Found::entry));
     }
@@ -159,13 +148,8 @@ public final class CopyRemoval {
 
     private CompletionStage<Void> removeAll(
         LargestLately sizes, BoundStatement select, Function<Row, List<LogEntry>> batches) {
-      return removePages(
-          new TableScan<>(
-              requests,
-              sizes,
-              select,
-              "find the copies of stream '" + persistenceId + "'",
-              batches));
+      String operation = "find the copies of stream '" + persistenceId + "'";
+      return removePages(new TableScan<>(requests, sizes, select, operation, batches));
     }
 
     private CompletionStage<Void> removePages(TableScan<List<LogEntry>> scan) {
@@ -180,8 +164,8 @@ public final class CopyRemoval {
     }
 
     private void markKnown(LogEntry batch) {
-      long last = Math.min(to, batch.lastSequenceNr());
-      long first = Math.max(1, Math.min(last, batch.firstSequenceNr()));
+      long last = Math.min(lastCopied, batch.lastSequenceNr());
+      long first = Math.max(1, Math.min(last, batch.firstSequenceNr())); // within 1–lastCopied
       known.set((int) first, (int) last + 1);
       if (batch.copy() != null) {
         places.put(batch.firstSequenceNr(), batch.copy());

@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * decider's state. The <em>parts</em> of an object are its fields, followed by its {@link
  * JdkParts}. A <em>value</em>, such as a string, is immutable and never taken apart. A copy is made
  * with {@link #blank} and {@link #fill}, or with {@link #construct} if it is a record or read-only.
- * The packages of the decider and its events tell which classes are the application's. The {@code
- * report} methods warn once about each class that cannot be copied, or is changed in place.
+ *
+ * <p>An instance serves one decider. It says which objects may be taken apart ({@link #knows}), and
+ * warns once about each class that cannot be copied, or that is changed in place.
  */
 @SuppressWarnings("ReferenceEquality")
 record Parts(Class<?> decider, Class<?> eventType) {
@@ -122,14 +123,15 @@ record Parts(Class<?> decider, Class<?> eventType) {
     return IS_VALUE.get(object.getClass()) || object.getClass() == Object.class;
   }
 
-  /** Whether an object is inspected. One of a library is not: it may lead to threads or sockets. */
+  /** Whether an object may be taken apart. A library's object may lead to threads or sockets. */
   boolean knows(Object object) {
     Class<?> type = object.getClass();
     if (type.isArray() || ObjectFields.isJdk(type)) {
       return JdkParts.has(object);
     }
     boolean isOfApplication = sharesRoot(type, decider) || sharesRoot(type, eventType);
-    boolean isData = isOfApplication || type.isRecord() || object instanceof ContainerNode<?>;
+    boolean isJsonTree = object instanceof ContainerNode<?>;
+    boolean isData = isOfApplication || type.isRecord() || isJsonTree;
     boolean isResource = object instanceof AutoCloseable || object instanceof Executor;
     boolean isOpen = type.getModule().isOpen(type.getPackageName(), Parts.class.getModule());
     if (!isData || isResource || type.isHidden() || !isOpen) {
@@ -140,7 +142,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
         || (JdkParts.has(object) && object instanceof Cloneable);
   }
 
-  /** Whether two packages begin with the same two names, such as {@code com.example}. */
+  /** Whether packages agree in their first two names ({@code com.example}), or in an only one. */
   private static boolean sharesRoot(Class<?> type, Class<?> known) {
     return root(type).startsWith(root(known)) || root(known).startsWith(root(type));
   }
@@ -189,7 +191,8 @@ record Parts(Class<?> decider, Class<?> eventType) {
     List<@Nullable Object> parts = new ArrayList<>();
     for (Field field : ObjectFields.all(object.getClass())) {
       Object part = ObjectFields.get(field, object);
-      parts.add(field.isSynthetic() ? new Outer(part) : part);
+      boolean isOuter = field.isSynthetic(); // The compiler adds such fields to an inner class.
+      parts.add(isOuter ? new Outer(part) : part);
     }
     if (JdkParts.has(object)) {
       parts.addAll(JdkParts.of(object));
@@ -202,7 +205,7 @@ record Parts(Class<?> decider, Class<?> eventType) {
         && IntStream.range(0, parts.size()).allMatch(i -> isSame(parts.get(i), others.get(i)));
   }
 
-  /** Primitive values are boxed anew at each read. Records may have an equals of their own. */
+  /** Uses equals only for scalars, which a read may box anew. A record may have its own equals. */
   private static boolean isSame(@Nullable Object part, @Nullable Object other) {
     return part == other || (part != null && isScalar(part.getClass()) && part.equals(other));
   }

@@ -38,12 +38,12 @@ import java.util.function.LongConsumer;
  */
 public final class WantedEvents implements PageCursor<FeedRow> {
   /**
-   * The sizes to expect, judging by the previous page. Sizes that it does not confirm are halved.
+   * The sizes to expect, from the previous page. A page without events halves them.
    *
    * @param eventBytes the average size of an event
    * @param maxEvents after a cut, only twice the events that did fit. Streams are read in parallel,
    *     but used in the order of the logs, so everything behind a cut is read again
-   * @param largestRow the bytes of the largest row
+   * @param largestRow the bytes of the largest recent row; falls by at most half with each page
    */
   private record Estimate(long eventBytes, long maxEvents, int largestRow) {
     static final Estimate FIRST = new Estimate(64 << 10, Long.MAX_VALUE, 0);
@@ -58,7 +58,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
   }
 
   private final CopyReads copyReads;
-  private final EntryReads streams;
+  private final EntryReads streamReads;
   private final FeedFilter filter;
   private final Moment readerBegan;
 
@@ -73,7 +73,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
 
   public WantedEvents(CopyReads copyReads, EntryReads streams, FeedFilter filter, Moment began) {
     this.copyReads = copyReads;
-    this.streams = streams;
+    this.streamReads = streams;
     this.filter = filter;
     this.readerBegan = began;
   }
@@ -92,7 +92,7 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     }
   }
 
-  /** The {@linkplain WantedBatch#size size} of the batches that wait for their page. */
+  /** The events or copies that wait for their page. This limits how far the reader runs ahead. */
   synchronized long size() {
     return size;
   }
@@ -108,16 +108,16 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     long maxCopies = copyReads.copiesAtOnce();
     List<WantedBatch> batches = new ArrayList<>();
     long events = 0;
-    double toFetch = 0;
+    double copies = 0;
     for (WantedBatch batch : unread) {
       events += batch.part().events();
-      if (!batches.isEmpty() && (events > maxEvents || toFetch + batch.copies() > maxCopies)) {
+      if (!batches.isEmpty() && (events > maxEvents || copies + batch.copies() > maxCopies)) {
         break;
       }
-      toFetch += batch.copies();
+      copies += batch.copies();
       batches.add(batch);
     }
-    return requestFor(batches, toFetch);
+    return requestFor(batches, copies);
   }
 
   /** A request names the memory that it needs. Its batches stay queued until it has that room. */
@@ -125,14 +125,16 @@ public final class WantedEvents implements PageCursor<FeedRow> {
     String operation = EventPages.operation(batches.get(0).part().entry().persistenceId());
     if (copiesToFetch > 0) {
       Need need = copyReads.need((long) copiesToFetch, /* decoded= */ batches.size());
-      return new Request<>(operation, need, room -> readCopies(take(batches), room));
+      return new Request<>(operation, need, room -> readCopies(dequeue(batches), room));
     }
     Window window = new Window(batches, /* copies= */ List.of());
-    Need need = streams.need(window.ranges(), estimate.largestRow());
+    Need need = streamReads.need(window.ranges(), estimate.largestRow());
+    long heldByCopies = 0;
     return new Request<>(
-        operation, need, room -> read(take(batches), window, room, /* heldByCopies= */ 0));
+        operation, need, room -> readStreams(dequeue(batches), window, room, heldByCopies));
   }
 
+  /** Reads the copies. Then the room must grow for the other batches, which may be refused. */
   private CompletionStage<List<FeedRow>> readCopies(List<WantedBatch> batches, Reservation room) {
     Lanes lanes = Lanes.ofSlices(filter.sliceRange().min(), filter.sliceRange().max());
     return copyReads
@@ -141,17 +143,17 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             copied -> {
               Window window = new Window(batches, copied.batches());
               long held = PageSize.held(copied.events(), copied.bytes());
-              Need uncopied = streams.need(window.ranges(), estimate.largestRow());
+              Need uncopied = streamReads.need(window.ranges(), estimate.largestRow());
               return room.resize(new Need(held + uncopied.least(), held + uncopied.most()))
-                  ? read(batches, window, room, held)
+                  ? readStreams(batches, window, room, held)
                   : completedFuture(retryFromStreams(batches, room));
             });
   }
 
   /** Reads the window's ranges into the room that its copies leave. */
-  private CompletionStage<List<FeedRow>> read(
+  private CompletionStage<List<FeedRow>> readStreams(
       List<WantedBatch> batches, Window window, Reservation room, long heldByCopies) {
-    return streams
+    return streamReads
         .read(window.ranges(), room.bytes() - heldByCopies, readerBegan)
         .thenApply(
             found -> {
@@ -166,14 +168,14 @@ public final class WantedEvents implements PageCursor<FeedRow> {
             });
   }
 
-  /** Queues the whole batches again, without their copies: only reads of streams fit any room. */
+  /** Queues a page that is too large again, without copies: only reads of streams fit any room. */
   private List<FeedRow> retryFromStreams(List<WantedBatch> batches, Reservation room) {
     putBack(batches.stream().map(batch -> batch.inStreamFrom(/* sequenceNr= */ 0)).toList());
     room.resize(0);
     return List.of();
   }
 
-  private synchronized List<WantedBatch> take(List<WantedBatch> first) {
+  private synchronized List<WantedBatch> dequeue(List<WantedBatch> first) {
     for (int i = 0; i < first.size(); i++) {
       size -= unread.remove().size();
     }

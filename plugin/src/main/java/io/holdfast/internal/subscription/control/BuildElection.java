@@ -59,7 +59,7 @@ public final class BuildElection {
   @GuardedBy("this")
   private @Nullable SignOfLife lastSign;
 
-  /** When instance 0 of another build was last seen to report; null while this one may run. */
+  /** For {@link #unattended}: when another build last reported; null while this one may run. */
   @GuardedBy("this")
   private @Nullable Moment otherReportedAt;
 
@@ -91,6 +91,7 @@ public final class BuildElection {
   private CompletionStage<Boolean> tryStart(Subscription row) {
     Subscription first = Objects.requireNonNullElse(rowAtStart, row);
     rowAtStart = first;
+    // If another node of this build has changed the token since, this start need not do so.
     boolean hasNewToken = !Objects.equals(row.build(), first.build());
     return decide(
         row, known -> rule().atStart(local.storedBuild(row), hasNewToken, known), Evidence.NONE);
@@ -98,7 +99,7 @@ public final class BuildElection {
 
   /** Must be called after each poll of the row. Returns false if the row has changed since. */
   CompletionStage<Boolean> follow(Subscription row) {
-    if (local.build().countsIn(row)) {
+    if (local.build().countsIn(row)) { // The row names this build, or none.
       synchronized (this) {
         otherReportedAt = null;
       }
@@ -130,7 +131,7 @@ public final class BuildElection {
       return findOut(missing.fact(), local.storedBuild(row).orElseThrow(), evidence)
           .thenCompose(more -> decide(row, rule, more));
     } else if (decision instanceof HostingRule.Store store) {
-      return store(row, store.phase());
+      return storeOwnBuild(row, store.phase());
     } else if (decision instanceof HostingRule.GiveWay) {
       // The start is complete. Poll at once, in case the other build has no nodes any more.
       return follow(row).handle((done, failure) -> true);
@@ -139,7 +140,7 @@ public final class BuildElection {
     } else if (decision instanceof HostingRule.Refuse) {
       return failedFuture(refusal(local.storedBuild(row).orElseThrow()));
     }
-    return completedFuture(true);
+    return completedFuture(true); // The decision is Keep.
   }
 
   private CompletionStage<Evidence> findOut(HostingRule.Fact fact, Stored stored, Evidence known) {
@@ -174,7 +175,7 @@ public final class BuildElection {
     SignOfLife last = lastSign;
     boolean hasNewReport = last != null && !last.report().equals(report);
     if (otherReportedAt == null || last == null || hasNewReport) {
-      otherReportedAt = clocks.now(); // Only unattended() uses this.
+      otherReportedAt = clocks.now();
     }
     if (last != null && last.token().equals(other.token()) && !hasNewReport) {
       return clocks.remaining(maxSilence, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
@@ -188,7 +189,7 @@ public final class BuildElection {
     lastSign = null;
   }
 
-  /** How long the instances of another build have been overdue with their reports. */
+  /** For the metrics: how long the reports of another build's instances have been overdue. */
   synchronized Duration unattended() {
     long silentNanos = otherReportedAt == null ? 0 : clocks.nanosSince(otherReportedAt);
     return Duration.ofNanos(Math.max(0, silentNanos - maxSilence.toNanos()));
@@ -202,12 +203,12 @@ public final class BuildElection {
                 local.name(), other.build(), other.node(), local.build(), other.build().service()));
   }
 
-  private CompletionStage<Boolean> store(Subscription before, Build.Phase phase) {
+  private CompletionStage<Boolean> storeOwnBuild(Subscription before, Build.Phase phase) {
     Build own = local.build();
     lastWriteAt = clocks.now();
     String self = members.view().self();
     UUID token = local.node().ids().get();
-    BuildHistory history =
+    BuildHistory history = // The earlier builds, by which a rollback is recognized.
         local
             .storedBuild(before)
             .map(last -> last.lineage().after(last.build(), own))

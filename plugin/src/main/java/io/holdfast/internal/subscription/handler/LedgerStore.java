@@ -82,12 +82,15 @@ public interface LedgerStore extends TransactionalFeedHandler {
      */
     CompletionStage<Void> rebuilding(int instances, Map<String, Set<Long>> parked);
 
-    /** Changes with each resume, by which an operator ends a restore. Empty while paused. */
+    /**
+     * A stamp that changes with each {@code resume()}; empty while paused. The store waits for a
+     * new one before it uses restored tables, if it cannot see by itself that the restore is over.
+     */
     CompletionStage<OptionalLong> lastResume();
 
     /**
-     * Must complete before a replay applies an event, while it has locked the offset. Fails with an
-     * {@link OutageException} if the callback for the event's erasure may have run.
+     * Fails with an {@link OutageException} if the event's subject was erased since it was read. A
+     * replay must lock the offset and then await this, or it could bring the erased data back.
      */
     CompletionStage<Void> requireUnerased(List<FeedEvent> parts);
 
@@ -95,7 +98,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
     boolean isClosed();
   }
 
-  /** The number of instances that the change's new offset is meant for; 0 in a handover. */
+  /** Parses the new offset for its number of instances; 0 if a handover has made it final. */
   static int instancesOf(OffsetChange change) {
     return OffsetText.parse(Optional.of(change.after())).instances();
   }
@@ -117,7 +120,10 @@ public interface LedgerStore extends TransactionalFeedHandler {
   /** Is called once, before all transactions. */
   void attach(Host host);
 
-  /** Witnesses tell a new database from one that lost its offsets. Set once, before any open. */
+  /**
+   * Passes the nodes that have seen an offset here. If there is one, a database without offsets is
+   * not new, but has lost them. Is called once, before any {@link #open}.
+   */
   default void meet(OffsetWitnesses witnesses) {}
 
   /**
@@ -156,7 +162,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
    * Removes an event from the list, and applies its parts as {@link #handle} does. Does nothing if
    * the event is not listed. Locks all offsets, and changes none.
    *
-   * @param parts empty if the event is discarded or deleted; it need not be the first one then
+   * @param parts empty if the event is discarded or deleted; earlier ones may then still be parked
    */
   CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) throws Exception;
 

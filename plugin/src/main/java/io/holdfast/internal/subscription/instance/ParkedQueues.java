@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,13 +31,14 @@ import java.util.stream.Collectors;
  * When 7 arrives, {@link #concern} says from memory that it may have to wait. So {@link EventSteps}
  * calls {@link #ahead}, which finds no rows and empties the queue, and the handler gets 7.
  *
- * <p>The instance calls {@link #look} at each poll, but only some looks list all rows again.
+ * <p>The instance calls {@link #look} at each poll, but only some looks list all rows again. If too
+ * many tombstones make that listing fail, the queues are unknown: any event may then be parked.
  */
 final class ParkedQueues {
   /** A long listing is costly, so one look is skipped for every 200 parked events. */
   private static final int EVENTS_PER_SKIP = 200;
 
-  /** Further looks to skip under a policy without order, where no event waits behind a row. */
+  /** Further looks to skip without {@link #keepsOrder}: no event then waits behind a parked one. */
   private static final int UNORDERED_LOOKS = 10;
 
   /** A listing that fails on tombstones keeps failing until Cassandra has compacted them. */
@@ -47,13 +49,10 @@ final class ParkedQueues {
   private final boolean keepsOrder;
   private final Map<String, NavigableSet<Long>> queues = new HashMap<>();
 
-  /** The rows added since the feed was opened. A row's {@code generation} is its unique id. */
+  /** The ids ({@code generation}) of the rows that were added since the feed was opened. */
   private final Set<UUID> addedIds = new HashSet<>();
 
-  /**
-   * The number of rows; removed ones count until the next listing. Empty if tombstones have made
-   * the listing fail; any stream may then have parked events.
-   */
+  /** Removed rows count until the next listing. Empty while the queues are unknown. */
   private volatile OptionalInt rowCount = OptionalInt.of(0);
 
   /** By stream, the row of an event that has failed, but is still retried without an operator. */
@@ -81,16 +80,13 @@ final class ParkedQueues {
 
   private void updateStatusFields() {
     firstRetried = retried.values().stream().findFirst();
-    int inRetriedStreams =
-        retried.keySet().stream()
-            .mapToInt(stream -> queues.getOrDefault(stream, new TreeSet<>()).size())
-            .sum();
+    int inRetriedStreams = retried.keySet().stream().mapToInt(id -> queueOf(id).size()).sum();
     parkedCount = Math.max(0, rowCount.orElse(0) - inRetriedStreams);
   }
 
-  /** The count without one event. If that has a row already, it needs no more room. */
+  /** The rows of all other events, which decide whether there is room to park this one. */
   OptionalInt countBeside(Delivery event) {
-    boolean isCounted = rowCount.isPresent() && mayHave(event);
+    boolean isCounted = rowCount.isPresent() && mayBeParked(event);
     return isCounted ? OptionalInt.of(rowCount.getAsInt() - 1) : rowCount;
   }
 
@@ -147,26 +143,30 @@ final class ParkedQueues {
     return rows.park(row);
   }
 
+  /** If so, the feed has only repeated the row's event, which stays parked. */
   boolean hasAdded(ParkedEvent row) {
     return addedIds.contains(row.generation());
   }
 
   /** Whether the event may be parked itself, or may have to wait behind another one. */
   boolean concern(Delivery event) {
-    NavigableSet<Long> queue = queues.get(event.streamId());
-    return mayHave(event) || (keepsOrder && queue != null && queue.floor(event.version()) != null);
+    boolean mayFollowParked = queueOf(event.streamId()).floor(event.version()) != null;
+    return mayBeParked(event) || (keepsOrder && mayFollowParked);
   }
 
-  private boolean mayHave(Delivery event) {
-    NavigableSet<Long> queue = queues.get(event.streamId());
-    return rowCount.isEmpty() || (queue != null && queue.contains(event.version()));
+  private boolean mayBeParked(Delivery event) {
+    return rowCount.isEmpty() || queueOf(event.streamId()).contains(event.version());
+  }
+
+  private NavigableSet<Long> queueOf(String stream) {
+    return queues.getOrDefault(stream, Collections.emptyNavigableSet());
   }
 
   /** The rows of one event, given as the parts into which an upcaster may have split it. */
   CompletionStage<List<ParkedEvent>> rowsOf(List<Delivery> parts) {
     Delivery event = parts.get(0);
     Predicate<ParkedEvent> isOwn = row -> parts.stream().anyMatch(part -> part.isParkedAs(row));
-    return !mayHave(event)
+    return !mayBeParked(event)
         ? completedFuture(List.of())
         : rows.ofStream(event.streamId(), event.version(), event.version())
             .thenApply(found -> found.stream().filter(isOwn).toList());
@@ -180,20 +180,25 @@ final class ParkedQueues {
     String stream = event.streamId();
     NavigableSet<Long> queue = queues.getOrDefault(stream, new TreeSet<>());
     long from = rowCount.isEmpty() ? 1 : queue.first();
-    // Usually the first remembered version is still parked. If not, search up to the event.
+    Predicate<ParkedEvent> isEarlier =
+        row -> row.version() < event.version() || row.part().orElse(0) < event.part();
+    return readFirst(stream, from, event.version())
+        .thenApply(
+            first -> {
+              long removedBelow = first.map(ParkedEvent::version).orElse(event.version() + 1);
+              queue.headSet(removedBelow).clear();
+              return first.filter(isEarlier);
+            });
+  }
+
+  /** Reads {@code from} alone at first, because that version is usually still parked. */
+  private CompletionStage<Optional<ParkedEvent>> readFirst(String stream, long from, long to) {
     return rows.ofStream(stream, from, from)
         .thenCompose(
             found ->
-                found.isEmpty() && from < event.version()
-                    ? rows.ofStream(stream, from + 1, event.version())
+                found.isEmpty() && from < to
+                    ? rows.ofStream(stream, from + 1, to)
                     : completedFuture(found))
-        .thenApply(
-            found -> {
-              Optional<ParkedEvent> first = found.stream().findFirst();
-              long removedBelow = first.map(ParkedEvent::version).orElse(event.version() + 1);
-              queue.headSet(removedBelow).clear();
-              return first.filter( // An earlier version, or an earlier part of this one.
-                  row -> row.version() < event.version() || row.part().orElse(0) < event.part());
-            });
+        .thenApply(found -> found.stream().findFirst());
   }
 }

@@ -38,8 +38,9 @@ import java.util.function.UnaryOperator;
  * for {@code NONE} instances, so that a late transaction fails its comparison. Then {@link #assign}
  * writes the 4 new ones. A string is <em>foreign</em> if it is for another number of instances.
  *
- * @param waitingReads by instance. All queries that wait for a transaction share a read, or their
- *     reads would delay the next transaction
+ * @param allowsOverlap if false, the handler gets the calls of an instance one at a time
+ * @param waitingReads by instance, without overlap. Reads that wait for their turn share one call,
+ *     because many calls would delay the next transaction
  */
 record TransactionalProgress(
     LocalSubscription local,
@@ -83,7 +84,7 @@ record TransactionalProgress(
             .get();
   }
 
-  /** The last handled erasure; none without {@code onErased}, or if the instances differ. */
+  /** The last handled erasure; none without {@code onErased}, or if the string is foreign. */
   Mark markIn(Optional<String> text, Subscription definition) {
     OffsetText found = OffsetText.parse(text);
     return local.handling().erasures().isPresent() && found.instances() == definition.instances()
@@ -128,10 +129,10 @@ record TransactionalProgress(
 
       @Override
       public CompletionStage<Optional<Position>> current(FeedOffset reported) {
-        OffsetChain.Link before = chain.last();
+        OffsetChain.Link beforeRead = chain.last();
         return reads
             .get()
-            .thenApply(before::leadsTo) // Is it that string, or one that this session tried since?
+            .thenApply(beforeRead::leadsTo) // The string is unchanged, or this session wrote it.
             .thenApply(isOwn -> isOwn ? Optional.of(new Position(reported)) : Optional.empty());
       }
 
@@ -162,7 +163,7 @@ record TransactionalProgress(
 
       @Override
       public CompletionStage<Commit> park(Delivery event) {
-        return handle(List.of(), event.offset());
+        return handle(List.of(), event.offset()); // Its row is stored, so only the offset moves.
       }
     };
   }
@@ -195,18 +196,20 @@ record TransactionalProgress(
     return replay(event, parts, /* withOffset= */ true);
   }
 
-  /** An offset records the replay. A timeout is blamed on an outage, and not on the event. */
+  /** With {@code withOffset}, the offset gets a {@link Receipt} that prevents a second replay. */
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
-    return parts.isEmpty()
-        ? completedFuture(new Commit.Committed())
-        : transactions
-            .replay(event, parts, withOffset)
-            .handle(
-                (done, failure) ->
-                    failure == null
-                        ? new Commit.Committed()
-                        : Commit.refusedBy(HandlerException.at(parts, failure), Blame.OUTAGE));
+    if (parts.isEmpty()) {
+      return completedFuture(new Commit.Committed());
+    }
+    Blame forTimeout = Blame.OUTAGE; // A timeout does not count against the event.
+    return transactions
+        .replay(event, parts, withOffset)
+        .handle(
+            (done, failure) ->
+                failure == null
+                    ? new Commit.Committed()
+                    : Commit.refusedBy(HandlerException.at(parts, failure), forTimeout));
   }
 
   @Override
@@ -225,22 +228,21 @@ record TransactionalProgress(
   @Override
   public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
-    return freeze(
-        old,
-        instance,
+    Supplier<OffsetText> refuse =
         () -> {
           throw foreignOffset();
-        });
+        };
+    return freeze(old, instance, refuse);
   }
 
-  /** Freezes an offset. If it is for another number of instances, {@code foreign} replaces it. */
+  /** Also for {@link LedgerProgress}, which replaces a foreign offset that a restore has left. */
   CompletionStage<Optional<FeedOffset>> freeze(
-      Subscription old, int instance, Supplier<OffsetText> foreign) {
+      Subscription old, int instance, Supplier<OffsetText> ifForeign) {
     UnaryOperator<OffsetText> toFrozen =
         found -> {
           boolean isFrozen = found.instances() == OffsetText.NONE;
           boolean isForeign = !isFrozen && found.of(old, instance).isEmpty();
-          return isForeign ? foreign.get() : new OffsetText(OffsetText.NONE, found.offset());
+          return isForeign ? ifForeign.get() : new OffsetText(OffsetText.NONE, found.offset());
         };
     return replaceInHandover(old, instance, toFrozen)
         .thenApply(
@@ -269,17 +271,15 @@ record TransactionalProgress(
    */
   private CompletionStage<Optional<OffsetText>> replaceInHandover(
       Subscription old, int instance, UnaryOperator<OffsetText> change) {
+    record Found(Optional<String> text, Subscription row) {}
     return transactions
         .offset(instance)
+        .thenCompose(before -> local.read().thenApply(row -> new Found(before, row)))
         .thenCompose(
-            before ->
-                local
-                    .read()
-                    .thenCompose(
-                        now ->
-                            now.isHandoverOf(old)
-                                ? store(instance, before, change.apply(OffsetText.parse(before)))
-                                : completedFuture(Optional.empty())));
+            found ->
+                found.row().isHandoverOf(old)
+                    ? store(instance, found.text(), change.apply(OffsetText.parse(found.text())))
+                    : completedFuture(Optional.empty()));
   }
 
   private CompletionStage<Optional<OffsetText>> store(
