@@ -49,8 +49,8 @@ final class LossCheck {
   /** Which losses reject an event. Each loss rejects a snapshot, through {@link StrictWrites}. */
   enum Level {
     LENIENT, // Changed JSON, and lost fields that are "visible": read by Jackson or an accessor.
-    STRICT, // Also all other lost fields.
-    LOSSLESS // Also each copy that is not equal.
+    STRICT, // Also all other lost fields, and those that differ in a comparison field by field.
+    LOSSLESS // Also each copy that equals() finds different.
   }
 
   private enum Equality {
@@ -75,7 +75,7 @@ final class LossCheck {
   private final @Nullable HiddenFields hiddenFields;
   private final Set<TypedShape> passedShapes = ConcurrentHashMap.newKeySet();
   private final Set<Class<?>> warnedPayloads = ConcurrentHashMap.newKeySet();
-  private final Set<Class<?>> warnedOwners = ConcurrentHashMap.newKeySet();
+  private final Set<Class<?>> warnedOfFields = ConcurrentHashMap.newKeySet();
 
   /**
    * @param lossyClasses the classes that lose something on purpose
@@ -159,32 +159,37 @@ final class LossCheck {
   /** Rejects a lost field if the {@link Level} says so. Otherwise warns, once for each class. */
   private void compareHiddenFields(
       HiddenFields fields, Written written, Object copy, boolean haveGettersRun) {
-    List<Object> owners = fields.owners(written.payload()); // The objects that have hidden fields.
-    if (owners.isEmpty()) {
+    List<Object> objects = fields.owners(written.payload()); // those that have hidden fields
+    if (objects.isEmpty()) {
       return;
     }
     // A getter or an accessor may fill a cache in the copy, and mislead the next comparison.
-    boolean needsOwnCopy = haveGettersRun || owners.stream().anyMatch(fields::hasAccessor);
-    List<Object> ownersInCopy = fields.owners(needsOwnCopy ? written.read().get() : copy);
-    Predicate<HiddenField> isRejected = field -> field.isVisible() || isAtLeast(Level.STRICT);
-    for (int i = 0; i < owners.size(); i++) {
-      Object owner = owners.get(i);
-      Field lost = fields.lostField(owner, ownersInCopy, i, isRejected).orElse(null);
+    boolean needsOwnCopy = haveGettersRun || objects.stream().anyMatch(fields::hasAccessor);
+    List<Object> copies = fields.owners(needsOwnCopy ? written.read().get() : copy);
+    Predicate<HiddenField> isRejected = field -> field.isVisible() || isEnforced(Level.STRICT);
+    for (int i = 0; i < objects.size(); i++) {
+      Object object = objects.get(i); // Its copy has the same index, unless a set is reordered.
+      Field lost = fields.lostField(object, copies, i, isRejected).orElse(null);
       if (lost != null) {
         throw SerializationException.withSummary(
             written.wouldLose(
                 "the field '%s' of %s, which Jackson does not write; add a getter or @JsonProperty, or make the field transient if it need not be stored"
                     .formatted(lost.getName(), lost.getDeclaringClass().getName())));
       }
-      if (!warnedOwners.contains(owner.getClass())
-          && fields.lostField(owner, ownersInCopy, i, isRejected.negate()).isPresent()
-          && warnedOwners.add(owner.getClass())) {
-        LOG.warn(
-            "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
-            written.type(),
-            fields.in(owner).stream().map(one -> one.field().getName()).toList(),
-            owner.getClass().getName());
+      if (!warnedOfFields.contains(object.getClass())
+          && fields.lostField(object, copies, i, isRejected.negate()).isPresent()) {
+        warnOnce(written, object.getClass(), fields.in(object));
       }
+    }
+  }
+
+  private void warnOnce(Written written, Class<?> type, List<HiddenField> hidden) {
+    if (warnedOfFields.add(type)) {
+      LOG.warn(
+          "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
+          written.type(),
+          hidden.stream().map(one -> one.field().getName()).toList(),
+          type.getName());
     }
   }
 
@@ -195,11 +200,11 @@ final class LossCheck {
     }
     Equality equality = askEquals(payload, copy, written.read());
     if (equality == Equality.DIFFERENT) {
-      rejectOrWarn(written, isAtLeast(Level.LOSSLESS));
+      rejectOrWarn(written, isEnforced(Level.LOSSLESS));
     } else if (needsFieldComparison(equality)
-        && !Language.SCALA.has(payload.getClass()) // Equal collections have other fields.
+        && !Language.SCALA.has(payload.getClass()) // Its equal collections may differ in fields.
         && SameValues.differ(payload, copy, Constructors::storedFields)) {
-      rejectOrWarn(written, isAtLeast(Level.STRICT));
+      rejectOrWarn(written, isEnforced(Level.STRICT));
     }
   }
 
@@ -217,7 +222,7 @@ final class LossCheck {
   /** A second copy tests {@code equals} itself: with an array, even two copies are not equal. */
   private static Equality askEquals(Object payload, Object copy, Supplier<Object> another) {
     try {
-      if (ScalaValues.differInPrimitives(payload, copy)) {
+      if (ScalaValues.differInPrimitives(payload, copy)) { // In Scala, an Integer equals a Long.
         return Equality.DIFFERENT;
       } else if (payload.equals(copy)) {
         return Equality.EQUAL;
@@ -228,8 +233,8 @@ final class LossCheck {
     }
   }
 
-  private boolean isAtLeast(Level needed) {
-    return level.compareTo(needed) >= 0 || StrictWrites.areRequested();
+  private boolean isEnforced(Level needed) {
+    return level.compareTo(needed) >= 0 || StrictWrites.areRequested(); // true for a snapshot
   }
 
   /** Quotes no value, because the payload may belong to a subject. */

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A database may roll a transaction back under the application's code, and silently begin
  * another one. So a unique mark is written into an offset before that code runs, and the last
- * statement replaces the mark with the real offset. If the mark is gone, nothing is committed. For
- * example, the offset goes from {@code 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
+ * statement replaces the mark with the real offset. If the mark is gone, nothing is committed.
+ *
+ * <p>A stored offset has the form {@code instances#comment/place}, and the comment is optional. The
+ * mark is the former offset with a random comment. With 4 instances, the offset goes from {@code
+ * 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
  *
  * <p>Without the mark, a handler that catches a deadlock and goes on would commit the new offset
  * with only the second half of its changes. This mark has nothing to do with that of erasures.
@@ -88,7 +91,7 @@ final class Transaction implements TransactionRunner.Participant {
   /** The offset before the mark; the mark itself if the instance had none. */
   private String offsetToRestore = "";
 
-  private boolean hasOffset;
+  private boolean isMarkWritten;
   private boolean hasCalledApplication;
   private boolean isCommitting;
 
@@ -119,7 +122,8 @@ final class Transaction implements TransactionRunner.Participant {
     } catch (Exception e) {
       // A failure of the rollback may have replaced the first one.
       Exception cause = firstFailure == null ? e : firstFailure;
-      return Optional.of(new Failure(cause, culprit, connection != null, hasOffset, isCommitting));
+      boolean hasConnection = connection != null;
+      return Optional.of(new Failure(cause, culprit, hasConnection, isMarkWritten, isCommitting));
     }
   }
 
@@ -133,10 +137,7 @@ final class Transaction implements TransactionRunner.Participant {
    * statement, which then fails instead.
    */
   void advance(OffsetChange change) throws SQLException {
-    // The mark is a valid offset, because a statement such as CREATE TABLE may commit it.
-    // So it keeps the former place. An offset without a place stands for the beginning.
-    String mark =
-        change.before().map(Transaction::marked).orElseGet(() -> markWithoutPlace(change.after()));
+    String mark = markFor(change);
     ledger()
         .storeOffsetUnlessRestoring(
             new OffsetChange(change.instance(), change.before(), mark),
@@ -147,7 +148,7 @@ final class Transaction implements TransactionRunner.Participant {
                         .formatted(change.instance()),
                     null);
               }
-              hasOffset = true;
+              isMarkWritten = true;
             });
     markToFinal = new OffsetChange(change.instance(), Optional.of(mark), change.after());
     offsetToRestore = change.before().orElse(mark);
@@ -159,13 +160,14 @@ final class Transaction implements TransactionRunner.Participant {
         .map(change -> new OffsetChange(change.instance(), change.before(), offsetToRestore));
   }
 
-  private static String marked(String offset) {
-    return markWithoutPlace(offset) + offset.substring(offset.indexOf('/') + 1);
-  }
-
-  /** Offsets have the form "instances/place". A comment after the number does not change them. */
-  private static String markWithoutPlace(String offset) {
-    return offset.split("[#/]", 2)[0] + "#" + UUID.randomUUID() + "/";
+  /**
+   * A statement such as {@code CREATE TABLE} may commit the mark, so it must mean the same as the
+   * former offset. If there was none, the mark has no place, which stands for the beginning.
+   */
+  private static String markFor(OffsetChange change) {
+    String instances = change.before().orElse(change.after()).split("[#/]", 2)[0];
+    String place = change.before().map(old -> old.substring(old.indexOf('/') + 1)).orElse("");
+    return instances + "#" + UUID.randomUUID() + "/" + place;
   }
 
   /** Runs the application's code. An offset must be locked. */
@@ -175,7 +177,7 @@ final class Transaction implements TransactionRunner.Participant {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
     }
-    Connection guarded = ledger().connection();
+    Connection guarded = ledger().connection(); // It refuses to end the transaction.
     hasCalledApplication = true;
     culprit = Culprit.APPLICATION;
     // The database may end a silent transaction, so send statements while the code pauses.
@@ -197,13 +199,16 @@ final class Transaction implements TransactionRunner.Participant {
   public void work(Connection given) throws Exception {
     connection = given;
     runAndBlame(
-        unused -> {
-          begin(given);
+        used -> {
+          begin(used);
           work.run(this);
         });
   }
 
-  /** Sets the isolation level and the time limits, and notes in {@link #undo} how to reset them. */
+  /**
+   * Creates the ledger, and sets the isolation level and the time limits. Notes in {@link #undo}
+   * how to reset them.
+   */
   private void begin(Connection given) throws SQLException {
     Cancellation cancellation = new Cancellation(given);
     // Its users cannot end the transaction, and their statements can be cancelled.
@@ -213,11 +218,18 @@ final class Transaction implements TransactionRunner.Participant {
     ensureNetworkTimeout(given);
     ensureIsolation(given, dialect);
     undo.push(used -> dialect.end());
-    undo.push(used -> cancellation.prevent()); // The connection goes back to its pool.
-    // After the handler's timeout, the offset must be unlocked, or no retry could succeed.
+    cancelWhenGivenUp(cancellation, dialect);
+    dialect.begin(ledger().name(), limits); // Sets the database's limits, and end() resets them.
+  }
+
+  /**
+   * The subscription gives a call up at the handler's timeout, or at a stop. Another thread must
+   * then end this transaction: it locks the offset, so no retry could succeed.
+   */
+  private void cancelWhenGivenUp(Cancellation cancellation, Dialect dialect) {
+    undo.push(used -> cancellation.prevent()); // Back in its pool, the connection serves others.
     JdbcWork abortTransaction = used -> dialect.abort(used, definition.dataSource());
     LedgerStore.whenGivenUp(() -> cancellation.cancel(abortTransaction));
-    dialect.begin(ledger().name(), limits);
   }
 
   /** Switches to "read committed", if the limits ask for that and the dialect leaves it to JDBC. */
@@ -242,19 +254,23 @@ final class Transaction implements TransactionRunner.Participant {
 
   @Override
   public void beforeCommit() throws Exception {
-    runAndBlame(
-        unused -> {
-          if (markToFinal != null && !ledger().storeOffset(markToFinal)) {
-            throw new SQLTransactionRollbackException(
-                "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
-                "40001");
-          }
-          ledger().dialect().pipeline.flush();
-        });
+    runAndBlame(unused -> replaceMark());
     isCommitting = true;
   }
 
-  /** Runs a step, and notes whom to blame. After it, only callbacks and the commit can fail. */
+  private void replaceMark() throws SQLException {
+    if (markToFinal != null && !ledger().storeOffset(markToFinal)) {
+      throw new SQLTransactionRollbackException(
+          "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
+          "40001");
+    }
+    ledger().dialect().pipeline.flush(); // Sends the statements that wait to share a round trip.
+  }
+
+  /**
+   * Runs a step, and sets the {@link #culprit}. Between the steps, only the runner's callbacks and
+   * the commit can fail. These count as the application's, if its code has run.
+   */
   private void runAndBlame(JdbcWork step) throws Exception {
     Connection used = requireNonNull(connection);
     culprit = Culprit.DATABASE;

@@ -50,19 +50,20 @@ public final class AttemptSender {
   private final Doubts doubts;
   private final long ticketNanos;
   private final LongSupplier nanoTime;
-  private volatile long sweptNanos;
+  private volatile long cleanedNanos;
 
   /** A ticket is used for {@code ticketAge} after its stream has last told its version. */
   public AttemptSender(Doubts doubts, Duration ticketAge, LongSupplier nanoTime) {
     this.doubts = doubts;
     this.ticketNanos = ticketAge.toNanos();
     this.nanoTime = nanoTime;
-    this.sweptNanos = nanoTime.getAsLong();
+    this.cleanedNanos = nanoTime.getAsLong();
   }
 
   /**
    * Sends an attempt, now or after those that wait. The result must be closed.
    *
+   * @param earlier the unanswered attempts of the same call
    * @param writes whether the attempt alone can change the stream
    * @param send is called under a lock, once for each message
    */
@@ -73,8 +74,8 @@ public final class AttemptSender {
       boolean writes,
       BiConsumer<Entry, Stamp> send) {
     long now = nanoTime.getAsLong();
-    if (now - sweptNanos > ticketNanos) {
-      sweptNanos = now;
+    if (now - cleanedNanos > ticketNanos) { // There is no timer, so callers drop the old tickets.
+      cleanedNanos = now;
       queues.values().forEach(queue -> queue.removeIfUnused(now));
     }
     // Repeats if another thread has removed the queue before this one has locked it.
@@ -113,9 +114,11 @@ public final class AttemptSender {
   }
 
   /**
-   * A ticket of several open attempts. A retry searches the events after its version, so answers
-   * raise it: from 4 to 5 if an attempt has stored event 5. If it has stored event 6, event 5 may
-   * be that of an open attempt. So those keep version 4, and later attempts get a new object.
+   * A ticket of several open attempts. A retry searches the events after its version. So an answer
+   * may raise the version, but only past the answered attempt's own events.
+   *
+   * <p>At version 4, an attempt that has stored event 5 raises it to 5. If it has stored event 6,
+   * event 5 may be that of an open attempt. So those keep 4, and later attempts get a new object.
    */
   private static final class SharedTicket {
     Ticket ticket;
@@ -136,7 +139,7 @@ public final class AttemptSender {
     final TreeMap<Long, Entry> waiting = new TreeMap<>();
 
     @GuardedBy("this")
-    @Nullable SharedTicket nextTicket; // If null, the next attempt gets one from the stream.
+    @Nullable SharedTicket nextTicket; // If null, the stream returns each attempt with a ticket.
 
     @GuardedBy("this")
     long renewedNanos;
@@ -187,7 +190,7 @@ public final class AttemptSender {
       while (!waiting.isEmpty() && (sent.isEmpty() || sent.lastKey() < waiting.firstKey())) {
         Entry next = waiting.firstEntry().getValue();
         if (overdue > 0 && !next.wasSent()) {
-          return;
+          return; // New attempts wait until the overdue ones are closed.
         }
         waiting.remove(next.number);
         sent.put(next.number, next);
@@ -258,7 +261,7 @@ public final class AttemptSender {
         wasSent = true;
         if (needsFreshTicket) {
           needsFreshTicket = false;
-          queue.nextTicket = null; // The attempts behind it must not overtake it.
+          queue.nextTicket = null; // Later attempts are then returned, too, and cannot overtake it.
         }
         ownTicket = queue.nextTicket;
         long term = ownTicket == null ? Ticket.NO_TERM : ownTicket.ticket.term();
@@ -298,7 +301,7 @@ public final class AttemptSender {
           return false;
         }
         ownTicket = new SharedTicket(ticket);
-        queue.nextTicket = null;
+        queue.nextTicket = null; // A stream on this node needs no ticket in advance.
         return true;
       }
     }
@@ -327,12 +330,7 @@ public final class AttemptSender {
         Optional<Ticket> ticket = Optional.ofNullable(ownTicket).map(shared -> shared.ticket);
         queue.sent.remove(number);
         queue.waiting.remove(number);
-        if (namedDoubt != null && isConfirmed(reply)) {
-          doubts.ended(queue.streamId, namedDoubt);
-        } else if (writes && wasSent && (reply == null || reply instanceof StreamReply.Unknown)) {
-          // A node of a release without tickets may write it, even if it has none.
-          doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
-        }
+        updateDoubts(reply, ticket);
         if (isOverdue) {
           isOverdue = false;
           queue.overdue--;
@@ -341,6 +339,18 @@ public final class AttemptSender {
         queue.sendWaiting();
         queue.removeIfUnused(nanoTime.getAsLong());
         return ticket;
+      }
+    }
+
+    /** A confirmed reply ends the terms that the attempt has named. An unknown outcome adds one. */
+    @GuardedBy("queue")
+    private void updateDoubts(@Nullable StreamReply reply, Optional<Ticket> ticket) {
+      boolean isUnknown = reply == null || reply instanceof StreamReply.Unknown;
+      if (namedDoubt != null && isConfirmed(reply)) {
+        doubts.ended(queue.streamId, namedDoubt);
+      } else if (writes && wasSent && isUnknown) {
+        // Even without a ticket, the attempt may be written by a release that knows no tickets.
+        doubts.add(queue.streamId, ticket.orElse(Ticket.FIRST));
       }
     }
   }

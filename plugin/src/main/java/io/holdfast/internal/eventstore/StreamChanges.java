@@ -10,6 +10,7 @@ import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.RetryUntilCertain.Answer;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
@@ -32,7 +33,7 @@ final class StreamChanges {
   private final Streams streams;
   private final RetryWindow retryWindow;
 
-  /** Makes the reply from a retry's conflict, and the state that the stream has afterwards. */
+  /** Makes the reply to a retry's conflict. Returning {@code found} means success. */
   private interface Judge {
     StreamReply.ToChange judge(StreamReply.Conflict conflict, StreamReply.Info found);
   }
@@ -50,7 +51,7 @@ final class StreamChanges {
     }
     if (change instanceof StreamChange.Close) {
       Judge judge = (conflict, found) -> judgeClose(expected, conflict, found);
-      return askAndCheck(streamId, change, expected, began, judge);
+      return askAndJudge(streamId, change, expected, began, judge);
     }
     return deleteOrTruncate(streamId, change, expected, began);
   }
@@ -58,11 +59,11 @@ final class StreamChanges {
   private CompletionStage<StreamReply.ToChange> deleteOrTruncate(
       String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
     if (expected instanceof ExpectedVersion.NoStream) { // No attempt can have deleted anything.
-      return ask(streamId, change, expected, began).thenApply(RetryUntilCertain.Answer::reply);
+      return ask(streamId, change, expected, began).thenApply(Answer::reply);
     } else if (expected instanceof ExpectedVersion.Exactly exactly) {
       long lastDeleted = lastDeleted(change, exactly.version());
       Judge judge = (conflict, found) -> judgeDeletion(lastDeleted, conflict, found);
-      return askAndCheck(streamId, change, expected, began, judge);
+      return askAndJudge(streamId, change, expected, began, judge);
     }
     return deleteWhatIsThere(streamId, change, expected, began);
   }
@@ -81,14 +82,14 @@ final class StreamChanges {
               }
               StreamChange bounded =
                   new StreamChange.Truncate(lastDeleted(change, found.version()) + 1);
-              return ask(streamId, bounded, ExpectedVersion.any(), began)
-                  .thenApply(RetryUntilCertain.Answer::reply);
+              return ask(streamId, bounded, ExpectedVersion.any(), began).thenApply(Answer::reply);
             });
   }
 
   /** Sends a change. A conflict is judged if an earlier attempt may have met the expectation. */
-  private CompletionStage<StreamReply.ToChange> askAndCheck(
+  private CompletionStage<StreamReply.ToChange> askAndJudge(
       String streamId, StreamChange change, ExpectedVersion expected, Moment began, Judge judge) {
+    // An attempt that was sent when the stream was beyond this version cannot have acted.
     long highestAllowed =
         expected instanceof ExpectedVersion.Exactly exactly ? exactly.version() : Long.MAX_VALUE;
     return ask(streamId, change, expected, began)
@@ -155,22 +156,26 @@ final class StreamChanges {
 
   private CompletionStage<StreamReply.ToChange> setMetadataAgain(
       String streamId, StreamMetadata metadata, Moment began) {
-    return !retryWindow.since(began).timeout().isZero()
-        ? setMetadata(streamId, metadata, began)
-        : completedFuture(
-            new StreamReply.Unavailable("others set the stream's metadata all the time"));
+    boolean isTimeOver = retryWindow.since(began).timeout().isZero();
+    return isTimeOver
+        ? completedFuture(
+            new StreamReply.Unavailable("others set the stream's metadata all the time"))
+        : setMetadata(streamId, metadata, began);
   }
 
-  /** Judges an unanswered deletion by what is gone now. If more is gone, nobody can tell. */
   private static StreamReply.ToChange judgeDeletion(
       long lastDeleted, StreamReply.Conflict conflict, StreamReply.Info found) {
-    if (conflict.actualVersion() < lastDeleted || found.deletedTo() < lastDeleted) {
+    boolean wasTooShort = conflict.actualVersion() < lastDeleted; // No attempt can have matched.
+    if (wasTooShort || found.deletedTo() < lastDeleted) {
       return conflict;
     }
     return found.deletedTo() == lastDeleted ? found : new StreamReply.Unknown(CANNOT_TELL);
   }
 
-  /** An attempt may have closed the stream before a deletion took the events that it expects. */
+  /**
+   * A closed stream does not grow, so only a deletion can make a retry conflict after a success:
+   * the stream no longer exists, or has the expected version but another first version.
+   */
   private static StreamReply.ToChange judgeClose(
       ExpectedVersion expected, StreamReply.Conflict conflict, StreamReply.Info found) {
     boolean mayHaveMatched =
@@ -187,6 +192,7 @@ final class StreamChanges {
         : version;
   }
 
+  /** A refusal of the read, such as <em>unavailable</em>, is also the reply to the change. */
   private static StreamReply.ToChange refused(StreamReply.ToGetInfo reply) {
     if (reply instanceof StreamReply.ToChange refused) {
       return refused;
@@ -203,10 +209,10 @@ final class StreamChanges {
             unknown -> (StreamReply.ToGetInfo) new StreamReply.Unavailable(unknown.reason()),
             /* unsent= */ refusal -> refusal,
             retryWindow.since(began))
-        .thenApply(RetryUntilCertain.Answer::reply);
+        .thenApply(Answer::reply);
   }
 
-  private CompletionStage<RetryUntilCertain.Answer<StreamReply.ToChange>> ask(
+  private CompletionStage<Answer<StreamReply.ToChange>> ask(
       String streamId, StreamChange change, ExpectedVersion expected, Moment began) {
     return RetryUntilCertain.ask(
         streamId,

@@ -38,8 +38,9 @@ final class Subscriptions {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   /**
-   * The backoff begins again at its minimum when a source has run for five seconds. With Pekko's
-   * default, here 100 ms, it would seldom grow: an attempt often takes longer than that to fail.
+   * Restarts are unlimited; {@code withMaxRestarts} only sets how long a source must run before the
+   * backoff is reset. With Pekko's default, here 100 ms, it would seldom grow: an attempt often
+   * takes longer than that to fail.
    */
   static final RestartSettings BACKOFF =
       RestartSettings.create(Duration.ofMillis(100), MAX_BACKOFF, /* randomFactor= */ 0.2)
@@ -50,7 +51,6 @@ final class Subscriptions {
   private final StreamInfos infos;
   private final StreamLimits limits;
   private final InstantSource clock;
-  private final RestartSettings restarts;
 
   Subscriptions(
       Streams streams,
@@ -63,7 +63,6 @@ final class Subscriptions {
     this.infos = infos;
     this.limits = limits;
     this.clock = clock;
-    this.restarts = BACKOFF.withRestartOn(this::isTransient);
   }
 
   private boolean isTransient(Throwable failure) {
@@ -91,8 +90,7 @@ final class Subscriptions {
 
     Source<Ready<VersionedEvent>, NotUsed> events() {
       return RestartSource.onFailuresWithBackoff(
-              restarts.withRestartOn(failure -> begun && isTransient(failure)),
-              () -> sources.withKeys(streams.stored().live(streamId, this::from), event -> event))
+              BACKOFF.withRestartOn(failure -> begun && isTransient(failure)), this::followOnce)
           .map(
               event -> {
                 nextVersion = event.item().version() + 1;
@@ -101,7 +99,11 @@ final class Subscriptions {
           .filter(event -> event.item().event().timestampMillis() >= oldestMillis);
     }
 
-    private CompletionStage<Long> from() {
+    private Source<Ready<VersionedEvent>, NotUsed> followOnce() {
+      return sources.withKeys(streams.stored().live(streamId, this::startVersion), event -> event);
+    }
+
+    private CompletionStage<Long> startVersion() {
       return begun ? CompletableFuture.completedFuture(nextVersion) : checked(this::begin);
     }
 
@@ -123,37 +125,34 @@ final class Subscriptions {
   /** The events of all streams after an offset. */
   Source<Ready<FeedItem>, NotUsed> toAll(FeedFilter filter, FeedOffset from) {
     return Source.lazyCompletionStageSource(
-            () -> {
-              // An offset that needs no resolving can be used without storage, so the source may
-              // start before storage is available.
-              CompletionStage<FeedOffset> begin =
-                  FeedPosition.of(from).isKnown()
-                      ? CompletableFuture.completedFuture(from)
-                      : streams.stored().find(from);
-              return begin.thenApply(offset -> subscribed(filter, offset));
-            })
+            () -> resolve(from).thenApply(offset -> followWithRestarts(filter, offset)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private Source<Ready<FeedItem>, NotUsed> subscribed(FeedFilter filter, FeedOffset begin) {
-    AtomicReference<FeedOffset> next = new AtomicReference<>(begin);
-    return RestartSource.onFailuresWithBackoff(restarts, () -> subscribedOnce(filter, next))
+  /** A known position needs no read, so its source may start before storage is available. */
+  private CompletionStage<FeedOffset> resolve(FeedOffset from) {
+    boolean isKnown = FeedPosition.of(from).isKnown();
+    return isKnown ? CompletableFuture.completedFuture(from) : streams.stored().find(from);
+  }
+
+  private Source<Ready<FeedItem>, NotUsed> followWithRestarts(FeedFilter filter, FeedOffset begin) {
+    AtomicReference<FeedOffset> resumeAt = new AtomicReference<>(begin);
+    return RestartSource.onFailuresWithBackoff(
+            BACKOFF.withRestartOn(this::isTransient), () -> followUntilFailure(filter, resumeAt))
         .map(
             ready -> {
-              next.set(ready.item().offset());
+              resumeAt.set(ready.item().offset());
               return ready;
             });
   }
 
   /**
-   * Follows the feed until it fails.
-   *
-   * @param next where a restart begins: after the last delivered event. With a filter, the feed may
-   *     fail far beyond that event. The offset then skips ahead, so that the gap is not read again
+   * A restart resumes after the last delivered event. With a filter, the feed may fail far beyond
+   * that event. {@code resumeAt} then skips ahead, so that the gap is not read again.
    */
-  private Source<Ready<FeedItem>, NotUsed> subscribedOnce(
-      FeedFilter filter, AtomicReference<FeedOffset> next) {
-    FeedOffset begin = requireNonNull(next.get());
+  private Source<Ready<FeedItem>, NotUsed> followUntilFailure(
+      FeedFilter filter, AtomicReference<FeedOffset> resumeAt) {
+    FeedOffset begin = requireNonNull(resumeAt.get());
     AtomicReference<FeedOffset> lastRead = new AtomicReference<>(begin);
     Source<FeedItem, NotUsed> items =
         streams
@@ -164,18 +163,17 @@ final class Subscriptions {
                   lastRead.set(item.offset());
                   return item;
                 });
-    // RetryNotice tells the reader of such failures, which the restart would hide from it.
-    // An attempt that has moved the offset has not held the reader up.
-    Predicate<Throwable> holdsUpReader = cause -> isTransient(cause) && begin.equals(next.get());
+    // The restart hides failures, so RetryNotice tells the reader of those without any progress.
+    Predicate<Throwable> isStuck = cause -> isTransient(cause) && begin.equals(resumeAt.get());
     return sources
         .withKeys(items, FeedItem::event)
         .mapError(
             FeedInterruptedException.class,
             failure -> {
-              // If the two differ, events that were read still wait for keys, so skip nothing.
-              next.compareAndSet(lastRead.get(), failure.offset());
+              // Skips nothing while events that were read are undelivered, waiting for keys.
+              resumeAt.compareAndSet(lastRead.get(), failure.offset());
               return failure;
             })
-        .via(new RetryNotice<Ready<FeedItem>>(holdsUpReader, MAX_BACKOFF));
+        .via(new RetryNotice<Ready<FeedItem>>(isStuck, MAX_BACKOFF));
   }
 }

@@ -80,7 +80,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final Set<String> failedOver = new HashSet<>();
 
   private @Nullable CompletableFuture<Void> connecting;
-  private boolean hasEverUnconfirmedShards;
+  private boolean hasSeenLoss; // Whether this node has ever made its shards unconfirmed.
   private long ticks;
 
   FailoverActor(Failover failover, ActorRef region, Supplier<CompletionStage<Void>> connect) {
@@ -110,20 +110,25 @@ final class FailoverActor extends AbstractActorWithTimers {
   private void onTick(long now) {
     ping();
     updateMembership(now);
-    if (ticks++ % TICKS_PER_SECOND == 0) {
-      findPeers();
-    }
-    failover.setStrangers(membership.members().size() > peers.ids().size());
-    if (peers.ids().size() > 1) {
-      peers.unready().forEach(this::askForReport); // The question makes them connect to Cassandra.
-    }
+    updatePeers();
     if (isFailingOver()) {
-      RoutingRule.voters(view()).forEach(this::askForReport);
-      if (membership.suspects().isEmpty()) {
+      RoutingRule.voters(view()).forEach(this::askForReport); // Step 2.
+      if (membership.suspects().isEmpty()) { // Step 4.
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
     }
     updateRoutes();
+  }
+
+  private void updatePeers() {
+    if (ticks++ % TICKS_PER_SECOND == 0) {
+      findPeers();
+    }
+    // Senders must know of members that are no peers, because these may run an earlier release.
+    failover.setStrangers(membership.members().size() > peers.ids().size());
+    if (peers.ids().size() > 1) {
+      peers.unready().forEach(this::askForReport); // The question makes them connect to Cassandra.
+    }
   }
 
   private void ping() {
@@ -171,7 +176,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (!isFailingOver()) {
       reports.clear(); // They are of an earlier failover.
     }
-    hasEverUnconfirmedShards = true;
+    hasSeenLoss = true;
     probes.doubtAll();
   }
 
@@ -186,6 +191,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     }
   }
 
+  /** The answer to a ping, or to {@link #findPeers}. */
   private void onIdentity(ActorIdentity identity) {
     String id = (String) identity.correlationId();
     ActorRef actor = identity.getActorRef().orElse(null);
@@ -207,11 +213,13 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   private void onAsk(Ask ask) {
-    long now = System.nanoTime();
-    ActorRef asker = getSender();
+    updateMembership(System.nanoTime());
+    addPeer(ask.from(), getSender());
+    sendReport(getSender());
+  }
+
+  private void sendReport(ActorRef asker) {
     ActorRef me = getSelf();
-    updateMembership(now);
-    addPeer(ask.from(), asker);
     List<String> reached = membership.reached();
     boolean isReady = pollConnection();
     boolean canStandIn =
@@ -220,22 +228,17 @@ final class FailoverActor extends AbstractActorWithTimers {
             && CoordinatedShutdown.get(system).getShutdownReason().isEmpty();
     // Judged by probes, because routes are suspended while a new member has not started the store.
     boolean isDiverting = !probes.unconfirmed().isEmpty();
-    var unused =
-        Stages.on(
-                getContext().getDispatcher(),
-                Patterns.ask(region, ShardRegion.getRegionStatsInstance(), STATS_TIMEOUT))
-            .thenAccept(
-                stats ->
-                    asker.tell(
-                        new Report(
-                            self, reached, shardsOf(stats), isReady, canStandIn, isDiverting),
-                        me));
+    var stats = Patterns.ask(region, ShardRegion.getRegionStatsInstance(), STATS_TIMEOUT);
+    Stages.on(getContext().getDispatcher(), stats)
+        .thenApply(FailoverActor::shardsOf)
+        .thenApply(shards -> new Report(self, reached, shards, isReady, canStandIn, isDiverting))
+        .thenAccept(report -> asker.tell(report, me));
   }
 
   private static List<String> shardsOf(Object answer) {
     ShardRegion.ShardRegionStats stats = (ShardRegion.ShardRegionStats) answer;
     List<String> shards = new ArrayList<>(stats.getStats().keySet());
-    shards.addAll(stats.getFailed());
+    shards.addAll(stats.getFailed()); // These are hosted here, too, but have not answered in time.
     return shards;
   }
 
@@ -254,7 +257,7 @@ final class FailoverActor extends AbstractActorWithTimers {
     if (report.isReady()) {
       peers.setReady(report.from());
     }
-    if (report.isDiverting() && !hasEverUnconfirmedShards) {
+    if (report.isDiverting() && !hasSeenLoss) {
       unconfirmAllShards(); // This node has joined after the loss.
     }
     if (isFailingOver()) {
@@ -273,8 +276,19 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   private void updateRoutes() {
     RoutingRule.Decision decision = isFailingOver() ? rule.decide(view()) : All.SHARDING;
+    setRoutes(decision);
+    // On the losing side of a partition, this node must not take streams back from stand-ins.
+    boolean isNewlyCutOff = localStreams.setCutOff(decision == All.CUT_OFF);
+    if (isNewlyCutOff) {
+      Set<String> suspects = membership.suspects();
+      LOG.warn("This node cannot reach {}: it serves its streams until they take them", suspects);
+    }
+    retryRerouted();
+  }
+
+  private void setRoutes(RoutingRule.Decision decision) {
     if (decision instanceof Divert divert) {
-      if (!membership.suspects().isEmpty()) {
+      if (!membership.suspects().isEmpty()) { // Step 3. In step 4, confirmed shards stay so.
         unconfirmAllShards();
         membership.suspects().forEach(this::announceOnce);
       }
@@ -290,14 +304,6 @@ final class FailoverActor extends AbstractActorWithTimers {
       }
       failover.route(Map.of());
     }
-    // On the losing side of a partition, this node must not take streams back from stand-ins.
-    boolean isNewlyCutOff = localStreams.setCutOff(decision == All.CUT_OFF);
-    if (isNewlyCutOff) {
-      LOG.warn(
-          "This node cannot reach {}: it serves its streams until they take them",
-          membership.suspects());
-    }
-    retryRerouted();
   }
 
   private void announceOnce(String suspect) {

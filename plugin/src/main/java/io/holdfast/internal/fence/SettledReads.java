@@ -71,8 +71,8 @@ public final class SettledReads {
   }
 
   /**
-   * Every claim keeps an acknowledged batch, so the log can answer for a claim that was cut off.
-   * Otherwise another claim must decide. The log is asked only about an epoch of the row's owners.
+   * Settles a tail in doubt if the log shows it as acknowledged, because every claim keeps such a
+   * batch. Otherwise a claim must decide. The log is asked only about an epoch of the row's owners.
    */
   private CompletionStage<SettledStream> resolveDoubtByLog(
       StreamOwnership row, SettledStream settled, boolean continuesInLogs) {
@@ -113,7 +113,7 @@ public final class SettledReads {
             outcome ->
                 outcome != Outcome.VOID
                     ? completedFuture(outcome)
-                    : logs.wasInDeletedRows(batch)
+                    : logs.wasInDeletedRows(batch) // Retention may have deleted its entry.
                         .thenApply(logged -> logged ? Outcome.ACKNOWLEDGED : Outcome.VOID));
   }
 
@@ -145,10 +145,12 @@ public final class SettledReads {
             ? storage.epochAfter(id, tail.batchFirstSequenceNr() - 1).thenApply(row::hasEpoch)
             : completedFuture(false);
     return isLaterBatch.thenCompose(
-        later ->
-            later
-                ? checkTail(id, row, tail)
-                : unlessLost(id, row, tail, /* isWhole= */ false, () -> endAtHead(id, row)));
+        later -> later ? checkTail(id, row, tail) : endAtHeadUnlessLost(id, row, tail));
+  }
+
+  private CompletionStage<SettledStream> endAtHeadUnlessLost(
+      String id, StreamOwnership row, Tail tail) {
+    return unlessLost(id, row, tail, /* isWhole= */ false, () -> endAtHead(id, row));
   }
 
   /** No event of this epoch was acknowledged, or all of them are deleted, perhaps just now. */
@@ -156,6 +158,7 @@ public final class SettledReads {
     return endAt(id, row, row.settledTo()); // the head, or the last deleted event
   }
 
+  /** If the last batch has lost data, it is settled. Only if not, {@code otherwise} decides. */
   private CompletionStage<SettledStream> unlessLost(
       String id,
       StreamOwnership row,
@@ -173,18 +176,18 @@ public final class SettledReads {
   }
 
   private CompletionStage<SettledStream> checkTail(String id, StreamOwnership row, Tail tail) {
-    return tail.sequenceNr() <= row.settledTo()
-        ? unlessLost(id, row, tail, /* isWhole= */ false, () -> endAtHead(id, row))
-        : storage
-            .readWholeTail(id, tail, row.deletedTo())
-            .thenCompose(
-                whole ->
-                    unlessLost(
-                        id, row, tail, whole.isPresent(), () -> checkBatch(id, row, tail, whole)));
+    if (tail.sequenceNr() <= row.settledTo()) { // The owner has no batch that is not deleted.
+      return endAtHeadUnlessLost(id, row, tail);
+    }
+    return storage
+        .readWholeTail(id, tail, row.deletedTo())
+        .thenCompose(
+            whole ->
+                unlessLost(id, row, tail, whole.isPresent(), () -> settle(id, row, tail, whole)));
   }
 
-  /** Judges the last batch. If rows of it are missing, {@code whole} is empty. */
-  private CompletionStage<SettledStream> checkBatch(
+  /** Ends the stream before or after its tail. If the tail lacks rows, {@code whole} is empty. */
+  private CompletionStage<SettledStream> settle(
       String id, StreamOwnership row, Tail tail, Optional<StoredBatch> whole) {
     long beforeTail = Math.max(row.settledTo(), tail.batchFirstSequenceNr() - 1);
     if (whole.isEmpty()) {

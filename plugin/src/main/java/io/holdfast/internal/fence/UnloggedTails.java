@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  * <p>Each batch names the position that its writer's log had when it was sent. If that is below the
  * log's latest {@link LogRow#deletableTo}, the writer is done with the batch. Its outcome is then
  * <em>certain</em>: it is logged unless it is recorded as unlogged, which one small read tells.
- * Only for a later batch must a {@link LogProof} search the log.
+ * Only for a later batch must a {@link LogProof} search the log. So {@link #withoutLogged} first
+ * rules out most streams, and {@link #find} or {@link #proveHead} then examines each of the rest.
  */
 final class UnloggedTails {
   private final FenceStorage<?> storage;
@@ -38,10 +39,7 @@ final class UnloggedTails {
     this.storage = storage;
   }
 
-  /**
-   * Leaves out the streams whose last batch has a certain outcome, and which have no unlogged
-   * batch. This takes two requests for all of them. After a failure, no stream is left out.
-   */
+  /** Leaves out the streams that two requests prove logged; none after a failure. */
   CompletionStage<Map<String, StreamOwnership>> withoutLogged(
       Map<String, StreamOwnership> streams) {
     return storage
@@ -91,25 +89,28 @@ final class UnloggedTails {
       String persistenceId, StreamOwnership row, UUID writer) {
     return readBatch(persistenceId, row.head(), row)
         .thenApply(atHead -> atHead.filter(batch -> batch.writer().equals(writer)))
-        .thenCompose(own -> own.isEmpty() ? completedFuture(own) : unlessOwnerWrote(own.get(), row))
-        .thenCompose(
-            doubtful ->
-                doubtful.isEmpty()
-                    ? completedFuture(LogProof.Result.NOTHING)
-                    : new LogProof(storage)
-                        .search(new PreviousOwner(writer, row.deletedTo()), doubtful));
+        .thenCompose(own -> own.isEmpty() ? noDoubt() : searchUnlessOwnerWrote(own.get(), row));
   }
 
-  private CompletionStage<Optional<StoredBatch>> unlessOwnerWrote(
+  private CompletionStage<LogProof.Result> searchUnlessOwnerWrote(
       StoredBatch batch, StreamOwnership row) {
+    PreviousOwner former = new PreviousOwner(batch.writer(), row.deletedTo());
     return storage
-        .epochAfter(batch.entry().persistenceId(), row.head())
-        .thenApply(epoch -> row.hasEpoch(epoch) ? Optional.empty() : Optional.of(batch));
+        .epochAfter(batch.entry().persistenceId(), row.head()) // that of the event after the head
+        .thenCompose(epoch -> row.hasEpoch(epoch) ? noDoubt() : search(former, batch));
+  }
+
+  private static CompletionStage<LogProof.Result> noDoubt() {
+    return completedFuture(LogProof.Result.NOTHING);
+  }
+
+  private CompletionStage<LogProof.Result> search(PreviousOwner owner, StoredBatch batch) {
+    return new LogProof(storage).search(owner, Optional.of(batch));
   }
 
   /**
-   * The last sequence number of the last whole batch, unless its writer's log proves it logged;
-   * otherwise 0. The batch may be in flight, undecided, or adopted already.
+   * Where the last whole batch ends, if the feed may lack it; otherwise 0. Only its own writer's
+   * log is asked, so the batch may also be in flight, undecided, or adopted already.
    *
    * <p>An incomplete batch is no reason for a claim. Either no query shows it, or it has
    * {@linkplain LostBatches lost data}, and the claim would fail.
@@ -147,16 +148,13 @@ final class UnloggedTails {
     if (batch.logPosition() == StoredBatch.UNLOGGED) {
       return completedFuture(false); // Written with the feed off, so it belongs in no log.
     }
+    PreviousOwner owner = new PreviousOwner(row.owner(), row.deletedTo(), row.head());
     return hasCertainOutcome(batch)
         .thenCompose(
             isCertain ->
                 isCertain
                     ? storage.isUnlogged(batch.entry())
-                    : new LogProof(storage)
-                        .search(
-                            new PreviousOwner(row.owner(), row.deletedTo(), row.head()),
-                            Optional.of(batch))
-                        .thenApply(proof -> !proof.unproved().isEmpty()));
+                    : search(owner, batch).thenApply(proof -> !proof.unproved().isEmpty()));
   }
 
   private CompletionStage<Boolean> hasCertainOutcome(StoredBatch batch) {

@@ -137,6 +137,30 @@ public final class ConnectionOptions {
     if (file != null && !Files.isReadable(file)) {
       throw new IllegalArgumentException(file + " cannot be read");
     }
+    try {
+      Config ofOptions = ConfigFactory.parseMap(optionsAsSettings(), "the command line");
+      Config ofFile = file == null ? ConfigFactory.empty() : ConfigFactory.parseFile(file.toFile());
+      Config merged = ofOptions.withFallback(ofFile).withFallback(ConfigFactory.parseMap(TIMEOUTS));
+      return withDatacenter(ConfigFactory.load(merged));
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException("The configuration is wrong: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Lets the driver take the data centre of the contact points, unless one is set.
+   *
+   * @param loaded must be resolved, because the file may set the data centre from a variable
+   */
+  private static Config withDatacenter(Config loaded) {
+    if (loaded.hasPath(LOAD_BALANCING + "local-datacenter")) {
+      return loaded;
+    }
+    var inferring = Map.of(LOAD_BALANCING + "class", "DcInferringLoadBalancingPolicy");
+    return ConfigFactory.parseMap(inferring).withFallback(loaded);
+  }
+
+  private Map<String, Object> optionsAsSettings() {
     Map<String, Object> options = new HashMap<>();
     if (!contactPoints.isEmpty()) {
       options.put(
@@ -154,22 +178,7 @@ public final class ConnectionOptions {
       options.put(AUTHENTICATION + "username", username);
       options.put(AUTHENTICATION + "password", password == null ? "" : password);
     }
-    try {
-      Config config =
-          ConfigFactory.load(
-              ConfigFactory.parseMap(options, "the command line")
-                  .withFallback(
-                      file == null ? ConfigFactory.empty() : ConfigFactory.parseFile(file.toFile()))
-                  .withFallback(ConfigFactory.parseMap(TIMEOUTS)));
-      // Only now do the file's variables have their values.
-      return config.hasPath(LOAD_BALANCING + "local-datacenter")
-          ? config
-          : ConfigFactory.parseMap(
-                  Map.of(LOAD_BALANCING + "class", "DcInferringLoadBalancingPolicy"))
-              .withFallback(config);
-    } catch (ConfigException e) {
-      throw new IllegalArgumentException("The configuration is wrong: " + e.getMessage(), e);
-    }
+    return options;
   }
 
   /** The data centre that the command line names. */

@@ -30,18 +30,14 @@ import org.jspecify.annotations.Nullable;
  * sends its request, resizes it to what has arrived, and closes it after use. Reads wait in order,
  * and hold nothing meanwhile, so they cannot deadlock. Thread-safe; nothing blocks.
  *
- * <p>Consumers of sources may hold three quarters of the budget. The rest is left to the node, so
- * actors recover however slowly consumers take their events. {@link Holder#CHECK} has an eighth in
- * addition. So that a large read need not wait for ever, one that does not fit is admitted when its
- * holder has nothing. For a consumer, this applies only if the read needs more than a quarter.
+ * <p>A quarter of the budget is closed to the consumers of sources, so actors recover however
+ * slowly consumers take their events. A large read must not wait for ever, so it may exceed the
+ * budget while its {@link Holder} has no other read: see {@link #mayBegin}.
  */
 public final class ReadBudget {
   /** The party that decides how long a page is held. Each has its own queue and share. */
   public enum Holder {
-    /**
-     * This node, for a row or a batch on which a decision depends. These reads have a separate
-     * budget of an eighth, in addition to the rest, and wait only for each other.
-     */
+    /** This node, for rows that a decision needs. These reads have an extra eighth of their own. */
     CHECK,
     /** This node, for a recovery or to collect a result. */
     NODE,
@@ -102,10 +98,10 @@ public final class ReadBudget {
   private long arrivals;
 
   /** The part of the held bytes that is reserved for answers that Cassandra has not given yet. */
-  private long awaitedBytes;
+  private long unansweredBytes;
 
   @GuardedBy("this")
-  private boolean closed;
+  private boolean isBudgetClosed;
 
   /**
    * @param section the path of the section that has the limits
@@ -160,7 +156,7 @@ public final class ReadBudget {
   public void close() {
     List<Waiter> refused = new ArrayList<>();
     synchronized (this) {
-      closed = true;
+      isBudgetClosed = true;
       waiting.values().forEach(refused::addAll);
       waiting.values().forEach(Queue::clear);
     }
@@ -201,11 +197,10 @@ public final class ReadBudget {
   }
 
   private synchronized @Nullable Waiter admitNext() {
-    Waiter next = first(Holder.CHECK);
-    if (next == null || !fits(next)) {
-      next = nextInTurn(first(Holder.NODE), first(Holder.CONSUMER));
-    }
-    if (next == null || !fits(next)) {
+    Waiter check = first(Holder.CHECK);
+    boolean isCheckNext = check != null && mayBegin(check);
+    Waiter next = isCheckNext ? check : nextInTurn(first(Holder.NODE), first(Holder.CONSUMER));
+    if (next == null || !mayBegin(next)) {
       return null;
     }
     Holder holder = next.reservation().holder;
@@ -226,16 +221,18 @@ public final class ReadBudget {
     return queue.peek();
   }
 
-  /** A consumer that waits for other consumers does not keep the node's own reads waiting. */
+  /** The earlier read, but a consumer that waits for other consumers lets the node's read pass. */
   private @Nullable Waiter nextInTurn(@Nullable Waiter node, @Nullable Waiter consumer) {
     if (node == null || consumer == null) {
       return node == null ? consumer : node;
     }
-    boolean waitsForConsumers = consumer.need().least() > freeForConsumers() && !fits(consumer);
+    boolean exceedsShare = consumer.need().least() > freeForConsumers();
+    boolean waitsForConsumers = exceedsShare && !mayBegin(consumer);
     return waitsForConsumers || node.arrival() < consumer.arrival() ? node : consumer;
   }
 
-  private boolean fits(Waiter waiter) {
+  /** Whether a read fits, or may exceed the budget. A consumer's may only if it is large. */
+  private boolean mayBegin(Waiter waiter) {
     Holder holder = waiter.reservation().holder;
     long least = waiter.need().least();
     boolean mayExceedAlone = holder != Holder.CONSUMER || least > maxBytes() / 4;
@@ -248,7 +245,7 @@ public final class ReadBudget {
     private final Duration timeout;
     private final String operation;
     private long bytes;
-    private boolean isAwaited;
+    private boolean isUnanswered; // Whether its bytes count in unansweredBytes.
     private boolean isClosed;
     private @Nullable Waiter waiter;
 
@@ -267,9 +264,9 @@ public final class ReadBudget {
     /** The caller holds the lock. */
     private void set(long size, boolean awaitsAnswer) {
       held.merge(holder, size - bytes, Long::sum);
-      awaitedBytes += (awaitsAnswer ? size : 0) - (isAwaited ? bytes : 0);
+      unansweredBytes += (awaitsAnswer ? size : 0) - (isUnanswered ? bytes : 0);
       bytes = size;
-      isAwaited = awaitsAnswer;
+      isUnanswered = awaitsAnswer;
     }
 
     /**
@@ -281,7 +278,7 @@ public final class ReadBudget {
       CompletableFuture<Void> admitted = new CompletableFuture<>();
       Waiter mine;
       synchronized (ReadBudget.this) {
-        if (closed || isClosed) {
+        if (isBudgetClosed || isClosed) {
           return failedFuture(ended());
         }
         set(0, /* awaitsAnswer= */ false);
@@ -329,7 +326,7 @@ public final class ReadBudget {
                 heldBytes(),
                 maxBytes(),
                 section,
-                awaitedBytes,
+                unansweredBytes,
                 detail);
       }
       close();
@@ -355,7 +352,7 @@ public final class ReadBudget {
         if (isClosed || need.least() > bytes + free) {
           return false;
         }
-        long spare = closed || waiting() > 0 ? 0 : Math.max(0, free - maxBytes() / 2);
+        long spare = isBudgetClosed || waiting() > 0 ? 0 : Math.max(0, free - maxBytes() / 2);
         set(Math.max(need.least(), Math.min(need.most(), bytes + spare)), awaitsAnswer);
       }
       admit();

@@ -47,9 +47,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from the table classes to the driver. Each method chooses a {@link RetryRule}, by which
- * {@link Attempts} retries the statement. A final failure becomes a {@link StorageException}, which
- * says whether the statement may have taken effect.
+ * The way from the table classes to the driver. Each method chooses the {@link RetryRule} for
+ * {@link Attempts}: {@code REPEATABLE} retries, {@code DIVISIBLE} does so unless a read may be too
+ * large, and {@code SINGLE} only after a refusal without effect. A final failure becomes a {@link
+ * StorageException}, which says whether the statement may have taken effect.
  */
 @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a library only for itself
 public final class Requests {
@@ -94,7 +95,7 @@ public final class Requests {
   /**
    * @param keyspaceCheck throws if this node must no longer use the keyspace
    * @param admission delays requests after a reconnection, until the store is known to be the same
-   * @param isShared whether the session belongs to the application
+   * @param isShared whether the session is the application's. Holdfast then throttles its requests
    * @param problems gets what failures tell about Cassandra
    * @param onHedge is called for each further copy of a slow request
    */
@@ -121,25 +122,34 @@ public final class Requests {
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
     Attempts.Driver driver =
-        new Attempts.Driver() {
-          @Override
-          public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
-            keyspaceCheck.run();
-            return admission.get().thenCompose(admitted -> direct.apply(statement));
-          }
-
-          @Override
-          public List<Node> plan(Statement<?> statement) {
-            var balancing = session.getContext().getLoadBalancingPolicy(settings.driverProfile());
-            return List.copyOf(balancing.newQueryPlan(statement, session));
-          }
-
-          @Override
-          public boolean hasSeveralNodes() {
-            return session.getMetadata().getNodes().size() > 1;
-          }
-        };
+        new CheckedDriver(session, settings.driverProfile(), keyspaceCheck, admission, direct);
     this.attempts = new Attempts(driver, settings, Clocks.system(), onHedge);
+  }
+
+  /** The driver, behind the checks that each attempt must pass. */
+  private record CheckedDriver(
+      CqlSession session,
+      String profile,
+      Runnable keyspaceCheck,
+      Supplier<CompletionStage<Void>> admission,
+      Function<Statement<?>, CompletionStage<AsyncResultSet>> direct)
+      implements Attempts.Driver {
+    @Override
+    public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+      keyspaceCheck.run();
+      return admission.get().thenCompose(admitted -> direct.apply(statement));
+    }
+
+    @Override
+    public List<Node> plan(Statement<?> statement) {
+      var balancing = session.getContext().getLoadBalancingPolicy(profile);
+      return List.copyOf(balancing.newQueryPlan(statement, session));
+    }
+
+    @Override
+    public boolean hasSeveralNodes() {
+      return session.getMetadata().getNodes().size() > 1;
+    }
   }
 
   /** The limits that each query with a list of keys must keep. */
@@ -177,7 +187,7 @@ public final class Requests {
   public CompletionStage<AsyncResultSet> send(Statement<?> statement, Supplier<String> operation) {
     // This caller may not recognize the effect of an earlier attempt of its conditional write.
     RetryRule rule = isConditional(statement) ? SINGLE : REPEATABLE;
-    return send(statement, rule, /* partitions= */ false, operation)
+    return sendBy(rule, statement, /* isSpread= */ false, operation)
         .thenApply(answer -> requireCertain(answer, operation));
   }
 
@@ -187,16 +197,13 @@ public final class Requests {
    */
   public CompletionStage<Answer> sendUntilCertain(
       Statement<?> statement, Supplier<String> operation) {
-    return send(statement, REPEATABLE, /* partitions= */ false, operation);
+    return sendBy(REPEATABLE, statement, /* isSpread= */ false, operation);
   }
 
-  /**
-   * Sends a query whose caller asks for less if it {@linkplain Failures#mayBeTooLarge may be too
-   * large}.
-   */
+  /** Sends a query whose caller asks for less after {@link Failures#mayBeTooLarge}. */
   public CompletionStage<AsyncResultSet> sendDivisible(
       Statement<?> query, Supplier<String> operation) {
-    return send(query, DIVISIBLE, /* partitions= */ false, operation).thenApply(Answer::result);
+    return sendBy(DIVISIBLE, query, /* isSpread= */ false, operation).thenApply(Answer::result);
   }
 
   /**
@@ -224,7 +231,7 @@ public final class Requests {
               Locale.ROOT, "%,d rows do not go into one request: %s", rows.size(), e.getMessage());
       return CompletableFuture.failedFuture(new StorageException(message, Effect.NONE, e));
     }
-    return send(request, REPEATABLE, partitions, operation);
+    return sendBy(REPEATABLE, request, /* isSpread= */ partitions, operation);
   }
 
   /** Conditional statements are those that are not idempotent. */
@@ -247,17 +254,18 @@ public final class Requests {
     return answer.result();
   }
 
-  private CompletionStage<Answer> send(
-      Statement<?> statement, RetryRule rule, boolean partitions, Supplier<String> operation) {
+  /** Sends, and translates a failure. A write is <em>spread</em> if it has several partitions. */
+  private CompletionStage<Answer> sendBy(
+      RetryRule rule, Statement<?> statement, boolean isSpread, Supplier<String> operation) {
     boolean conditional = isConditional(statement);
-    Sent sent = new Sent(partitions, conditional, speculates && !conditional);
+    Sent sent = new Sent(isSpread, conditional, /* speculative= */ speculates && !conditional);
     return execute(statement, sent, rule)
         .exceptionally(
             failure -> {
               Throwable cause = Stages.unwrap(failure);
               StorageException translated = Failures.translate(operation.get(), cause, sent);
               // A request's own timeout is too short to show that Cassandra has a problem.
-              if (!(cause instanceof DriverTimeoutException && statement.getTimeout() != null)) {
+              if (statement.getTimeout() == null || !(cause instanceof DriverTimeoutException)) {
                 Failures.problem(cause)
                     .ifPresent(problem -> problems.accept(problem, translated.getMessage()));
               }
@@ -355,15 +363,13 @@ public final class Requests {
     if (rows <= 1) {
       return send(statement, operation);
     }
+    int fewerRows = Math.max(1, rows / PAGE_DIVISOR);
+    BooleanSupplier hasTime = () -> System.nanoTime() - beganNanos < timeout.toNanos();
     return sendDivisible(statement, operation)
         .exceptionallyCompose(
             failure ->
-                Failures.mayBeTooLarge(failure)
-                        && System.nanoTime() - beganNanos < timeout.toNanos()
-                    ? readPage(
-                        statement.setPageSize(Math.max(1, rows / PAGE_DIVISOR)),
-                        operation,
-                        beganNanos)
+                Failures.mayBeTooLarge(failure) && hasTime.getAsBoolean()
+                    ? readPage(statement.setPageSize(fewerRows), operation, beganNanos)
                     : CompletableFuture.failedFuture(Stages.unwrap(failure)));
   }
 }

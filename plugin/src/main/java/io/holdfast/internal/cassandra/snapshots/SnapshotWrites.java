@@ -34,13 +34,9 @@ import java.util.concurrent.CompletionStage;
  * all ranges. A deletion by id has its row's write time plus 1.
  */
 public final class SnapshotWrites {
-  /** The usual write time of a row. */
-  private static final long FIRST_WRITE_TIME = 1;
-
-  /** The write time of a row that is saved again, because a range has hidden it. */
-  private static final long SECOND_WRITE_TIME = 1_000_000_000_000_001L;
-
-  private static final long LOWEST_OF_RANGES = FIRST_WRITE_TIME + 2; // above a deletion by id
+  private static final long FIRST_WRITE_TIME = 1; // of a usual row
+  private static final long LOWEST_RANGE_TIME = FIRST_WRITE_TIME + 2; // above its deletion by id
+  private static final long SECOND_WRITE_TIME = 1_000_000_000_000_001L; // of a row saved again
 
   private final SnapshotsTable rows;
   private final SnapshotChunksTable chunks;
@@ -69,8 +65,8 @@ public final class SnapshotWrites {
         .thenCompose(done -> rows.find(snapshot.persistenceId(), sameNumber, Integer.MAX_VALUE))
         .thenCompose(
             found ->
-                !found.isEmpty() && found.get(0).key().id().equals(id)
-                    ? deleteBefore(snapshot.persistenceId(), id, found)
+                !found.isEmpty() && found.get(0).key().id().equals(id) // The new row counts.
+                    ? deleteReplaced(snapshot.persistenceId(), id, found)
                     : saveAgain(snapshot, checksum, chunkSize, id, found));
   }
 
@@ -86,7 +82,7 @@ public final class SnapshotWrites {
       replaced.add(new Found(key(snapshot, firstId, chunkSize), FIRST_WRITE_TIME));
     }
     return insert(snapshot, secondId, chunkSize, isVisible ? FIRST_WRITE_TIME : SECOND_WRITE_TIME)
-        .thenCompose(done -> deleteBefore(snapshot.persistenceId(), secondId, replaced));
+        .thenCompose(done -> deleteReplaced(snapshot.persistenceId(), secondId, replaced));
   }
 
   private static UUID idAfter(UUID other) {
@@ -96,11 +92,10 @@ public final class SnapshotWrites {
 
   private static SnapshotKey key(SnapshotRow snapshot, UUID id, int chunkSize) {
     int bytes = snapshot.snapshot().bytes().size();
-    return new SnapshotKey(
-        snapshot.sequenceNr(),
-        id,
-        Instant.ofEpochMilli(snapshot.timestampMillis()),
-        bytes <= chunkSize ? 0 : (bytes + chunkSize - 1) / chunkSize);
+    boolean fitsInRow = bytes <= chunkSize;
+    int chunkCount = fitsInRow ? 0 : (bytes + chunkSize - 1) / chunkSize;
+    Instant timestamp = Instant.ofEpochMilli(snapshot.timestampMillis());
+    return new SnapshotKey(snapshot.sequenceNr(), id, timestamp, chunkCount);
   }
 
   private CompletionStage<Void> insert(
@@ -112,24 +107,22 @@ public final class SnapshotWrites {
         .thenCompose(done -> rows.insert(snapshot, key, writeTime));
   }
 
-  /**
-   * Deletes the snapshots that a saved one hides: those with the same sequence number and a lower
-   * id. A snapshot that cannot be deleted now stays hidden.
-   */
-  private CompletionStage<Void> deleteBefore(String persistenceId, UUID id, List<Found> found) {
-    List<Found> hidden = found.stream().filter(one -> !one.key().id().equals(id)).toList();
-    if (hidden.isEmpty()) {
+  /** Deletes the lower ids at a saved snapshot's number. Ignores a failure: they do not count. */
+  private CompletionStage<Void> deleteReplaced(String persistenceId, UUID id, List<Found> found) {
+    List<Found> replaced = found.stream().filter(one -> !one.key().id().equals(id)).toList();
+    if (replaced.isEmpty()) {
       return completedFuture(null);
     }
-    long sequenceNr = hidden.get(0).key().sequenceNr();
+    long sequenceNr = replaced.get(0).key().sequenceNr();
     return rows.deleteBefore(persistenceId, sequenceNr, id, rangeWriteTime(Uuids.unixTimestamp(id)))
-        .thenCompose(done -> deleteRemains(persistenceId, hidden, /* after= */ -1, Long.MAX_VALUE))
+        // That range covers all of them, whatever their number is.
+        .thenCompose(done -> deleteRemains(persistenceId, replaced, -1, Long.MAX_VALUE))
         .exceptionally(failure -> null);
   }
 
   /** Deletes all snapshots that match. A <em>run</em> of neighbours is deleted as one range. */
   public CompletionStage<Void> delete(String persistenceId, SnapshotCriteria criteria) {
-    SnapshotCriteria atAnyTime =
+    SnapshotCriteria atAnyTime = // Also finds the snapshots that stay, at which the runs end.
         SnapshotCriteria.between(criteria.minSequenceNr(), criteria.maxSequenceNr());
     return rows.find(persistenceId, atAnyTime, Integer.MAX_VALUE)
         .thenCompose(found -> deleteMatching(persistenceId, criteria, found));
@@ -187,30 +180,26 @@ public final class SnapshotWrites {
    * would keep its additional part as a separate tombstone.
    */
   private static long rangeWriteTime(long end) {
-    return LOWEST_OF_RANGES + Math.min(end, SECOND_WRITE_TIME - LOWEST_OF_RANGES - 1);
+    return LOWEST_RANGE_TIME + Math.min(end, SECOND_WRITE_TIME - LOWEST_RANGE_TIME - 1);
   }
 
-  /**
-   * Deletes the chunks of all given snapshots, and by id the rows that a range has left: those that
-   * were saved a second time, or are not strictly between {@code after} and {@code before}.
-   */
+  /** Deletes what a range, strictly between two numbers, has left: some rows, and all chunks. */
   private CompletionStage<Void> deleteRemains(
       String persistenceId, List<Found> all, long after, long before) {
-    return SnapshotChunksTable.forEach(
-        all.size(),
-        i -> {
-          SnapshotKey key = all.get(i).key();
-          long writeTime = all.get(i).writeTime();
-          boolean isInRange = after < key.sequenceNr() && key.sequenceNr() < before;
-          CompletionStage<Void> deleted =
-              isInRange && writeTime <= FIRST_WRITE_TIME // The range has deleted the row.
-                  ? completedFuture(null)
-                  : rows.delete(persistenceId, key, Math.max(FIRST_WRITE_TIME, writeTime) + 1);
-          return deleted.thenCompose(
-              done ->
-                  key.chunks() == 0
-                      ? completedFuture(null)
-                      : chunks.delete(persistenceId, key.id()));
-        });
+    return SnapshotChunksTable.forEach( // a few at a time
+        all.size(), i -> deleteOne(persistenceId, all.get(i), after, before));
+  }
+
+  private CompletionStage<Void> deleteOne(
+      String persistenceId, Found row, long after, long before) {
+    SnapshotKey key = row.key();
+    boolean isInRange = after < key.sequenceNr() && key.sequenceNr() < before;
+    boolean isAboveRanges = row.writeTime() > FIRST_WRITE_TIME; // It was saved a second time.
+    CompletionStage<Void> rowDeleted =
+        isInRange && !isAboveRanges
+            ? completedFuture(null)
+            : rows.delete(persistenceId, key, Math.max(FIRST_WRITE_TIME, row.writeTime()) + 1);
+    return rowDeleted.thenCompose(
+        done -> key.chunks() == 0 ? completedFuture(null) : chunks.delete(persistenceId, key.id()));
   }
 }

@@ -32,12 +32,15 @@ import org.slf4j.LoggerFactory;
  * events from {@code first_version} to {@code version}. Here, the <em>schema version</em> is that
  * of the application's state, not of the keyspace.
  *
- * <p>Nothing depends on a clock or on the order in which requests arrive. The write time of a
- * snapshot follows from its version, so the one with the highest version remains. A snapshot that
- * is saved again at its version gets the next write time of that version: with an equal one,
- * Cassandra would choose between the two for each column. The deletion of events deletes all
- * snapshots that begin with one of them, with a write time above all versions. Such a snapshot is
- * never valid again, so the deletion also hides one that arrives later.
+ * <p>Write times follow from versions, so no clock and no order of requests matters:
+ *
+ * <ul>
+ *   <li>A snapshot of a higher version has a later write time, and so it remains.
+ *   <li>A second save at one version gets the next write time of that version. With an equal one,
+ *       Cassandra would choose between the two for each column.
+ *   <li>A deletion of events deletes the snapshots that include them, at a time above all versions.
+ *       Such a snapshot is never valid again, so the deletion also hides one that arrives later.
+ * </ul>
  *
  * <p>A checksum has a row of its own, whose {@code schema_version} mirrors that of its snapshot: -1
  * for 0, -2 for 1, and so on. So a save of schema version 2 deletes all older snapshots and their
@@ -62,22 +65,22 @@ public final class StreamSnapshotsTable {
             PRIMARY KEY (stream_id, first_version, name, schema_version))
           WITH read_repair = 'BLOCKING'""");
 
-  /** Follows another statement of a batch, whose keyspace {@code %<s} repeats. */
-  private static final String INSERT =
+  /** An insert up to its schema version. {@code %<s} repeats the keyspace of the DELETE. */
+  private static final String BEGIN_INSERT =
       " INSERT INTO %<s.stream_snapshots (stream_id, first_version, name, schema_version, version,"
           + " state_type, content_type, state) VALUES (:stream, :first, :name,";
 
-  /** The checksum's row, if any, is {@code :lowest}, and the snapshot's row is {@code :own}. */
+  /** Deletes all between the checksum's row, {@code :lowest}, and the snapshot's, {@code :own}. */
   private static final String BEGIN_SAVE =
       "BEGIN UNLOGGED BATCH USING TIMESTAMP :time"
           + " DELETE FROM %s.stream_snapshots WHERE stream_id = :stream AND first_version = :first"
           + " AND name = :name AND schema_version > :lowest AND schema_version < :own;"
-          + INSERT
+          + BEGIN_INSERT
           + " :own, :version, :type, :content, :state);";
 
   private static final TableStatement SAVE =
       DEFINITION.statement(
-          BEGIN_SAVE + INSERT + " :lowest, null, null, null, :checksum); APPLY BATCH");
+          BEGIN_SAVE + BEGIN_INSERT + " :lowest, null, null, null, :checksum); APPLY BATCH");
   private static final TableStatement SAVE_WITHOUT_CHECKSUM =
       DEFINITION.statement(BEGIN_SAVE + " APPLY BATCH");
 
@@ -105,7 +108,7 @@ public final class StreamSnapshotsTable {
   /** Above all snapshots. Each deletion has a later write time than those that it covers. */
   private static final long DELETION_TIME_BASE = 1_000_000_000_000_000L;
 
-  /** A read reserves at least this much memory: half of the size limit, as for an event. */
+  /** A read reserves at least this much memory: half of the size limit of snapshots. */
   private static final int MIN_RESERVED_BYTES = 512 << 10;
 
   private final Requests requests;
@@ -150,11 +153,15 @@ public final class StreamSnapshotsTable {
     return !found.isChanged() && (stored.version() > snapshot.version() || stored.equals(snapshot));
   }
 
-  /** The first write time of a version, or the one after that of the stored snapshot. */
+  /** The write time after that of the stored snapshot, but within the times of this version. */
   private static long writeTime(long version, Optional<Found> found) {
-    long first = SNAPSHOT_TIME_BASE + version * TIMES_PER_VERSION;
+    long first = firstTimeOf(version);
     long next = found.map(stored -> stored.writeTime() + 1).orElse(first);
-    return Math.max(first, Math.min(next, first + TIMES_PER_VERSION - 1));
+    return Math.max(first, Math.min(next, firstTimeOf(version + 1) - 1));
+  }
+
+  private static long firstTimeOf(long version) {
+    return SNAPSHOT_TIME_BASE + version * TIMES_PER_VERSION;
   }
 
   private CompletionStage<Void> insert(SerializedSnapshot snapshot, long writeTime) {
@@ -168,22 +175,23 @@ public final class StreamSnapshotsTable {
             .setString("stream", key.streamId())
             .setLong("first", key.firstVersion())
             .setString("name", key.name())
-            .setInt("lowest", hasChecksum ? checksumRow(key) : Integer.MIN_VALUE)
+            .setInt("lowest", hasChecksum ? mirrored(key.schemaVersion()) : Integer.MIN_VALUE)
             .setInt("own", key.schemaVersion())
             .setLong("version", snapshot.version())
             .setString("type", snapshot.type())
             .setString("content", snapshot.state().contentType())
             .setBytesUnsafe("state", snapshot.state().bytes().asByteBuffer());
-    return requests
-        .send(
-            hasChecksum ? save.setBytesUnsafe("checksum", checksum(snapshot)) : save,
-            "save a snapshot of stream '%s'",
-            key.streamId())
-        .thenApply(saved -> null);
+    BoundStatement whole = hasChecksum ? save.setBytesUnsafe("checksum", checksum(snapshot)) : save;
+    return write(whole, "save a snapshot of stream '%s'", key.streamId());
   }
 
-  private static int checksumRow(SerializedSnapshot.Key key) {
-    return -key.schemaVersion() - 1;
+  private CompletionStage<Void> write(BoundStatement statement, String operation, String streamId) {
+    return requests.send(statement, operation, streamId).thenApply(done -> null);
+  }
+
+  /** Converts a snapshot's schema version to that of its checksum's row, and back. */
+  private static int mirrored(int schemaVersion) {
+    return -schemaVersion - 1;
   }
 
   private static ByteBuffer checksum(SerializedSnapshot snapshot) {
@@ -217,7 +225,7 @@ public final class StreamSnapshotsTable {
 
   /** If this row of {@link #SCAN} is a checksum's row, returns the key of its snapshot. */
   public static Optional<SerializedSnapshot.Key> checkedKey(Row row) {
-    int schemaVersion = -row.getInt("schema_version") - 1;
+    int schemaVersion = mirrored(row.getInt("schema_version"));
     return schemaVersion < 0
         ? Optional.empty()
         : Optional.of(
@@ -233,25 +241,24 @@ public final class StreamSnapshotsTable {
   }
 
   private CompletionStage<Optional<Found>> find(SerializedSnapshot.Key key) {
+    String operation = "read a snapshot of '%s'".formatted(key.streamId());
+    Need need = Need.of(Math.max(MIN_RESERVED_BYTES, largest.bytes()));
+    return budget.with(Use.byNode(), operation, need, room -> selectAndJoin(key));
+  }
+
+  private CompletionStage<Optional<Found>> selectAndJoin(SerializedSnapshot.Key key) {
     String id = key.streamId();
     int ownRow = key.schemaVersion();
-    int checksumOrOwnRow = ownRow >= 0 ? checksumRow(key) : ownRow;
-    return budget.with(
-        Use.byNode(),
-        "read a snapshot of '%s'".formatted(id),
-        Need.of(Math.max(MIN_RESERVED_BYTES, largest.bytes())),
-        room ->
-            requests
-                .readAll(
-                    statements
-                        .get(SELECT)
-                        .bind(id, key.firstVersion(), key.name(), ownRow, checksumOrOwnRow),
-                    () -> "read a snapshot of stream '%s'".formatted(id))
-                .thenApply(rows -> snapshot(key, rows)));
+    int checksumOrOwnRow = ownRow >= 0 ? mirrored(ownRow) : ownRow;
+    BoundStatement select =
+        statements.get(SELECT).bind(id, key.firstVersion(), key.name(), ownRow, checksumOrOwnRow);
+    return requests
+        .readAll(select, () -> "read a snapshot of stream '%s'".formatted(id))
+        .thenApply(rows -> joinRows(key, rows));
   }
 
   /** Joins a snapshot's row and its checksum's. One that lacks columns was never acknowledged. */
-  private Optional<Found> snapshot(SerializedSnapshot.Key key, List<Row> rows) {
+  private Optional<Found> joinRows(SerializedSnapshot.Key key, List<Row> rows) {
     Row row = null;
     ByteBuffer checksum = null;
     for (Row next : rows) {
@@ -272,15 +279,12 @@ public final class StreamSnapshotsTable {
         new SerializedPayload(
             requireNonNull(row.getString("content_type")),
             ObjectColumns.bytes(row.getBytesUnsafe("state")));
-    largest.saw(state.bytes().size());
+    largest.saw(state.bytes().size()); // Later reads reserve as much.
     SerializedSnapshot snapshot =
         new SerializedSnapshot(
             key, row.getLong("version"), requireNonNull(row.getString("state_type")), state);
-    return Optional.of(
-        new Found(
-            snapshot,
-            row.getLong("writetime(state)"),
-            checksum != null && !checksum.equals(checksum(snapshot))));
+    boolean isChanged = checksum != null && !checksum.equals(checksum(snapshot));
+    return Optional.of(new Found(snapshot, row.getLong("writetime(state)"), isChanged));
   }
 
   /** Deletes the snapshots of all states that include an event up to a version. */
@@ -290,15 +294,11 @@ public final class StreamSnapshotsTable {
 
   /** Deletes the snapshots that end by a version. Later ones survive by their higher write time. */
   public CompletionStage<Void> deleteEndingBy(String streamId, long version) {
-    return delete(streamId, version, SNAPSHOT_TIME_BASE + TIMES_PER_VERSION * (version + 1) - 1);
+    return delete(streamId, version, firstTimeOf(version + 1) - 1);
   }
 
   private CompletionStage<Void> delete(String streamId, long version, long writeTime) {
-    return requests
-        .send(
-            statements.get(DELETE).bind(writeTime, streamId, version),
-            "delete snapshots of stream '%s'",
-            streamId)
-        .thenApply(deleted -> null);
+    BoundStatement delete = statements.get(DELETE).bind(writeTime, streamId, version);
+    return write(delete, "delete snapshots of stream '%s'", streamId);
   }
 }

@@ -25,8 +25,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of subjects. They are stored encrypted with the master key, and remembered for a limited
- * time. After that, the next use reads the key again, and notices an erasure. Thread-safe.
+ * Finds, creates and erases the keys of subjects. They are stored encrypted with the master key,
+ * and cached for {@code maxAge}. The next read then notices another node's erasure. Thread-safe.
  */
 public final class SubjectKeys {
   private static final int MAX_KNOWN = 10_000;
@@ -47,50 +47,39 @@ public final class SubjectKeys {
   private final SubjectKeyStore store;
   private final ErasureLog erasures;
   private final KeyCipher cipher;
-  private final MasterKeyCheck check;
+  private final MasterKeyCheck masterKeyCheck;
   private final long maxAgeNanos;
 
   @GuardedBy("known")
   private final Map<String, Known> known = new RecentEntries<>(MAX_KNOWN);
 
-  /**
-   * @param maxAge how long a key is used after it was read
-   */
   public SubjectKeys(Streams streams, MasterKey masterKey, Duration maxAge) {
     this.store = streams.subjectKeys();
     this.erasures = new ErasureLog(store);
     this.cipher = new KeyCipher(streams, masterKey);
-    this.check = new MasterKeyCheck(store, cipher, maxAge);
+    this.masterKeyCheck = new MasterKeyCheck(store, cipher, maxAge);
     this.maxAgeNanos = maxAge.toNanos();
   }
 
   /** The keys of subjects. Those that have none and were not erased are left out. */
   CompletionStage<Map<String, SubjectKey>> find(Set<String> subjects) {
-    return loadEach(
-        subjects,
-        subject ->
-            load(subject)
-                .thenCompose(
-                    // The first read may have begun before the key was made.
-                    found -> found.isPresent() ? completedFuture(found) : load(subject)));
+    // The first load may have shared a read that began before the key was made, so load again.
+    return loadEach(subjects, /* ifMissing= */ this::load);
   }
 
   /** The keys of subjects. Those that have none and were not erased get one. */
   CompletionStage<Map<String, SubjectKey>> findOrCreate(Set<String> subjects) {
-    return loadEach(
-        subjects,
+    return loadEach(subjects, /* ifMissing= */ subject -> create(subject).thenApply(Optional::of));
+  }
+
+  private CompletionStage<Map<String, SubjectKey>> loadEach(
+      Set<String> subjects, Function<String, CompletionStage<Optional<SubjectKey>>> ifMissing) {
+    Function<String, CompletionStage<Optional<SubjectKey>>> loadOne =
         subject ->
             load(subject)
                 .thenCompose(
-                    found ->
-                        found.isPresent()
-                            ? completedFuture(found)
-                            : create(subject).thenApply(Optional::of)));
-  }
-
-  private static CompletionStage<Map<String, SubjectKey>> loadEach(
-      Set<String> subjects, Function<String, CompletionStage<Optional<SubjectKey>>> load) {
-    return Stages.resultsByItem(subjects, load)
+                    found -> found.isPresent() ? completedFuture(found) : ifMissing.apply(subject));
+    return Stages.resultsByItem(subjects, loadOne)
         .thenApply(
             loaded -> {
               Map<String, SubjectKey> keys = new HashMap<>();
@@ -99,6 +88,7 @@ public final class SubjectKeys {
             });
   }
 
+  /** Shares a recent read, even one in flight. Failures and missing keys leave the cache. */
   private CompletionStage<Optional<SubjectKey>> load(String subject) {
     Known loading;
     synchronized (known) {
@@ -111,13 +101,7 @@ public final class SubjectKeys {
       known.put(subject, loading);
     }
     var unused =
-        completedFuture(subject)
-            .thenCompose(store::read)
-            .thenCompose(
-                found ->
-                    found.isPresent()
-                        ? decrypted(found.get()).thenApply(Optional::of)
-                        : completedFuture(Optional.<SubjectKey>empty()))
+        read(subject)
             .whenComplete(
                 (key, failure) -> {
                   if (failure != null || key.isEmpty()) {
@@ -130,16 +114,26 @@ public final class SubjectKeys {
     return loading.key();
   }
 
+  private CompletionStage<Optional<SubjectKey>> read(String subject) {
+    return completedFuture(subject) // If the store throws, the stage fails.
+        .thenCompose(store::read)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? decrypted(found.get()).thenApply(Optional::of)
+                    : completedFuture(Optional.<SubjectKey>empty()));
+  }
+
   /**
-   * Makes a key, unless another node does so at the same time: the first one counts. It is
-   * decrypted before anything is encrypted with it. The master key is checked just before the
-   * write, and again after it: a {@link KeyRotation} that began in between may miss the key.
+   * Makes a key. If several nodes do so, the first one counts, so this node decrypts and uses the
+   * key that the store returns. The master key is checked just before the write, and again after
+   * it: a {@link KeyRotation} that began in between may miss the key.
    */
   private CompletionStage<SubjectKey> create(String subject) {
     return cipher
         .generate(subject)
-        .thenCompose(key -> check.run().thenCompose(right -> store.create(key)))
-        .thenCompose(stored -> check.run().thenCompose(right -> decrypted(stored)));
+        .thenCompose(key -> checkMasterKey().thenCompose(passed -> store.create(key)))
+        .thenCompose(stored -> checkMasterKey().thenCompose(passed -> decrypted(stored)));
   }
 
   private CompletionStage<SubjectKey> decrypted(StoredKey stored) {
@@ -150,7 +144,7 @@ public final class SubjectKeys {
 
   /** Fails if the master key cannot decrypt what other nodes have encrypted. */
   public CompletionStage<Void> checkMasterKey() {
-    return check.run();
+    return masterKeyCheck.run();
   }
 
   /** See {@link io.holdfast.eventstore.Subjects#erase}. */

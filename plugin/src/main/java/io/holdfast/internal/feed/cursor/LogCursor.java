@@ -94,12 +94,11 @@ public final class LogCursor {
   private final Stalls stalls;
   private final UndecidedRows undecidedRows;
   private final Lanes lanes;
-  private final Moment readerBegan;
+  private final Moment readerBegan; // Other readers' reads since then may be shared.
   private final Runnable listener = this::wake;
 
-  // The writers with a request in flight: for rows, for their entry in the list.
-  private final Set<UUID> readsInFlight = new HashSet<>();
-  private final Set<UUID> findingInList = new HashSet<>();
+  private final Set<UUID> readsInFlight = new HashSet<>(); // writers whose log is being read
+  private final Set<UUID> lookupsInFlight = new HashSet<>(); // writers that findInList looks for
 
   /** Null until the beginning is checked. */
   private @Nullable LogMerge openedMerge;
@@ -122,7 +121,7 @@ public final class LogCursor {
             node.clocks(),
             node.measurements());
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
-    this.undecidedRows = new UndecidedRows(node, selection, stalls, this::then);
+    this.undecidedRows = new UndecidedRows(node, selection, stalls, this::onAnswer);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
     this.readerBegan = node.clocks().now();
   }
@@ -133,19 +132,19 @@ public final class LogCursor {
     // A range with an end has read the list of writers already.
     CompletionStage<?> listed =
         range.end().isPresent() ? completedFuture(null) : logs.readWriters();
-    then(
-        listed.thenCompose(done -> logs.check(range.begin())), // refuses a foreign offset
-        known ->
-            then(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited)));
+    // The check refuses a foreign offset.
+    onAnswer(listed.thenCompose(done -> logs.check(range.begin())), this::readAwaitedAndOpen);
+  }
+
+  /** An offset <em>awaits</em> the entries that it has passed while their events were missing. */
+  private void readAwaitedAndOpen(KnownWriters known) {
+    onAnswer(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited));
   }
 
   private void open(KnownWriters known, List<Awaited> awaited) {
-    // The offset names entries whose events were missing. Their verdicts must be read again.
-    selection
-        .awaited()
-        .addAll(
-            awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList(),
-            Verdict.IN_DOUBT);
+    List<Awaited> wanted =
+        awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList();
+    selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their verdicts must be read again.
     openedMerge =
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
   }
@@ -168,7 +167,7 @@ public final class LogCursor {
   }
 
   /** Has the host run {@code next} with the answer, and then {@link #goOn}. */
-  private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
+  private <T> void onAnswer(CompletionStage<T> stage, Consumer<T> next) {
     stage.whenComplete(
         (result, failure) ->
             host.execute(
@@ -200,39 +199,38 @@ public final class LogCursor {
     }
     readAll(merge);
     if (host.hasDemand()) {
-      undecidedRows.askForAwaited(); // entries that were passed while their events were missing
+      undecidedRows.askForAwaited(); // Requests the verdicts of the awaited entries.
     }
     boolean hasOnlySkipped = host.hasDemand() && emitOrSkip(merge);
     if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
     } else if (hasOnlySkipped) {
-      wake();
+      wake(); // Nothing was emitted, so no new demand will run this method.
     } else if (host.hasDemand() && merge.isBehind()) {
       handleBlockedRows(merge);
     }
   }
 
-  /** The reader wants more, and there are rows, but none can be taken now. */
+  /** No row can be taken now. Tells {@link Stalls} why, and sets a timer to look again. */
   private void handleBlockedRows(LogMerge merge) {
-    Optional<Duration> recheckDelay = undecidedRows.askForRows(merge);
+    Optional<Duration> recheckDelay = undecidedRows.askForRows(merge); // Requests due verdicts.
     List<UUID> neededLogs = merge.lacking(); // Another log waits for their next row.
     neededLogs.stream()
         .filter(id -> !readsInFlight.contains(id))
         .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
-    boolean awaitsAnswer = !readsInFlight.isEmpty() || !findingInList.isEmpty();
+    boolean awaitsAnswer = !readsInFlight.isEmpty() || !lookupsInFlight.isEmpty();
     if (recheckDelay.isEmpty() && neededLogs.isEmpty() && !awaitsAnswer) {
       stalls.unexplained(positions.current());
     }
     if (!hasTimer) {
       hasTimer = true;
-      then(
-          node.clocks().pause(recheckDelay.orElse(node.settings().settleDelay())),
-          passed -> hasTimer = false);
+      Duration delay = recheckDelay.orElse(node.settings().settleDelay());
+      onAnswer(node.clocks().pause(delay), passed -> hasTimer = false);
     }
   }
 
-  /** Returns true if it has only skipped rows. No demand follows then, so the caller must wake. */
+  /** Takes rows, and emits the wanted ones. Returns true if it took some, and none was wanted. */
   private boolean emitOrSkip(LogMerge merge) {
     List<WantedRow> wanted = new ArrayList<>(); // Passing a row adds its wanted batches here.
     boolean hasMoved = undecidedRows.passDecided(merge, wanted); // rows whose verdicts have come
@@ -241,7 +239,7 @@ public final class LogCursor {
     }
     long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead()) - sizeOf(wanted);
     for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE && room > 0; takenRows++) {
-      Taken taken = merge.take(readsInFlight).orElse(null);
+      Taken taken = merge.take(readsInFlight).orElse(null); // A read may still bring an older row.
       if (taken == null) {
         break;
       }
@@ -272,12 +270,12 @@ public final class LogCursor {
 
   /** Finds a writer on whose log a row depends, and which this node does not know yet. */
   private void findInList(LogMerge merge, UUID id) {
-    if (findingInList.add(id)) {
-      then(
+    if (lookupsInFlight.add(id)) {
+      onAnswer(
           logs.find(id),
           found -> {
-            findingInList.remove(id);
-            // A row of the range depends on this writer, yet it is listed after the range.
+            lookupsInFlight.remove(id);
+            // A writer is listed before it logs, so the range must include this one.
             if (merge.writers().numberOf(id).orElse(0) > range.lastWriter()) {
               fail(
                   new StorageException(
@@ -296,13 +294,13 @@ public final class LogCursor {
     long next = merge.nextToRead(id);
     Optional<List<LogRow>> cached = logs.latest(id, next).filter(lanes::areIn);
     boolean isKnownStored = next < Math.max(merge.storedTo(id), logs.storedTo(id));
-    // An empty list means "no new row". The cache is outdated if that row is known to exist.
-    if (cached.isPresent() && !(cached.get().isEmpty() && isKnownStored)) {
+    boolean isOutdated = isKnownStored && cached.filter(List::isEmpty).isPresent(); // "no new row"
+    if (cached.isPresent() && !isOutdated) {
       merge.add(id, cached.get());
       return;
     }
     readsInFlight.add(id);
-    then(
+    onAnswer(
         logs.readShared(id, next, isKnownStored, readerBegan, lanes),
         rows -> {
           readsInFlight.remove(id);

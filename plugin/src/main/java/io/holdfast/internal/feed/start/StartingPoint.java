@@ -40,7 +40,8 @@ import java.util.stream.IntStream;
  *   <li>Event 5 is stored and acknowledged after the reader's start, but is never delivered.
  * </ol>
  *
- * <p>So the start waits while row 7 is <em>open</em>: until a later row gives its outcome.
+ * <p>So the start waits while row 7 is <em>open</em>: until a later row gives its outcome. If it
+ * stays open, {@link #find} looks for event 5 itself.
  *
  * @param limit how long to wait for a row, from when it was logged. After that, its writer has
  *     probably died
@@ -50,21 +51,21 @@ public record StartingPoint(
   /** A writer decides its last row after some 10 ms. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 
+  /** For tests: only the waiting of {@link #find}. */
   CompletionStage<FeedSnapshot> await(FeedSnapshot ends) {
-    return await(ends, (writer, row) -> completedFuture(null));
+    return waitForLogs(ends, (writer, row) -> completedFuture(null)).thenApply(done -> ends);
   }
 
   /** Waits for the open rows, and passes those that stay open to {@code ifOpen}. */
-  private CompletionStage<FeedSnapshot> await(
+  private CompletionStage<Void> waitForLogs(
       FeedSnapshot ends, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
     Moment began = clocks.now();
     return Stages.all(
-            ends.positions().entrySet(),
-            log -> awaitRows(log.getKey(), log.getValue(), began, ifOpen))
-        .thenApply(done -> ends);
+        ends.positions().entrySet(),
+        log -> waitForLog(log.getKey(), log.getValue(), began, ifOpen));
   }
 
-  private CompletionStage<Void> awaitRows(
+  private CompletionStage<Void> waitForLog(
       UUID writer, long end, Moment began, BiFunction<UUID, LogRow, CompletionStage<Void>> ifOpen) {
     if (end <= LogRow.FIRST_POSITION) {
       return completedFuture(null);
@@ -77,36 +78,34 @@ public record StartingPoint(
         .thenCompose(open -> Stages.tryEach(open, row -> ifOpen.apply(writer, row)));
   }
 
-  private static List<EntryPlace> placesIn(long writerNumber, LogRow row) {
-    return IntStream.range(0, row.entries().size())
-        .mapToObj(index -> new EntryPlace(writerNumber, row.position(), index))
-        .toList();
-  }
-
   /**
    * Waits, and then decides the early entries that still lack their events. So the event of each
-   * entry before the positions is in its stream, or is logged again after them, or is {@linkplain
-   * LogPositions#awaited awaited}.
+   * entry before the positions is in its stream, or is logged again after them, or is
+   * <em>awaited</em>: the positions name its entry, and the reader keeps looking for it.
    */
   public CompletionStage<LogPositions> find(FeedSnapshot ends, EntryVerdicts verdicts) {
     Queue<EntryPlace> awaited = new ConcurrentLinkedQueue<>();
-    BiFunction<UUID, LogRow, CompletionStage<Void>> collectAwaited =
-        (writer, row) ->
-            Stages.tryEach(
-                placesIn(ends.writers().numberOf(writer).orElseThrow(), row),
-                entry ->
-                    mayArrive(writer, row, entry.index(), verdicts)
-                        .thenAccept(
-                            mustAwait -> {
-                              if (mustAwait) {
-                                awaited.add(entry);
-                              }
-                            }));
-    return await(ends, collectAwaited).thenApply(waited -> ends.logPositions().awaiting(awaited));
+    return waitForLogs(ends, (writer, row) -> addAwaited(ends, writer, row, verdicts, awaited))
+        .thenApply(waited -> ends.logPositions().awaiting(awaited));
+  }
+
+  private CompletionStage<Void> addAwaited(
+      FeedSnapshot ends, UUID writer, LogRow row, EntryVerdicts verdicts, Queue<EntryPlace> into) {
+    long writerNumber = ends.writers().numberOf(writer).orElseThrow();
+    return Stages.tryEach(
+        IntStream.range(0, row.entries().size()).boxed().toList(),
+        index ->
+            mustAwait(writer, row, index, verdicts)
+                .thenAccept(
+                    isAwaited -> {
+                      if (isAwaited) {
+                        into.add(new EntryPlace(writerNumber, row.position(), index));
+                      }
+                    }));
   }
 
   /** Whether the reader must await an entry's event, because it can be neither found nor voided. */
-  private CompletionStage<Boolean> mayArrive(
+  private CompletionStage<Boolean> mustAwait(
       UUID writer, LogRow row, int index, EntryVerdicts verdicts) {
     LogEntry entry = row.entries().get(index);
     if (!entry.mayBeEarly()) {
@@ -119,11 +118,11 @@ public record StartingPoint(
                 batch.isPresent()
                     ? completedFuture(Verdict.VALID)
                     : verdicts.decide(writer, row, index))
-        // A missing event may still come, so ask again. The verdicts delay repeated reads.
+        // A missing event may still come. The verdicts delay each repeat, and finally revoke.
         .thenCompose(
             verdict ->
                 verdict == Verdict.MISSING
-                    ? mayArrive(writer, row, index, verdicts)
+                    ? mustAwait(writer, row, index, verdicts)
                     : completedFuture(!verdict.isFinal())) // A claim runs, or revoking has failed.
         // Damage stops only the readers of that stream.
         .exceptionallyCompose(
@@ -134,8 +133,8 @@ public record StartingPoint(
   }
 
   /**
-   * The open rows before an end. It reads from {@code from} on, say row 9. If these rows decide
-   * only the rows before 7, it reads again from 7, but never from before {@code firstKept}.
+   * The open rows before an end. Each row says, in {@code settledTo}, where the open ones begin. If
+   * row 9 says 7, this reads again from 7. Retention has deleted the rows before {@code firstKept}.
    */
   private CompletionStage<List<LogRow>> readOpen(UUID writer, long from, long end, long firstKept) {
     return readFrom(writer, from, new ArrayList<>())
@@ -144,13 +143,13 @@ public record StartingPoint(
               if (rows.isEmpty() && from + 1 < end) {
                 return readOpen(writer, from + 1, end, from + 1); // retention has deleted the row
               }
-              long decidedTo =
+              long firstOpen =
                   Math.max(firstKept, rows.stream().mapToLong(LogRow::settledTo).max().orElse(end));
-              return decidedTo < from
-                  ? readOpen(writer, decidedTo, end, firstKept)
+              return firstOpen < from
+                  ? readOpen(writer, firstOpen, end, firstKept)
                   : completedFuture(
                       rows.stream()
-                          .filter(row -> row.position() >= decidedTo && row.position() < end)
+                          .filter(row -> row.position() >= firstOpen && row.position() < end)
                           .filter(row -> !row.entries().isEmpty())
                           .toList());
             });

@@ -114,24 +114,26 @@ public final class StateReads {
   }
 
   private CompletionStage<Uncertain> firstUncertain(RegisteredWriter writer) {
-    return (writer.end().isPresent()
-            ? completedFuture(writer.end().getAsLong())
-            : storage.readLogEnd(writer.id()))
-        .thenCompose(
-            end ->
-                end == LogRow.FIRST_POSITION
-                    ? completedFuture(List.<LogRow>of())
-                    : storage.readLog(writer.id(), end - 1))
+    boolean isRetired = writer.end().isPresent();
+    CompletionStage<Long> logEnd =
+        isRetired ? completedFuture(writer.end().getAsLong()) : storage.readLogEnd(writer.id());
+    return logEnd
+        .thenCompose(end -> readLastRow(writer, end))
         .thenApply(last -> last.isEmpty() ? NO_REWIND : uncertainFrom(last.get(0)))
         .thenApply(from -> new Uncertain(writer, from));
   }
 
-  /** The first row that is not deletable: rows become so only when their writes are certain. */
+  private CompletionStage<List<LogRow>> readLastRow(RegisteredWriter writer, long end) {
+    boolean isEmpty = end == LogRow.FIRST_POSITION;
+    return isEmpty ? completedFuture(List.of()) : storage.readLog(writer.id(), end - 1);
+  }
+
+  /** A writer lets retention delete a row only when its writes are certain. */
   private static long uncertainFrom(LogRow last) {
-    boolean areEarlierRowsCertain = last.deletableTo() == last.position();
-    boolean isAllCertain = areEarlierRowsCertain && last.entries().isEmpty();
-    boolean isOfEarlierBuild = last.deletableTo() == 0;
-    return isAllCertain || isOfEarlierBuild ? NO_REWIND : last.deletableTo();
+    long certainTo = last.deletableTo();
+    boolean isAllCertain = certainTo == last.position() && last.entries().isEmpty();
+    boolean isOfEarlierBuild = certainTo == 0;
+    return isAllCertain || isOfEarlierBuild ? NO_REWIND : certainTo;
   }
 
   private final class Run {
@@ -157,6 +159,7 @@ public final class StateReads {
     }
 
     CompletionStage<Source<StateChange, NotUsed>> changes() {
+      // For states, an offset's place in the streams names the last state that was read.
       StreamPlace place = range.begin().streams(); // Null unless stored states are still to read.
       if (place == null) {
         return completedFuture(readLogged(range));
@@ -228,11 +231,7 @@ public final class StateReads {
           // Writes that do not come, because their node has died, are awaited together.
           .buffer(ENTRIES_AHEAD, OverflowStrategy.backpressure())
           .filter(write -> !isPassed(write.entry()))
-          .mapAsync(
-              PARALLEL_READS,
-              write ->
-                  awaitOutcome(write.entry(), write.met())
-                      .thenApply(state -> new StateChange(state, write.offset())))
+          .mapAsync(PARALLEL_READS, this::awaitOutcome)
           .filter(change -> passAndSelect(change.state()));
     }
 
@@ -240,7 +239,8 @@ public final class StateReads {
       List<Write> writes = new ArrayList<>(row.parts().size());
       for (EntryPart part : row.parts()) {
         boolean isLast = writes.size() == row.parts().size() - 1;
-        FeedOffset after = isLast ? row.after() : row.offsets().after(part, part.fromSequenceNr());
+        long revision = part.fromSequenceNr();
+        FeedOffset after = isLast ? row.after() : row.offsets().after(part, revision);
         writes.add(new Write(part.entry(), after, met));
       }
       return writes;
@@ -261,18 +261,18 @@ public final class StateReads {
     }
 
     /** Waits for a write while it is the state's next revision. If it is not made, refuses it. */
-    private CompletionStage<DurableStateRow> awaitOutcome(LogEntry write, Moment began) {
-      long replacedRevision = write.firstSequenceNr() - 1; // An entry's number is its revision.
+    private CompletionStage<StateChange> awaitOutcome(Write write) {
+      LogEntry entry = write.entry();
+      long replacedRevision = entry.firstSequenceNr() - 1; // An entry's number is its revision.
       return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
           .until(
-              began,
-              () -> states.read(write.persistenceId(), use),
-              found -> found.isDecided(write) || found.latest().revision() != replacedRevision)
+              write.met(),
+              () -> states.read(entry.persistenceId(), use),
+              now -> now.isDecided(entry) || now.latest().revision() != replacedRevision)
           .thenCompose(
-              found ->
-                  found.isDecided(write)
-                      ? completedFuture(found.latest())
-                      : states.decide(write, use));
+              now ->
+                  now.isDecided(entry) ? completedFuture(now.latest()) : states.decide(entry, use))
+          .thenApply(state -> new StateChange(state, write.offset()));
     }
   }
 }

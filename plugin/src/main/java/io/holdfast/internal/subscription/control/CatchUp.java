@@ -8,6 +8,7 @@ import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
@@ -24,7 +25,6 @@ import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,11 +35,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code awaitCaughtUp}. For each instance, it reads the events after the stored
- * offset, and waits for them like {@code awaitHandled}. Then it waits for the parked events that
- * the instance replays by itself, and for the callbacks of earlier erasures. If it cannot tell yet,
- * it checks again later: a step notes the {@link #obstacle}, and returns the delay until then. No
- * delay means that the instance has caught up. Thread-safe.
+ * One call of {@code awaitCaughtUp}. It runs an {@link InstanceCheck} for each instance, and
+ * repeats all checks until they pass together, or the time is over. Thread-safe.
  */
 public final class CatchUp {
   /** The most streams of an instance whose events are waited for at the same time. */
@@ -95,16 +92,13 @@ public final class CatchUp {
   /** Each check begins anew, because the number of instances may have changed. */
   private void checkInstances(LocalSubscription local) {
     local
-        .read() // the stored definition
-        .thenCompose(
-            stored -> Stages.results(stored.instances(), index -> catchUp(local, stored, index)))
+        .read()
+        .thenCompose(row -> Stages.results(row.instances(), index -> check(local, row, index)))
+        .thenApply(delays -> delays.stream().flatMap(Optional::stream).max(Duration::compareTo))
         .thenAccept(
-            delays -> {
-              Optional<Duration> longest =
-                  delays.stream().flatMap(Optional::stream).max(Comparator.naturalOrder());
-              longest.ifPresentOrElse(
-                  delay -> checkAgain(local, delay), () -> result.complete(null));
-            })
+            longest ->
+                longest.ifPresentOrElse(
+                    delay -> checkAgain(local, delay), () -> result.complete(null)))
         .exceptionally(this::fail);
   }
 
@@ -117,137 +111,134 @@ public final class CatchUp {
     }
   }
 
-  private CompletionStage<Optional<Duration>> catchUp(
-      LocalSubscription local, Subscription stored, int instance) {
+  private CompletionStage<Optional<Duration>> check(
+      LocalSubscription local, Subscription definition, int instance) {
     return local
         .report(instance)
-        .thenCompose(reported -> catchUpFromStore(local, stored, instance, reported));
+        .thenCompose(reported -> new InstanceCheck(local, definition, instance, reported).run());
   }
 
-  private CompletionStage<Optional<Duration>> catchUpFromStore(
-      LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
-    CompletionStage<Optional<Position>> read = local.progress().read(stored, instance, reported);
-    // That read may wait for a busy handler. Then only the reported offset can tell the lag.
-    Runnable giveUpWithLag =
-        () -> {
-          if (local.handling().calls().isHandling(instance)) {
-            EventsAhead.read(local.reads(stored, instance), stored.offsetOf(instance, reported))
-                .thenCompose(ahead -> delayForLag(local, instance, reported, ahead.lag()))
-                .thenRun(this::giveUp);
-          }
-        };
-    clocks.onTimeout(read, clocks.remaining(timeout, began), giveUpWithLag);
-    return read.handle(
-            (position, failure) -> {
-              if (failure != null) {
-                String cause = FailureText.of(Stages.unwrap(failure));
-                return shortDelay(local, State.RETRYING, "its database fails: " + cause);
-              } else if (position.isEmpty()) {
-                return shortDelay(local, State.STOPPED, "its number of instances is changing");
-              }
-              Position from = position.get();
-              return EventsAhead.read(local.reads(stored, instance), from.offset())
-                  .thenCompose(
-                      ahead -> awaitEvents(local, stored, instance, reported, from, ahead));
-            })
-        .thenCompose(stage -> stage);
-  }
+  /**
+   * Waits for the events after an instance's offset, like {@code awaitHandled}. Then checks its
+   * replays and its erasures. Each step returns the delay until the next check; empty if it passes.
+   */
+  private final class InstanceCheck {
+    private final LocalSubscription local;
+    private final Subscription definition;
+    private final int instance;
+    private final Optional<Progress> reported;
 
-  private CompletionStage<Optional<Duration>> awaitEvents(
-      LocalSubscription local,
-      Subscription stored,
-      int instance,
-      Optional<Progress> reported,
-      Position from,
-      EventsAhead ahead) {
-    boolean isListIncomplete = ahead.lag().atLeast(); // too many events, or an unreadable one
-    if (isListIncomplete) {
-      return delayForLag(local, instance, reported, ahead.lag());
+    InstanceCheck(LocalSubscription local, Subscription row, int index, Optional<Progress> report) {
+      this.local = local;
+      this.definition = row;
+      this.instance = index;
+      this.reported = report;
     }
-    State state = state(local, reported);
-    return awaitAllPassed(List.copyOf(ahead.events().values()), stored)
-        .thenCompose(passed -> awaitReplays(local, stored, instance, state, from))
-        .thenCompose(
-            delay ->
-                delay.isPresent() || lastErasure == 0
-                    ? completedFuture(delay)
-                    : awaitErasures(local, stored, instance, reported));
+
+    CompletionStage<Optional<Duration>> run() {
+      var read = local.progress().read(definition, instance, reported);
+      clocks.onTimeout(read, clocks.remaining(timeout, began), this::giveUpIfHandlerIsBusy);
+      return read.handle(this::checkFrom).thenCompose(stage -> stage);
+    }
+
+    /** The read of the offset may wait for a busy handler. Then only the report tells the lag. */
+    private void giveUpIfHandlerIsBusy() {
+      if (local.handling().calls().isHandling(instance)) {
+        EventsAhead.read(local.reads(definition, instance), definition.offsetOf(instance, reported))
+            .thenAccept(ahead -> noteLag(ahead.lag()))
+            .thenRun(CatchUp.this::giveUp);
+      }
+    }
+
+    private CompletionStage<Optional<Duration>> checkFrom(
+        Optional<Position> position, @Nullable Throwable failure) {
+      if (failure != null) {
+        String cause = FailureText.of(Stages.unwrap(failure));
+        return completedFuture(notYet(State.RETRYING, "its database fails: " + cause));
+      } else if (position.isEmpty()) {
+        return completedFuture(notYet(State.STOPPED, "its number of instances is changing"));
+      }
+      return EventsAhead.read(local.reads(definition, instance), position.get().offset())
+          .thenCompose(ahead -> awaitEvents(position.get(), ahead));
+    }
+
+    private CompletionStage<Optional<Duration>> awaitEvents(Position from, EventsAhead ahead) {
+      boolean isListIncomplete = ahead.lag().atLeast(); // too many events, or an unreadable one
+      if (isListIncomplete) {
+        noteLag(ahead.lag());
+        return completedFuture(Optional.of(local.settings().heartbeatInterval()));
+      }
+      State state = state();
+      String toReplay = "instance %s has parked events to replay".formatted(instance);
+      return awaitAllPassed(List.copyOf(ahead.events().values()), definition)
+          .thenCompose(passed -> local.parked(definition).ofInstance(instance))
+          .thenCompose(rows -> isReplayDue(rows, from))
+          .thenCompose(due -> due ? completedFuture(notYet(state, toReplay)) : checkErasures());
+    }
+
+    /** Whether a parked event needs no operator. With too many tombstones, there are no rows. */
+    private CompletionStage<Boolean> isReplayDue(Optional<List<ParkedEvent>> rows, Position from) {
+      var counted = // While the subscription is paused, only events that are set aside count.
+          rows.orElse(List.of()).stream()
+              .filter(row -> !definition.paused() || ParkedRows.isRetried(row))
+              .toList();
+      // If a restore has undone a replay, the ledger lists an event that has no row yet.
+      boolean isRowMissing = rows.isPresent() && !from.isCoveredBy(rows.get());
+      return WaitReason.dueQueues(counted, local.build().keepsOrder(), local.selection(definition))
+          .thenApply(due -> !due.isEmpty() || isRowMissing);
+    }
+
+    private CompletionStage<Optional<Duration>> checkErasures() {
+      if (lastErasure == 0) {
+        return completedFuture(Optional.empty());
+      }
+      ErasureLog log = local.handling().erasures().orElseThrow().log();
+      return local
+          .progress()
+          .erased(definition, instance)
+          .thenCompose(log::verified) // A mark that the log does not have counts as none.
+          .thenCompose(mark -> log.next(mark.number(), lastErasure))
+          .handle(
+              (next, failure) ->
+                  failure != null
+                      ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
+                      : next.map(this::describeUnfinished))
+          .thenApply(problem -> problem.flatMap(details -> notYet(state(), details)));
+    }
+
+    private String describeUnfinished(ErasureLog.Entry erasure) {
+      String error = reported.map(Progress::error).map(text -> ": " + text).orElse("");
+      return "instance %s has not finished the erasure of subject '%s'%s"
+          .formatted(instance, erasure.subject(), error);
+    }
+
+    private State state() {
+      return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
+    }
+
+    private void noteLag(Lag lag) {
+      State state = state();
+      var behind = new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
+      obstacle =
+          timedOut(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
+    }
+
+    /** Notes the obstacle, and returns the delay until the next check. */
+    private Optional<Duration> notYet(State state, String details) {
+      obstacle = timedOut(state, /* lag= */ null, details);
+      return Optional.of(local.settings().pollInterval());
+    }
   }
 
-  private CompletionStage<?> awaitAllPassed(List<AwaitedEvents> events, Subscription stored) {
+  private CompletionStage<?> awaitAllPassed(List<AwaitedEvents> events, Subscription row) {
     // The chains run in parallel. Of 100, the first awaits the streams 0, 100, 200, … in turn.
-    int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / stored.instances()));
+    int chains = Math.min(PARALLEL_CALLS, Math.max(1, ALL_PARALLEL_CALLS / row.instances()));
     Function<Integer, CompletionStage<Void>> awaitChain =
         chain ->
             Stages.oneByOne(
                 IntStream.iterate(chain, i -> i < events.size(), i -> i + chains).boxed().toList(),
-                i -> awaitPassed(events.get(i).in(stored.generation())));
+                i -> awaitPassed(events.get(i).in(row.generation())));
     return Stages.results(Math.min(chains, events.size()), awaitChain);
-  }
-
-  private CompletionStage<Optional<Duration>> awaitErasures(
-      LocalSubscription local, Subscription stored, int instance, Optional<Progress> reported) {
-    ErasureLog log = local.handling().erasures().orElseThrow().log();
-    String error = reported.map(Progress::error).map(text -> ": " + text).orElse("");
-    Function<ErasureLog.Entry, String> describeUnfinished =
-        due ->
-            "instance %s has not finished the erasure of subject '%s'%s"
-                .formatted(instance, due.subject(), error);
-    return local
-        .progress()
-        .erased(stored, instance)
-        .thenCompose(log::verified) // A mark that the log does not have counts as none.
-        .thenCompose(mark -> log.next(mark.number(), lastErasure))
-        .handle(
-            (next, failure) ->
-                failure != null
-                    ? Optional.of("a database fails: " + FailureText.of(Stages.unwrap(failure)))
-                    : next.map(describeUnfinished))
-        .thenCompose(
-            details ->
-                details.isEmpty()
-                    ? completedFuture(Optional.empty())
-                    : shortDelay(local, state(local, reported), details.get()));
-  }
-
-  private static State state(LocalSubscription local, Optional<Progress> reported) {
-    return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
-  }
-
-  private CompletionStage<Optional<Duration>> delayForLag(
-      LocalSubscription local, int instance, Optional<Progress> reported, Lag lag) {
-    State state = state(local, reported);
-    HandledAnswer.Behind behind =
-        new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
-    obstacle =
-        timedOut(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
-    return completedFuture(Optional.of(local.settings().heartbeatInterval()));
-  }
-
-  /**
-   * Waits for parked events that need no operator. That includes those whose replay a restore has
-   * undone: the ledger lists them again, but they have no row yet.
-   */
-  private CompletionStage<Optional<Duration>> awaitReplays(
-      LocalSubscription local, Subscription stored, int instance, State state, Position position) {
-    String details = "instance %s has parked events to replay".formatted(instance);
-    return local
-        .parked(stored)
-        .ofInstance(instance) // empty if there are too many tombstones to read the rows
-        .thenCompose(
-            rows -> {
-              // While the subscription is paused, only events that are set aside count.
-              var counted =
-                  rows.orElse(List.of()).stream()
-                      .filter(row -> !stored.paused() || ParkedRows.isRetried(row))
-                      .toList();
-              boolean noRowIsMissing = rows.map(position::isCoveredBy).orElse(true);
-              boolean keepsOrder = local.build().keepsOrder();
-              return WaitReason.dueQueues(counted, keepsOrder, local.selection(stored))
-                  .thenApply(due -> due.isEmpty() && noRowIsMissing);
-            })
-        .thenCompose(
-            done -> done ? completedFuture(Optional.empty()) : shortDelay(local, state, details));
   }
 
   /** For {@code awaitCaughtUp}, a parked event counts as handled. */
@@ -260,12 +251,6 @@ public final class CatchUp {
                         && known.reason() == Reason.PARKED
                     ? completedFuture(null)
                     : failedFuture(failure));
-  }
-
-  private CompletionStage<Optional<Duration>> shortDelay(
-      LocalSubscription local, State state, String details) {
-    obstacle = timedOut(state, /* lag= */ null, details);
-    return completedFuture(Optional.of(local.settings().pollInterval()));
   }
 
   private NotHandledException timedOut(State state, @Nullable Lag lag, String details) {

@@ -51,7 +51,7 @@ public final class Hosting {
   private final BuildElection election;
   private final Instances instances;
 
-  /** By instance. The token keeps a late answer from deciding a newer reservation. */
+  /** Each instance until it ends. Its token keeps late answers from deciding a new reservation. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
 
   /**
@@ -92,11 +92,11 @@ public final class Hosting {
     if (!local.isClosed()) {
       loop.whenComplete(
           local.nextPoll(),
-          (latest, failure) -> {
+          (polledRow, failure) -> {
             if (failure == null) {
-              polled(local.definition());
+              polled(local.definition()); // A read may have found a later row meanwhile.
             } else {
-              election.missedPoll();
+              election.missedPoll(); // Without Cassandra, the silence of others proves nothing.
               pollLater();
             }
           });
@@ -104,6 +104,15 @@ public final class Hosting {
   }
 
   private void polled(Subscription latest) {
+    applyChanges(latest);
+    local.meters().unattended(election.unattended()); // how overdue another build's reports are
+    place();
+    // The election may store this node's build. The next poll follows even if it throws.
+    loop.whenComplete(
+        completedStage(latest).thenCompose(election::follow), (isStored, failure) -> pollLater());
+  }
+
+  private void applyChanges(Subscription latest) {
     if (latest.instances() != definition.instances()) {
       recentlyBegun.clear();
       instances.counted(latest.instances());
@@ -115,11 +124,6 @@ public final class Hosting {
       loop.after(local.settings().pollInterval(), giveUpPresentCalls);
     }
     definition = latest;
-    local.meters().unattended(election.unattended()); // how overdue another build's reports are
-    place();
-    // The election may store this node's build. The next poll follows even if it throws.
-    loop.whenComplete(
-        completedStage(latest).thenCompose(election::follow), (isStored, failure) -> pollLater());
   }
 
   /** Starts and stops instances. Should be called when the node's peers have changed. */
@@ -147,9 +151,9 @@ public final class Hosting {
     loop.whenComplete(
         members.anyRuns(number),
         (isTaken, failure) -> {
-          boolean noneRunsIt = Boolean.FALSE.equals(isTaken);
+          boolean noneRunsIt = Boolean.FALSE.equals(isTaken); // False after a failure.
           // A node that was lost before or during the request was not asked, and may still run it.
-          if (noneRunsIt && !(couldAskAll && canAskAll())) {
+          if (noneRunsIt && (!couldAskAll || !canAskAll())) {
             beginIfLastReportAllows(number, token);
           } else {
             beginOrStop(number, token, noneRunsIt);
@@ -159,7 +163,7 @@ public final class Hosting {
 
   private void beginIfLastReportAllows(int number, Object token) {
     loop.whenComplete(
-        local.report(number),
+        local.report(number), // If this read fails, last is null.
         (last, failure) -> beginOrStop(number, token, last != null && HostingRule.isFree(last)));
   }
 

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscription has rows in several tables, which cannot change together. So the work begins
  * with a <em>mark</em>, a {@link Retirement} in place of the stored build. All nodes then stop it.
  * Each call reads the marks, and continues from there. So a repeated call finishes the work after a
- * crash, and several callers may work at once. Before a change, each {@linkplain
- * RetiredName#confirm confirms} the mark; if that has changed, another has <em>overtaken</em> it.
+ * crash, and several callers may work at once. Each write of a mark, as by {@code setBuild}, is
+ * conditional. Before any other change, a caller <em>confirms</em> the mark: it reads it again, and
+ * stops if another caller has <em>overtaken</em> it.
  *
  * <pre>
  * old name    new name    next step
@@ -91,6 +92,7 @@ public record SubscriptionNames(
     return beginDeletion(old.name(), Optional.of(old.row()), /* build= */ Optional.empty());
   }
 
+  /** The mark keeps the {@code build}, which tells later callers whether there are SQL rows. */
   private CompletionStage<Void> beginDeletion(
       String name, Optional<Subscription> found, Optional<String> build) {
     requireLedger(name, build);
@@ -100,20 +102,16 @@ public record SubscriptionNames(
     Subscription placeholder =
         new Subscription(1, mark.token(), FeedOffset.beginning(), /* paused= */ false, 0, 0);
     Subscription row = found.orElse(placeholder);
+    RetiredName old = new RetiredName(store, clocks, name, row, mark);
     // The query only tests the SQL database: if that fails, the subscription stays in service.
-    return ledger
-        .map(sql -> sql.has(name))
-        .orElse(completedFuture(false))
+    var sqlTest = ledger.map(sql -> sql.has(name)).orElse(completedFuture(false));
+    return sqlTest
         .thenCompose(
-            reached ->
+            answered ->
                 found.isPresent()
                     ? store.setBuild(name, row.build(), mark.text())
                     : store.insert(name, row.withBuild(mark.text())))
-        .thenCompose(
-            isMarked ->
-                isMarked
-                    ? finishDeletion(new RetiredName(store, clocks, name, row, mark))
-                    : continueDeletion(name));
+        .thenCompose(isMarked -> isMarked ? finishDeletion(old) : continueDeletion(name));
   }
 
   private CompletionStage<Void> finishDeletion(RetiredName old) {
@@ -171,15 +169,15 @@ public record SubscriptionNames(
     }
   }
 
+  /** The reason why the renaming cannot begin; empty if it can. */
   private CompletionStage<Optional<String>> obstacle(String from, Subscription row, String to) {
     if (row.isRescaling()) {
       return completedFuture(Optional.ofNullable(row.stillRescaling().getMessage()));
     }
     CompletionStage<Optional<String>> inLedger =
         ledger.map(sql -> obstacleIn(sql, from, to)).orElse(completedFuture(Optional.empty()));
-    return store
-        .find(to)
-        .thenCombine(inLedger, (other, sql) -> other.map(any -> taken(to)).or(() -> sql));
+    var inCassandra = store.find(to).thenApply(existing -> existing.map(any -> taken(to)));
+    return inCassandra.thenCombine(inLedger, (first, second) -> first.or(() -> second));
   }
 
   private CompletionStage<Optional<String>> obstacleIn(LedgerRows sql, String from, String to) {
@@ -188,8 +186,12 @@ public record SubscriptionNames(
     return sql.has(from)
         .thenCombine(
             sql.has(to),
-            (hasOld, hasNew) ->
-                hasOld && !hasNew ? Optional.empty() : Optional.of(hasOld ? taken(to) : missing));
+            (hasOld, hasNew) -> {
+              if (!hasOld) {
+                return Optional.of(missing);
+              }
+              return hasNew ? Optional.of(taken(to)) : Optional.empty();
+            });
   }
 
   private static String taken(String name) {
@@ -203,7 +205,8 @@ public record SubscriptionNames(
         new Retirement(Stage.ARRIVING, leaving.token(), ids.get(), old.name(), leaving.build());
     return old.awaitInstances()
         .thenCompose(stopped -> store.insert(to, old.row().withBuild(arriving.text())))
-        .thenCompose(inserted -> findPartner(old))
+        .thenCompose(inserted -> findPartner(old)) // Another caller's insert is as good.
+        // No partner means that the name is taken, unless another caller has finished the renaming.
         .thenCompose(next -> old.confirm().thenApply(marked -> next))
         .thenApply(next -> next.orElseThrow(() -> rejected(old.name(), taken(to))))
         .thenCompose(next -> transfer(old, next));
@@ -228,7 +231,7 @@ public record SubscriptionNames(
             .boxed()
             .toList();
     return store
-        .owners(next.name())
+        .owners(next.name()) // Each copy is written on the condition that its row keeps this owner.
         .thenCompose(
             owners -> Stages.oneByOne(rowNrs, nr -> fenceAndCopy(old, next, nr, owners.get(nr))));
   }
@@ -238,7 +241,7 @@ public record SubscriptionNames(
    * after this copy, and store an offset past it. The new name would lose that event.
    */
   private CompletionStage<Void> copyParked(RetiredName old, RetiredName next) {
-    return old.eachParked(
+    return old.eachParked( // It confirms the guard's mark before it writes.
         /* guard= */ next, row -> store.park(next.name(), withNewId(row, old.mark())));
   }
 

@@ -42,10 +42,10 @@ import java.util.stream.IntStream;
  * The progress of a read model in SQL. Its <em>ledger</em>, the {@link LedgerStore}, has the
  * offsets, the parked events and the last handled version of each stream.
  *
- * <p>A restore may undo a <em>handover</em>, a change of the number of instances, or a part of it.
- * For example, 4 instances run, and a backup brings back the offsets of 2, which belong to other
- * slices. Each instance then begins again where the subscription began. That is safe, because the
- * ledger leaves out the events that it has.
+ * <p>A handover changes the number of instances: {@link #freeze} makes each offset <em>final</em>,
+ * and {@link #assign} divides these among the new instances. A restore may undo both. For example,
+ * 4 instances run, and a backup brings back the <em>foreign</em> offsets of 2. Each instance then
+ * begins where the subscription began. That is safe: the ledger leaves out the events that it has.
  */
 final class LedgerProgress implements ProgressStore {
   /** A pool may wait much longer for a database that is down. */
@@ -79,7 +79,7 @@ final class LedgerProgress implements ProgressStore {
     ledger.meet(witnesses);
   }
 
-  /** {@code resume()} confirms a restore only if the ledger has seen the new tables before it. */
+  /** {@code resume()} accepts only a restore that the ledger has noticed, so make it look. */
   @Override
   public CompletionStage<Void> beforeResume() {
     CompletableFuture<Void> seen = new CompletableFuture<>();
@@ -103,6 +103,7 @@ final class LedgerProgress implements ProgressStore {
     return calls.<Object>call(Turn.NONE, transaction);
   }
 
+  /** An instance's offset in its stored form, an {@link OffsetText}. */
   private static Optional<String> text(Contents contents, int instance) {
     return Optional.ofNullable(contents.offsets().get(instance));
   }
@@ -118,7 +119,7 @@ final class LedgerProgress implements ProgressStore {
         offset(contents, row, instance).orElseGet(() -> row.beginningOf(instance)), own);
   }
 
-  /** Empty if a handover, not a restore, has left an offset for another number of instances. */
+  /** Empty if the offset is foreign because of a handover, as a fresh definition shows. */
   private CompletionStage<Optional<Position>> positionIfValid(
       Contents contents, Subscription row, int instance) {
     Optional<Position> position = Optional.of(position(contents, row, instance));
@@ -163,7 +164,7 @@ final class LedgerProgress implements ProgressStore {
 
       @Override
       public CompletionStage<Optional<Position>> current(FeedOffset reported) {
-        // Only the session's last offset is valid, and those that it tries during the read.
+        // Own commits may run during the read. Any other offset was stored by somebody else.
         OffsetChain.Link before = chain.last();
         return chain
             .discreet(reads.get())
@@ -225,7 +226,7 @@ final class LedgerProgress implements ProgressStore {
         isRetry
             ? () -> ledger.retry(instances, stream, version, parts)
             : () -> ledger.replay(stream, version, parts);
-    // A success removes any old record of a discard, which would count again after a restore.
+    // An operator may have discarded it once. Remove that record, or it counts after a restore.
     return write(transaction)
         .handle((done, failure) -> Optional.ofNullable(failure))
         .thenCompose(
@@ -236,7 +237,7 @@ final class LedgerProgress implements ProgressStore {
                         HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
 
-  /** If a discarded event has blocked the replay, drops that from the ledger, and tries again. */
+  /** An earlier parked event blocks a replay. If it is discarded, drops it, and tries again. */
   private CompletionStage<Commit> replayIfUnblocked(
       HandlerException failure, ParkedEvent event, List<FeedEvent> parts, boolean isRetry) {
     return failure
@@ -258,35 +259,30 @@ final class LedgerProgress implements ProgressStore {
   @Override
   public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
-    // It takes the place of an offset of other slices, which a restore has brought back.
     OffsetText frozenAtBeginning = new OffsetText(OffsetText.NONE, Optional.empty());
-    return offsets.freeze(old, instance, () -> frozenAtBeginning);
+    return offsets.freeze(old, instance, /* foreign= */ () -> frozenAtBeginning);
   }
 
+  /** Keeps the old beginning, because a read model whose offsets are lost rebuilds from there. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
-    return reads.get().thenCompose(contents -> assignIfStillDue(contents, old, finals));
+    return reads
+        .get()
+        .thenCompose(read -> local.read().thenCompose(now -> assignIfDue(now, old, read, finals)));
   }
 
-  private CompletionStage<Optional<FeedOffset>> assignIfStillDue(
-      LedgerStore.Contents contents, Subscription old, List<FeedOffset> finals) {
-    return local
-        .read()
-        .thenCompose(
-            now -> {
-              if (!now.isHandoverOf(old)) {
-                return completedFuture(Optional.empty());
-              }
-              Map<Integer, String> before = contents.offsets();
-              return write(() -> ledger.replaceOffsets(before, firstOffsets(contents, old, finals)))
-                  .thenApply(done -> Optional.of(old.beginning()));
-            });
+  private CompletionStage<Optional<FeedOffset>> assignIfDue(
+      Subscription now, Subscription old, Contents found, List<FeedOffset> finals) {
+    if (!now.isHandoverOf(old)) { // Another caller has finished it.
+      return completedFuture(Optional.empty());
+    }
+    return write(() -> ledger.replaceOffsets(found.offsets(), firstOffsets(found, old, finals)))
+        .thenApply(done -> Optional.of(old.beginning()));
   }
 
   /**
-   * Divides the {@code finals}, which {@link #freeze} has fixed, among the next instances. If the
-   * ledger has neither the final offsets nor the divided ones, a restore has intervened, and all
-   * begin where the subscription began.
+   * Divides the final offsets among the next instances. If the ledger has neither those nor the
+   * divided ones, a restore has intervened, and all begin where the subscription began.
    */
   private static Map<Integer, String> firstOffsets(
       Contents contents, Subscription old, List<FeedOffset> finals) {
