@@ -60,19 +60,14 @@ public final class Stages {
   }
 
   /**
-   * The same result as the future has, if it comes in time. The future must not have a time-out of
-   * its own.
-   *
-   * @param late the failure if it does not
+   * Like {@link #limited}, but {@code late} replaces the timeout's exception. That exception is
+   * recognized by its missing message, so the future must not have a timeout of its own.
    */
   public static <T> CompletableFuture<T> within(
       Duration limit, CompletableFuture<T> future, UnaryOperator<Throwable> late) {
     return translated(
         limited(limit, future, SharedThreads.workers()),
-        failure ->
-            failure instanceof TimeoutException && failure.getMessage() == null
-                ? late.apply(failure)
-                : failure);
+        e -> e instanceof TimeoutException && e.getMessage() == null ? late.apply(e) : e);
   }
 
   /** Fails the future with a {@link TimeoutException}, on the executor, if it is late. */
@@ -164,34 +159,29 @@ public final class Stages {
   /** Deals the items out to some chains that run side by side. A failed step ends its chain. */
   public static <T> CompletionStage<Void> atATime(
       int chains, Collection<T> items, Function<T, CompletionStage<?>> step) {
-    Queue<CompletionStage<?>> ends = new ArrayDeque<>();
+    Queue<CompletionStage<?>> lastSteps = new ArrayDeque<>(); // One for each chain, used in turn.
     for (T item : items) {
-      CompletionStage<?> before =
-          ends.size() < chains ? CompletableFuture.completedFuture(null) : ends.remove();
-      ends.add(before.thenCompose(done -> step.apply(item)));
+      CompletionStage<?> previous =
+          lastSteps.size() < chains ? CompletableFuture.completedFuture(null) : lastSteps.remove();
+      lastSteps.add(previous.thenCompose(done -> step.apply(item)));
     }
-    return all(ends);
+    return all(lastSteps);
   }
 
-  /**
-   * Runs a step for every item, a few at a time, also after a failure. Then fails if a step has
-   * failed.
-   */
+  /** Runs a step for every item, a few at a time. Ends with the last failure, if there was one. */
   public static <T> CompletionStage<Void> tryEach(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     AtomicReference<CompletionStage<Void>> outcome =
         new AtomicReference<>(CompletableFuture.completedFuture(null));
-    return atATime(
-            BACKGROUND_CHAINS,
-            items,
-            item ->
-                CompletableFuture.completedFuture(item)
-                    .thenCompose(step::apply)
-                    .exceptionally(
-                        failure -> {
-                          outcome.set(CompletableFuture.failedFuture(failure));
-                          return null;
-                        }))
-        .thenCompose(done -> outcome.get());
+    Function<T, CompletionStage<?>> stepThatNeverFails =
+        item ->
+            CompletableFuture.completedFuture(item) // Turns a thrown exception into a failure.
+                .thenCompose(step::apply)
+                .exceptionally(
+                    failure -> {
+                      outcome.set(CompletableFuture.failedFuture(failure));
+                      return null;
+                    });
+    return atATime(BACKGROUND_CHAINS, items, stepThatNeverFails).thenCompose(done -> outcome.get());
   }
 }

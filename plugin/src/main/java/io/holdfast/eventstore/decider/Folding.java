@@ -42,12 +42,9 @@ import org.jspecify.annotations.Nullable;
  *       immutable or copied state is <em>shareable</em>, and is cached as soon as it is folded.
  * </ol>
  *
- * <p>A state is <em>expiring</em> if its stream has a {@code maxCount} or {@code maxAge}. Any other
- * is <em>reusable</em> once it is read. Only a {@link WholeStream} decider, which needs all events,
- * folds its events before their append.
- *
- * <p>The events of a command with an id have a tag, by which a retry finds its <em>earlier
- * call</em>.
+ * <p>A <em>model</em> holds the application's state, and applies events to it. The state is
+ * <em>expiring</em> if its stream has a {@code maxCount} or {@code maxAge}, and then serves one
+ * append. Any other is <em>reusable</em> once it is read.
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;
@@ -64,20 +61,18 @@ final class Folding<S, E> {
   private long eventsWhenCached;
 
   private boolean hasSoughtSnapshot;
+  private boolean isInitial = true; // The state has not seen any event.
 
-  /** Whether the state is the initial one, and has not seen any event. */
-  private boolean isFresh = true;
-
-  /** Whether this command alone has the state, and no read is changing it. */
+  /** Whether {@link #release} must cache a mutable state. False while a read is changing it. */
   private volatile boolean cachesOnRelease;
 
-  /** The model after the decided events, if they are evolved before their append. */
-  private @Nullable DecisionModel<S> evolved;
+  /** Only for a {@link WholeStream} decider, which folds its events before their append. */
+  private @Nullable DecisionModel<S> afterDecisions;
 
   private int decidedEvents;
   private int appendedEvents;
 
-  /** By the tag of a command: the events that it has stored before. */
+  /** The events that commands have stored before, by the tag that each gets from its id. */
   private final Map<String, List<StreamDomainEvent<?>>> earlierCalls = new ConcurrentHashMap<>();
 
   Folding(
@@ -95,14 +90,14 @@ final class Folding<S, E> {
   }
 
   private DecisionModel<S> model() {
-    return evolved == null ? folded.model() : evolved;
+    return afterDecisions == null ? folded.model() : afterDecisions;
   }
 
   /** Supplies the state after the events that are decided by now. Use it when they are stored. */
   Supplier<S> mark() {
     return service.decider instanceof WholeStream<?, ?, ?>
-        ? model()::state
-        : () -> folded.model().state();
+        ? model()::state // the present model, which has these events already
+        : () -> folded.model().state(); // the later model, which gets them with the append
   }
 
   /** Shows the state to a decision. Its changes to the state do not last. */
@@ -116,7 +111,7 @@ final class Folding<S, E> {
   }
 
   private DecisionModel<S> initialModel() {
-    return isFresh ? folded.model() : initial.get(); // Events may have changed a used one in place.
+    return isInitial ? folded.model() : initial.get(); // Events may change a used one in place.
   }
 
   long version() {
@@ -134,7 +129,7 @@ final class Folding<S, E> {
   private void adoptIfNewer(FoldedState<S> known) {
     if (known.isNewerThan(folded)) {
       folded = known;
-      isFresh = false;
+      isInitial = false;
       eventsWhenCached = known.events();
     }
   }
@@ -176,9 +171,10 @@ final class Folding<S, E> {
     // Start again if events may have expired, or if takeBack fails to undo the dropped decisions.
     if (folded.isExpiring() || !folded.model().all(HeldState::takeBack)) {
       folded = FoldedState.unread(initial.get());
-      isFresh = true;
-      // A state that is lost to dropped decisions may start from the snapshot again.
-      hasSoughtSnapshot = hasSoughtSnapshot && beforeRead.isExpiring();
+      isInitial = true;
+      if (!beforeRead.isExpiring()) { // So takeBack has failed, and the snapshot can help again.
+        hasSoughtSnapshot = false;
+      }
     }
     return folded.isReusable() ? readPage() : seekSnapshotAndRead();
   }
@@ -209,14 +205,15 @@ final class Folding<S, E> {
   private CompletionStage<Void> fold(ReadStreamResult read) {
     StreamInfo stream = read.stream();
     if (!folded.isPartOf(stream)) {
-      // This is the first read, or events of the state were deleted.
+      // This is the first read, or events of the state were deleted. The page begins right after
+      // the old state, so it serves the new one only if the stream has no earlier event.
       boolean pageHasFirstEvent = stream.firstVersion() > folded.version();
       beginBeforeFirstEvent(stream);
       if (!pageHasFirstEvent) {
         return seekSnapshotAndRead();
       }
     }
-    isFresh = false;
+    isInitial = false;
     try {
       // The stream's last events may be deleted or expired, or may not match.
       folded = folded.after(read.events(), read.readTo());
@@ -233,7 +230,7 @@ final class Folding<S, E> {
   private void beginBeforeFirstEvent(StreamInfo stream) {
     service.states.remove(streamId);
     folded = FoldedState.begin(initialModel(), stream);
-    isFresh = true;
+    isInitial = true;
     eventsWhenCached = 0;
   }
 
@@ -258,12 +255,12 @@ final class Folding<S, E> {
   }
 
   private void snapshotAndCache() {
-    boolean isSaved =
+    boolean isBeingSaved =
         service.snapshots != null
             && service.snapshots.save(service.store, streamId, folded, eventsWhenCached);
     eventsWhenCached = folded.events();
     // A state that cannot be copied must not change while its snapshot is being written.
-    if (!isSaved || folded.model().all(HeldState::isCopyable)) {
+    if (!isBeingSaved || folded.model().all(HeldState::isCopyable)) {
       service.states.add(streamId, folded);
     }
   }
@@ -304,7 +301,7 @@ final class Folding<S, E> {
       batch.add(new NewEvent<>(/* id= */ null, /* type= */ null, event, metadata, tags));
     }
     if (service.decider instanceof WholeStream<?, ?, ?>) {
-      evolved = model().afterNew(events); // An event that cannot be folded is not stored.
+      afterDecisions = model().afterNew(events); // An event that cannot be folded is not stored.
     }
     decidedEvents += batch.size();
     return batch;
@@ -327,8 +324,8 @@ final class Folding<S, E> {
   }
 
   /**
-   * Whether a further command may be decided before the append. A mutable state could not take back
-   * just one of them, and with limits each event may push another out of the stream.
+   * Whether a further command may be decided before the append. A mutable state could not undo just
+   * one command's events, and in an expiring one, each event may push another out of the stream.
    */
   boolean goesOn() {
     return !folded.isExpiring()
@@ -338,21 +335,21 @@ final class Folding<S, E> {
 
   /** Forgets the decided events. A mutable state takes them back in a read, or at the release. */
   void dropDecisions() {
-    evolved = null;
+    afterDecisions = null;
     decidedEvents = 0;
   }
 
   /** Adds the events of a successful append to the state. */
   void append(AppendBatchResult appended) {
     folded =
-        evolved == null || appended.events().isEmpty()
+        afterDecisions == null || appended.events().isEmpty()
             ? folded.after(appended.events(), appended.currentVersion())
-            : folded.evolvedTo(evolved, appended.events(), appended.currentVersion());
+            : folded.evolvedTo(afterDecisions, appended.events(), appended.currentVersion());
     appendedEvents = appended.events().size();
     cacheNowOrOnRelease();
   }
 
-  /** Whether the version of one of the appended events is a multiple of a number. */
+  /** Whether an appended version is a multiple of the number: true once in that many events. */
   boolean hasAppendedMultipleOf(int number) {
     return folded.version() % number < appendedEvents;
   }

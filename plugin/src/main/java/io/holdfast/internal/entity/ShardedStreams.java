@@ -49,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * The streams of a cluster, on the caller's node. Writes and queries go to their entities, through
  * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other
  * class of this package may use Cassandra, so the checks of readiness are here, too.
+ *
+ * <p>A write here is one attempt of a {@link Call}. If its effect stays open, {@code mayAct} notes
+ * its ticket in the call, so that the retry can shut it out.
  */
 public final class ShardedStreams implements Streams {
   /** The attempts of a query that share the read timeout. */
@@ -120,7 +123,7 @@ public final class ShardedStreams implements Streams {
   public CompletionStage<Map<String, StreamReply.ToAppend>> appendAll(
       List<Part> parts, UUID transaction, boolean freshIds, Call call) {
     TransactionAccess transactionAccess = new TransactionAccess(nowIfFresh(freshIds), call);
-    return afterStart()
+    return awaitTables()
         .thenCompose(
             done ->
                 new StreamTransaction(transactionAccess, parts, transaction, attemptTimeout).run())
@@ -128,10 +131,10 @@ public final class ShardedStreams implements Streams {
   }
 
   /**
-   * Waits for tables that are being created. An attempt has a third of the call's timeout, and a
-   * transaction asks its streams only once. So it can spend two thirds here. Never fails.
+   * Waits for tables that are being created, and never fails. A call has time for three attempts,
+   * but a transaction asks its streams only once. So it can spend the time of two attempts here.
    */
-  private CompletionStage<Void> afterStart() {
+  private CompletionStage<Void> awaitTables() {
     Duration twoThirds = attemptTimeout.multipliedBy(2);
     return storage.unfinishedStart().isEmpty()
         ? CompletableFuture.completedFuture(null)
@@ -140,8 +143,9 @@ public final class ShardedStreams implements Streams {
   }
 
   /** A prepared stream, and the route by which it was reached. */
-  private record Waiting(String streamId, Route route) {}
+  private record Destination(String streamId, Route route) {}
 
+  /** Sends the requests of one transaction: prepare each part, decide, and tell the streams. */
   private final class TransactionAccess implements StreamTransaction.Access {
     private final OptionalLong idsMadeAt;
     private final Call call;
@@ -150,7 +154,7 @@ public final class ShardedStreams implements Streams {
     /** By stream. The call notes them only at the commit: before it, no part can take effect. */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
-    private final Map<ActorRef<StreamCommand>, Waiting> prepared = new ConcurrentHashMap<>();
+    private final Map<ActorRef<StreamCommand>, Destination> waiting = new ConcurrentHashMap<>();
     private volatile @Nullable ReroutedException rerouted;
 
     TransactionAccess(OptionalLong idsMadeAt, Call call) {
@@ -161,7 +165,7 @@ public final class ShardedStreams implements Streams {
     @Override
     public CompletionStage<StreamReply.ToPrepare> prepare(
         Part part, Optional<UUID> transaction, Duration timeout) {
-      Waiting waiting = new Waiting(part.streamId(), failover.routeOf(part.streamId()));
+      Destination target = new Destination(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
           requests.attempt(
               part.streamId(),
@@ -180,8 +184,8 @@ public final class ShardedStreams implements Streams {
               timeout);
       return answer.whenComplete(
           (reply, failure) -> {
-            if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
-              prepared.put(waits.stream(), waiting); // The reply to a trial names no stream.
+            if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
+              waiting.put(prepared.stream(), target); // The reply to a trial names no stream.
             } else if (failure != null && Stages.unwrap(failure) instanceof ReroutedException e) {
               rerouted = e;
             }
@@ -194,13 +198,13 @@ public final class ShardedStreams implements Streams {
      * wait is limited. The limit grows with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration maxSilence() {
-      return prepared.isEmpty() ? null : BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos);
+      return waiting.isEmpty() ? null : BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos);
     }
 
     /** Frees a stream that was prepared after the transaction had given its part up. */
     private void release(UUID transaction, Object reply) {
-      if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
-        ActorRef<StreamCommand> stream = waits.stream();
+      if (reply instanceof StreamReply.Prepared prepared && prepared.stream() != null) {
+        ActorRef<StreamCommand> stream = prepared.stream();
         ActorRef<StreamReply.ToAppend> nobody = host.system().ignoreRef();
         var unused =
             decide(transaction, /* commit= */ false)
@@ -240,10 +244,10 @@ public final class ShardedStreams implements Streams {
     @Override
     public CompletionStage<StreamReply.ToAppend> tell(
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed) {
-      Waiting waiting = requireNonNull(prepared.get(stream));
+      Destination target = requireNonNull(waiting.get(stream));
       return requests.tell(
-          waiting.streamId(),
-          waiting.route(),
+          target.streamId(),
+          target.route(),
           stream,
           StreamReply.ToAppend.class,
           replyTo -> new StreamCommand.EndTransaction(transaction, committed, replyTo),
@@ -345,10 +349,10 @@ public final class ShardedStreams implements Streams {
     } catch (RejectedExecutionException ended) {
       result.completeExceptionally(ended);
     }
-    return failAtSystemEnd(result);
+    return access.untilEnd(result); // Fails when the actor system ends.
   }
 
-  /** Requests wait until the access is <em>decided</em>: then they are sent, or refused. */
+  /** Completes when requests need not wait for the cluster any more: they are sent, or refused. */
   @Override
   public CompletionStage<Void> reachable() {
     return access.isOpen() ? CompletableFuture.completedFuture(null) : access.decided();
@@ -395,12 +399,8 @@ public final class ShardedStreams implements Streams {
     return access.hasEnded();
   }
 
-  /** Keeps the callbacks of applications off the driver's threads. */
+  /** Keeps the application's callbacks off the driver's threads. Fails if the system ends. */
   private <T> CompletableFuture<T> fromStorage(CompletionStage<T> stage) {
-    return failAtSystemEnd(Stages.on(host.executor(), stage));
-  }
-
-  private <T> CompletableFuture<T> failAtSystemEnd(CompletionStage<T> stage) {
-    return access.untilEnd(stage.toCompletableFuture());
+    return access.untilEnd(Stages.on(host.executor(), stage).toCompletableFuture());
   }
 }

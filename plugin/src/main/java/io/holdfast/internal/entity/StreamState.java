@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The decisions of a stream: whether an append is stored, was stored already, or is refused, and
  * what a change does. It knows no actor, no storage and no time, so that all event stores decide
  * alike. Not thread-safe.
+ *
+ * <p>{@link RecentIds} recognize retries, and an {@link EventIndex} of types and tags answers
+ * conditions with a query. Each is created when an append first needs it.
  */
 public final class StreamState {
   public sealed interface Decision {}
@@ -102,12 +105,11 @@ public final class StreamState {
     return version > deletedTo;
   }
 
-  /** The first version that the metadata keeps, even if storage still has earlier events. */
+  /** The first version that is neither deleted nor beyond {@code maxCount}. */
   private long firstKept() {
     return KeptEvents.firstVersion(info());
   }
 
-  /** {@code null} until an append has needed them. */
   @Nullable RecentIds recentIds() {
     return recentIds;
   }
@@ -124,14 +126,12 @@ public final class StreamState {
     }
   }
 
-  /**
-   * Whether an append cannot be decided because the ids of recent events are not known. This is the
-   * case if everything but its ids allows the append.
-   */
+  /** Whether the recent ids must be read first, because only they can show this to be a retry. */
   boolean needsRecentIds(ExpectedVersion expected, boolean freshIds) {
     return recentIds == null && !freshIds && exists() && isAsExpected(expected);
   }
 
+  /** True for any condition with a query, which {@link #decideCondition} checks later. */
   private boolean isAsExpected(ExpectedVersion expected) {
     if (expected instanceof ExpectedVersion.Exactly exactly) {
       return exactly.version() == version && hasFirstVersion(exactly.firstVersion());
@@ -146,7 +146,7 @@ public final class StreamState {
   }
 
   /** The refusal of an append or a change whose expectation is not met. */
-  private StreamReply.Conflict unexpected(ExpectedVersion expected) {
+  private StreamReply.Conflict versionConflict(ExpectedVersion expected) {
     boolean isVersionMet =
         expected instanceof ExpectedVersion.Exactly exactly && exactly.version() == version;
     return new StreamReply.Conflict(
@@ -190,26 +190,34 @@ public final class StreamState {
 
   /** The answer to an append that is not stored, and whose expectation is not met. */
   StreamReply.ToAppend refusal(List<EventData> events, ExpectedVersion expected) {
-    return isClosedFor(events) ? new StreamReply.Closed() : unexpected(expected);
+    return isClosedFor(events) ? new StreamReply.Closed() : versionConflict(expected);
   }
 
   /** Looks for a matching event: in an earlier search, then in the index, and last in storage. */
   private Decision decideCondition(
       ExpectedVersion.NoneMatching condition, EventSearch.Result searched) {
     if (condition.afterVersion() > version) {
-      return conflict(condition, "the stream has no event %s".formatted(condition.afterVersion()));
+      String reason = "the stream has no event %s".formatted(condition.afterVersion());
+      return refuseCondition(condition, reason);
     }
     long ignoredTo = Math.max(condition.afterVersion(), firstKept() - 1);
     if (searched.last() != null && searched.last().version() > ignoredTo) {
-      return conflict(condition, searched.last());
+      return refuseCondition(condition, searched.last());
     }
-    EventIndex known = index();
-    long checkedTo = Math.max(ignoredTo, searched.to()); // No event up to here conflicts.
+    return decideByIndex(condition, /* checkedTo= */ Math.max(ignoredTo, searched.to()));
+  }
+
+  /** Looks for a match above {@code checkedTo}. */
+  private Decision decideByIndex(ExpectedVersion.NoneMatching condition, long checkedTo) {
+    if (index == null) {
+      index = new EventIndex(indexLimits, version);
+    }
+    EventIndex known = index;
     known.askedAbove(checkedTo); // The index keeps old types and tags once they are needed.
     long lastCandidate = known.lastPossible(condition.query()); // No later event matches.
     Optional<EventIndex.Entry> match = known.find(condition.query(), checkedTo, lastCandidate);
     if (match.isPresent()) {
-      return conflict(condition, match.get());
+      return refuseCondition(condition, match.get());
     }
     // The index has only the events above eventsAbove(). Storage must supply earlier candidates.
     long unknownTo = Math.min(lastCandidate, known.eventsAbove());
@@ -219,21 +227,13 @@ public final class StreamState {
         : APPEND;
   }
 
-  private Decision conflict(ExpectedVersion.NoneMatching condition, EventIndex.Entry match) {
-    return conflict(
+  private Decision refuseCondition(ExpectedVersion.NoneMatching condition, EventIndex.Entry match) {
+    return refuseCondition(
         condition, new Reason.Matches(match.version(), match.type(), match.id()).encode());
   }
 
-  private Decision conflict(ExpectedVersion.NoneMatching condition, String reason) {
+  private Decision refuseCondition(ExpectedVersion.NoneMatching condition, String reason) {
     return new Refuse(new StreamReply.Conflict(condition, version, reason));
-  }
-
-  /** The index, which begins with the first append that needs it. */
-  private EventIndex index() {
-    if (index == null) {
-      index = new EventIndex(indexLimits, version);
-    }
-    return index;
   }
 
   /** Remembers the types and tags that a search has seen. */
@@ -299,7 +299,7 @@ public final class StreamState {
   public Optional<StreamReply.ToChange> refuseChange(
       StreamChange change, ExpectedVersion expected) {
     if (!isAsExpected(expected)) {
-      return Optional.of(unexpected(expected));
+      return Optional.of(versionConflict(expected));
     }
     if (change instanceof StreamChange.SetMetadata set
         && set.atRevision().isPresent()

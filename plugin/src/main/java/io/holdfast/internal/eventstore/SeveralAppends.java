@@ -32,8 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * outcome is certain. {@link RepeatedAppends} sends each try as a transaction. Thread-safe.
  *
  * <p>{@link RetryUntilCertain} judges one reply, but each try of a transaction has one for each
- * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try. If
- * the outcome is unknown, or no try was answered, the one reply counts for the first stream.
+ * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try.
  */
 record SeveralAppends(StreamAppends appends) {
   /** First loads the keys that encrypt the payloads. If that is refused, nothing is sent. */
@@ -42,7 +41,7 @@ record SeveralAppends(StreamAppends appends) {
     return appends.withKeys(
         ALL_STREAMS,
         input.batches().stream().<NewEvent<?>>flatMap(batch -> batch.events().stream()).toList(),
-        appendsWithKeys -> new SeveralAppends(appendsWithKeys).append(input, began),
+        copyWithKeys -> new SeveralAppends(copyWithKeys).encodeAndSend(input, began),
         reason -> unsent(withStreamId(input, reason), began));
   }
 
@@ -65,7 +64,7 @@ record SeveralAppends(StreamAppends appends) {
     return reason;
   }
 
-  private CompletionStage<AppendAllOutcome> append(AppendToStreams input, long began) {
+  private CompletionStage<AppendAllOutcome> encodeAndSend(AppendToStreams input, long began) {
     List<Part> parts;
     try {
       parts = encodeParts(input);
@@ -76,10 +75,16 @@ record SeveralAppends(StreamAppends appends) {
         input.batches().stream()
             .flatMap(batch -> batch.events().stream())
             .allMatch(event -> event.id() == null);
+    return tryUntilCertain(parts, generatedIds)
+        .thenApply(last -> measured(outcome(input, parts, last, generatedIds), began));
+  }
+
+  /** Returns the last try. If it is unknown or none was answered, only the first stream replies. */
+  private CompletionStage<Try> tryUntilCertain(List<Part> parts, boolean generatedIds) {
     long bytes =
         parts.stream().flatMap(p -> p.events().stream()).mapToLong(EventData::sizeInBytes).sum();
-    Try notTried = new Try(UUID.randomUUID(), Map.of());
-    AtomicReference<Try> lastTry = new AtomicReference<>(notTried);
+    Try noneAnswered = new Try(UUID.randomUUID(), Map.of());
+    AtomicReference<Try> lastTry = new AtomicReference<>(noneAnswered);
     RetryUntilCertain.Request<StreamReply.ToAppend> tryOnce =
         (call, repeated) ->
             new RepeatedAppends(appends.attempts().streams(), appends.codec(), call)
@@ -90,17 +95,15 @@ record SeveralAppends(StreamAppends appends) {
                       return summary(tried.replies());
                     });
     String firstStream = parts.get(0).streamId();
+    // The two lambdas only widen the types of the replies that the retry loop makes itself.
     return RetryUntilCertain.<StreamReply.ToAppend>ask(
             firstStream, bytes, tryOnce, unknown -> unknown, unsent -> unsent, appends.attempts())
         .thenApply(
             answer -> {
               Try last = requireNonNull(lastTry.get());
-              boolean hasOnlySummary =
-                  answer.reply() instanceof StreamReply.Unknown || last.equals(notTried);
-              Map<String, StreamReply.ToAppend> replies =
-                  hasOnlySummary ? Map.of(firstStream, answer.reply()) : last.replies();
-              return measured(
-                  outcome(input, parts, last.transaction(), generatedIds, replies), began);
+              return answer.reply() instanceof StreamReply.Unknown || last.equals(noneAnswered)
+                  ? new Try(last.transaction(), Map.of(firstStream, answer.reply()))
+                  : last;
             });
   }
 
@@ -139,32 +142,26 @@ record SeveralAppends(StreamAppends appends) {
   }
 
   private static AppendAllOutcome outcome(
-      AppendToStreams input,
-      List<Part> parts,
-      UUID transaction,
-      boolean generatedIds,
-      Map<String, StreamReply.ToAppend> replies) {
+      AppendToStreams input, List<Part> parts, Try last, boolean generatedIds) {
     Map<String, AppendOutcome.Stored> stored = new LinkedHashMap<>();
     List<AppendOutcome.Refused> refused = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
-      StreamReply.ToAppend reply = replies.get(part.streamId());
-      if (reply == null) {
+      String id = part.streamId();
+      StreamReply.ToAppend reply = last.replies().get(id);
+      if (reply == null) { // For example, a check has no reply unless it fails.
         continue;
       }
-      // Part i is batch i. The checks follow the batches, and have no answer unless they fail.
-      AppendOutcome outcome =
-          isStored(reply)
-              ? StreamAppends.outcome(
-                  part.streamId(),
-                  input.batches().get(i).events(),
-                  part.events(),
-                  transaction,
-                  generatedIds,
-                  reply)
-              : AppendOutcome.of(Refusals.of(part.streamId(), reply));
+      AppendOutcome outcome;
+      if (isStored(reply)) {
+        var given = input.batches().get(i).events(); // Part i is batch i; the checks come last.
+        UUID transaction = last.transaction();
+        outcome = StreamAppends.outcome(id, given, part.events(), transaction, generatedIds, reply);
+      } else {
+        outcome = AppendOutcome.of(Refusals.of(id, reply));
+      }
       if (outcome instanceof AppendOutcome.Stored done) {
-        stored.put(part.streamId(), done);
+        stored.put(id, done);
       } else {
         refused.add((AppendOutcome.Refused) outcome);
       }
@@ -188,7 +185,7 @@ record SeveralAppends(StreamAppends appends) {
         streams);
   }
 
-  /** Measures the append as one, whatever the number of its streams. */
+  /** Measures the append as one, whatever its streams. Only the kind of the outcome counts. */
   private AppendAllOutcome measured(AppendAllOutcome outcome, long began) {
     appends.ended(
         outcome instanceof AppendAllOutcome.Refused refused

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  *       it.
  * </ol>
  *
- * <p>The claims are made by a temporary writer. The node's own writer must not make them: it would
- * then confirm the outdated state of an actor that has not recovered. A claim is safe at any time,
- * so a wrong suspicion only costs the owner a recovery. A failure at one stream does not stop the
- * others. Thread-safe.
+ * <p>The methods {@code inspect…} only collect work; {@link #finish} has a temporary writer do it.
+ * The node's own writer would afterwards confirm the outdated state of an actor that has not
+ * recovered. A claim is safe at any time, so a wrong suspicion only costs the owner a recovery. A
+ * failure at one stream does not stop the others. Thread-safe.
  */
 public final class Adoption {
   /** A suspect's writer may be alive. This delay lets it log a batch that is in flight. */
@@ -56,22 +56,22 @@ public final class Adoption {
   private final Map<String, Long> suspects = new ConcurrentHashMap<>();
 
   private final Queue<String> toClaim = new ConcurrentLinkedQueue<>();
-  private final Queue<LogProof.Result> toLog = new ConcurrentLinkedQueue<>();
+  private final Queue<LogProof.Result> toLog = new ConcurrentLinkedQueue<>(); // without a claim
   private volatile @Nullable Throwable failure;
 
   /**
    * @param temporaryWriter creates a new writer that nobody else uses
-   * @param hasLeft selects the <em>departed</em> writers, whose streams may be claimed
+   * @param isDeparted selects the <em>departed</em> writers, whose streams may be claimed
    */
   public Adoption(
       FenceStorage<?> storage,
       Clocks clocks,
       Supplier<Writer<?>> temporaryWriter,
-      Predicate<UUID> hasLeft) {
+      Predicate<UUID> isDeparted) {
     this.storage = storage;
     this.clocks = clocks;
     this.temporaryWriter = temporaryWriter;
-    this.isDeparted = hasLeft;
+    this.isDeparted = isDeparted;
     this.tails = new UnloggedTails(storage);
   }
 
@@ -92,9 +92,9 @@ public final class Adoption {
   }
 
   /**
-   * Inspects the streams that others have claimed from a writer. Its batches that no log proves
-   * (see {@link LogProof}) are logged without a claim, which would disturb the new owner. Fails if
-   * the writer's inbox cannot be read.
+   * Inspects the streams that others have claimed from a writer whose log is being closed. Batches
+   * that may be in no log are logged without a claim, which would disturb the new owner. Fails if
+   * the writer's inbox, which names these streams, cannot be read.
    */
   CompletionStage<Void> inspectLost(UUID writer) {
     return storage
@@ -131,15 +131,17 @@ public final class Adoption {
         persistenceIds,
         (id, row) -> {
           boolean hasNoRivalBid = row.isOwnedBy(row.owner()); // Several bids leave the owner open.
-          return hasNoRivalBid && isDeparted.test(row.owner())
-              ? completedFuture(toClaim.add(id))
-              : suspect(id, row);
+          if (hasNoRivalBid && isDeparted.test(row.owner())) {
+            toClaim.add(id);
+            return completedFuture(null);
+          }
+          return suspect(id, row);
         });
   }
 
   /**
-   * Inspects streams whose claims may have been cut off. Each is claimed if it still has its
-   * revoked epoch. The stage never fails.
+   * Inspects streams whose claimer may have died after its revocation. Each is claimed if it still
+   * has the revoked epoch. The stage never fails.
    */
   public CompletionStage<Void> inspectRevoked(Map<String, Long> epochsByStream) {
     return forEachRow(
@@ -180,10 +182,10 @@ public final class Adoption {
         ? completedFuture(null)
         : clocks
             .pause(RECHECK_DELAY)
-            .thenCompose(passed -> forEachRow(suspects.keySet(), this::claimIfUnchanged));
+            .thenCompose(passed -> forEachRow(suspects.keySet(), this::queueIfUnchanged));
   }
 
-  private CompletionStage<?> claimIfUnchanged(String persistenceId, StreamOwnership row) {
+  private CompletionStage<?> queueIfUnchanged(String persistenceId, StreamOwnership row) {
     return unloggedTail(persistenceId, row)
         .thenAccept(
             last -> {
@@ -201,7 +203,7 @@ public final class Adoption {
     Writer<?> writer = temporaryWriter.get();
     return tryEach(toClaim, writer::recover) // A recovery claims the stream.
         .thenCompose(claimed -> tryEach(toLog, writer::logAgain))
-        .thenRun(writer::close)
+        .thenRun(writer::close) // Only stops its retries; end() retires it, unless the step fails.
         .thenCompose(
             done -> writer.end(doubts -> doubts.isEmpty() ? completedFuture(null) : failIfAny()));
   }
@@ -248,6 +250,7 @@ public final class Adoption {
     return all;
   }
 
+  /** Skips the streams that a quick check of the whole group shows to be logged. */
   private CompletionStage<Void> forEachUnlessLogged(
       Map<String, StreamOwnership> group,
       BiFunction<String, StreamOwnership, CompletionStage<?>> step) {

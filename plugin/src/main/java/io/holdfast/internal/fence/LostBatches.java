@@ -29,7 +29,8 @@ import java.util.function.Supplier;
  *   <li>The stream's row again, which records each claim and deletion before rows vanish.
  * </ol>
  *
- * <p>Changes nothing. Thread-safe.
+ * <p>{@link #ifOnceWhole} judges the first read, and {@link #isLost} makes the others. A row's
+ * <em>header</em> names its batch, writer and log position. Changes nothing. Thread-safe.
  */
 public final class LostBatches {
   /**
@@ -54,11 +55,7 @@ public final class LostBatches {
         .thenCompose(tail -> find(persistenceId, row, tail, /* isWhole= */ false));
   }
 
-  /**
-   * Looks at a tail that was read after the stream's row. Makes no request for a whole last batch.
-   *
-   * @param isWhole whether the tail's batch is known to be whole
-   */
+  /** Looks at a tail that was read after the stream's row: its batch, then any rows after it. */
   CompletionStage<Optional<Lost>> find(
       String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
     long settledTo = row.settledTo();
@@ -68,10 +65,10 @@ public final class LostBatches {
     if (tail.hasHeaderlessRows()) {
       // Incomplete rows follow the tail, and name no writer. Search each possible owner's log.
       long first = Math.max(settledTo, tail.sequenceNr()) + 1;
+      long last = tail.headerlessTo();
       for (Owner owner : row.owners()) {
-        LogEntry guess = // the entry that this owner would have logged for them
-            new LogEntry(
-                persistenceId, first, tail.headerlessTo(), owner.epoch(), Set.of(), Set.of());
+        // The entry that this owner would have logged for them, without types and tags.
+        var guess = new LogEntry(persistenceId, first, last, owner.epoch(), Set.of(), Set.of());
         lost = orElse(lost, () -> findHeaderless(row, owner, guess));
       }
     }
@@ -83,7 +80,7 @@ public final class LostBatches {
     return search.thenCompose(found -> found.isPresent() ? completedFuture(found) : next.get());
   }
 
-  /** Checks the batch that the remaining headers describe, unless it is of a former epoch. */
+  /** Checks the batch that the headers describe. One of a former epoch is not in the stream. */
   private CompletionStage<Optional<Lost>> findByHeaders(String id, StreamOwnership row, Tail tail) {
     return storage
         .readRemains(id, tail)
@@ -113,7 +110,7 @@ public final class LostBatches {
         whole -> whole ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
   }
 
-  /** Rows without headers name no log position, so the search begins at the previous batch's. */
+  /** Searches the owner's log from the position of its previous batch, or else from the start. */
   private CompletionStage<Optional<Lost>> findHeaderless(
       StreamOwnership row, Owner owner, LogEntry guess) {
     UUID writer = owner.writer();
@@ -153,11 +150,9 @@ public final class LostBatches {
     String persistenceId = batch.persistenceId();
     Predicate<StreamOwnership> isUnchanged =
         now -> now.hasEpoch(batch.epoch()) && now.deletedTo() == row.deletedTo();
+    Tail tail = new Tail(batch.firstSequenceNr(), batch.lastSequenceNr());
     return storage
-        .readWholeTail(
-            persistenceId,
-            new Tail(batch.firstSequenceNr(), batch.lastSequenceNr()),
-            row.deletedTo())
+        .readWholeTail(persistenceId, tail, row.deletedTo())
         .thenCompose(
             whole ->
                 whole.isPresent()

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The steps of the public {@code Cleanup}, each for one id. <em>Deleted</em> events may stay in the
- * feed for a time; <em>erased</em> ones are gone. In a dry run, a step only logs its change.
- * Thread-safe.
+ * feed for a time. To <em>erase</em> them here means to remove their rows, not to destroy a key. In
+ * a dry run, a step only logs its change. Thread-safe.
  */
 public final class CleanupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
@@ -60,14 +60,14 @@ public final class CleanupSteps {
 
   /** Deletes events as their actor would. */
   public CompletionStage<Void> deleteEvents(String id, long to) {
-    return takeOverAnd(
+    return asTemporaryOwner(
         id,
         to == Long.MAX_VALUE ? "all events" : "the events up to " + to,
         (deletions, owner) -> deletions.delete(owner, id, to));
   }
 
   public CompletionStage<Void> eraseDeletedEvents(String id) {
-    return takeOverAnd(
+    return asTemporaryOwner(
         id,
         "the deleted events that the feed keeps",
         (deletions, owner) -> deletions.eraseDeleted(owner, id, ANY_TIME));
@@ -75,7 +75,7 @@ public final class CleanupSteps {
 
   /** Removes all rows, and then the records of deletions whose events the feed has kept. */
   public CompletionStage<Void> eraseAllEvents(String id) {
-    return takeOverAnd(
+    return asTemporaryOwner(
         id,
         "all events, also from the feed",
         (deletions, owner) ->
@@ -85,7 +85,7 @@ public final class CleanupSteps {
   }
 
   public CompletionStage<Void> deleteSnapshots(String id, long to) {
-    return to < 0 // deleteOldSnapshots has found nothing to keep, or nothing can be older
+    return to < 0 // No snapshot has a negative sequence number.
         ? completedFuture(null)
         : unlessDryRun(
             id,
@@ -108,8 +108,8 @@ public final class CleanupSteps {
   }
 
   /**
-   * Returns the oldest snapshot that remains. It is loaded first, so that nothing is deleted in
-   * favour of an incomplete or damaged one.
+   * Keeps the latest {@code keep} snapshots and those saved after the time. Returns the oldest that
+   * remains. It is loaded first, so that nothing is deleted in favour of an unusable one.
    */
   public CompletionStage<Optional<SnapshotMetadata>> deleteOldSnapshots(
       String id, int keep, Instant keepAfter) {
@@ -117,9 +117,10 @@ public final class CleanupSteps {
         .with(tables -> tables.snapshotLoads().keys(id))
         .thenCompose(keys -> loadLatest(id, oldestToKeep(keys, keep, keepAfter)))
         .thenCompose(
-            oldest ->
-                deleteSnapshots(id, oldest.map(SnapshotMetadata::sequenceNr).orElse(0L) - 1)
-                    .thenApply(deleted -> oldest));
+            oldest -> {
+              long keepFrom = oldest.map(SnapshotMetadata::sequenceNr).orElse(0L); // 0 keeps all.
+              return deleteSnapshots(id, keepFrom - 1).thenApply(deleted -> oldest);
+            });
   }
 
   private CompletionStage<Optional<SnapshotMetadata>> loadLatest(String id, long to) {
@@ -134,7 +135,7 @@ public final class CleanupSteps {
 
   private static long oldestToKeep(List<SnapshotKey> latestFirst, int keep, Instant keepAfter) {
     long oldest = 0;
-    Set<Long> kept = new HashSet<>();
+    Set<Long> kept = new HashSet<>(); // Several saves at one sequence number count once.
     for (SnapshotKey key : latestFirst) {
       // A row without this time is incomplete, and must not count as a kept snapshot.
       Instant savedAt = key.savedAt();
@@ -146,7 +147,8 @@ public final class CleanupSteps {
     return oldest;
   }
 
-  private CompletionStage<Void> takeOverAnd(
+  /** Has a temporary writer take the stream over, and make the change. */
+  private CompletionStage<Void> asTemporaryOwner(
       String id, String what, BiFunction<ActorDeletions, Writer<?>, CompletionStage<Void>> change) {
     return unlessDryRun(
         id,

@@ -24,12 +24,12 @@ import org.apache.pekko.actor.ActorRef;
 
 /**
  * Executes, for the journal, the {@link OwnerRequest}s of the event store's actors. Thread-safe.
- * {@code use} and {@code change} lend the node's present writer; a shutdown waits for a change.
+ * {@link CurrentWriter} runs each on the node's writer. A shutdown waits for its {@code change}.
  */
 public final class OwnerRequests {
   private final CassandraStorage storage;
   private final JournalSettings settings;
-  private final CurrentWriter writer;
+  private final CurrentWriter current;
   private final EventWrites writes;
   private final WriteRequests circuitBreaker;
   private final Measurements measurements;
@@ -37,13 +37,13 @@ public final class OwnerRequests {
   public OwnerRequests(
       CassandraStorage storage,
       JournalSettings settings,
-      CurrentWriter writer,
+      CurrentWriter current,
       EventWrites writes,
       WriteRequests circuitBreaker,
       Measurements measurements) {
     this.storage = storage;
     this.settings = settings;
-    this.writer = writer;
+    this.current = current;
     this.writes = writes;
     this.circuitBreaker = circuitBreaker;
     this.measurements = measurements;
@@ -70,28 +70,27 @@ public final class OwnerRequests {
       return append(append);
     } else if (request instanceof OwnerRequest.TakePart part) { // An old schema version forbids it.
       return storage.allowTransactions().thenCompose(allowed -> takePart(part));
-    } else if (request instanceof OwnerRequest.Confirm) {
-      return writer
-          .use(w -> w.confirm(persistenceId))
+    } else if (request instanceof OwnerRequest.Confirm) { // Fails if the stream was taken over.
+      return current
+          .use(writer -> writer.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
     } else if (request instanceof OwnerRequest.Look) {
       return look(request);
     } else if (request instanceof OwnerRequest.Change change) {
       return Stopwatch.start(measurements, TimedOperation.DELETION)
-          .stopAfter(
-              writer.change(
-                  w -> w.change(persistenceId, stream -> withKeptDeletions(change, stream))))
+          .stopAfter(current.change(owner -> apply(change, owner)))
           .thenApply(stream -> stateOf(request, stream));
     }
-    // Only OwnerRequest.Recover is left.
+    // Only OwnerRequest.Recover is left, which makes this node the owner.
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(writer.use(w -> w.recover(persistenceId)))
+        .stopAfter(current.use(writer -> writer.recover(persistenceId)))
         .thenApply(stream -> stateOf(request, stream));
   }
 
+  /** Reads the stream's state, if possible without taking the stream from its owner. */
   private CompletionStage<OwnerAnswer> look(OwnerRequest request) {
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(writer.use(w -> w.read(request.persistenceId())))
+        .stopAfter(current.use(writer -> writer.read(request.persistenceId())))
         .thenApply(
             found -> {
               OwnerAnswer.State state = stateOf(request, found.state());
@@ -113,11 +112,14 @@ public final class OwnerRequests {
   }
 
   /** Only persistent actors keep deleted events for the feed. So a change removes any such rows. */
-  private static CompletionStage<Writer.Change> withKeptDeletions(
-      OwnerRequest.Change change, RecoveredStream stream) {
-    return CompletableFuture.completedFuture(
-        new Writer.Change(
-            KeptDeletions.deletedTo(change.deleteTo(), stream.properties()), change.properties()));
+  private static CompletionStage<RecoveredStream> apply(
+      OwnerRequest.Change change, Writer<EventRow> owner) {
+    return owner.change(
+        change.persistenceId(),
+        stream -> {
+          long to = KeptDeletions.deletedTo(change.deleteTo(), stream.properties());
+          return CompletableFuture.completedFuture(new Writer.Change(to, change.properties()));
+        });
   }
 
   private CompletionStage<OwnerAnswer> append(OwnerRequest.Append request) {
@@ -127,15 +129,14 @@ public final class OwnerRequests {
     EventRange range = new EventRange(persistenceId, request.highestSequenceNr() + 1, last);
     return circuitBreaker
         .guarded(() -> writes.write(range, CompletableFuture.completedFuture(plan)))
-        .thenApply(
-            written ->
-                written.rejections().isEmpty() // Otherwise it has the reason of the only write.
-                    ? appended(request, plan)
-                    : new OwnerAnswer.Rejected(
-                        request.correlation(), written.rejections().get(0).orElseThrow()));
+        .thenApply(written -> answerOf(request, plan));
   }
 
-  private static OwnerAnswer appended(OwnerRequest request, WritePlan plan) {
+  private static OwnerAnswer answerOf(OwnerRequest request, WritePlan plan) {
+    if (!plan.rejections().isEmpty()) {
+      Exception reason = plan.rejections().get(0).orElseThrow(); // The plan has only one write.
+      return new OwnerAnswer.Rejected(request.correlation(), reason);
+    }
     SizeBound sizes = SizeBound.NONE;
     for (Batch<EventRow> batch : plan.batches()) {
       sizes = sizes.then(EventRow.sizesOf(batch));
@@ -158,22 +159,22 @@ public final class OwnerRequests {
   private CompletionStage<OwnerAnswer> takePart(OwnerRequest.TakePart part) {
     UUID transaction = part.transaction();
     String id = part.persistenceId();
-    Supplier<CompletionStage<Decision>> awaitDecision = // first reports "prepared"
+    // Called when the part is prepared. It tells the actor so, and gets the decision from it.
+    Supplier<CompletionStage<Decision>> awaitDecision =
         () -> part.prepared().get().thenApply(commit -> commit ? Decision.COMMIT : Decision.ABORT);
     if (part.events().isEmpty()) { // The stream only keeps its version until the decision.
-      return writer
-          .change(w -> w.check(id, part.highestSequenceNr(), transaction, awaitDecision))
+      return current
+          .change(writer -> writer.check(id, part.highestSequenceNr(), transaction, awaitDecision))
           .thenApply(decided -> new OwnerAnswer.Confirmed(part.correlation()));
     }
     WritePlan plan = plan(id, part.highestSequenceNr(), part.events());
     if (!plan.rejections().isEmpty()) {
-      return CompletableFuture.completedFuture(
-          new OwnerAnswer.Rejected(part.correlation(), plan.rejections().get(0).orElseThrow()));
+      return CompletableFuture.completedFuture(answerOf(part, plan));
     }
     Batch<EventRow> batch = plan.batches().get(0).asPartOf(transaction);
-    return writer
-        .change(w -> w.prepare(batch, awaitDecision))
+    return current
+        .change(writer -> writer.prepare(batch, awaitDecision))
         .thenRun(() -> storage.signalWrite(id)) // Wakes readers, which find the part only now.
-        .thenApply(committed -> appended(part, plan));
+        .thenApply(committed -> answerOf(part, plan));
   }
 }

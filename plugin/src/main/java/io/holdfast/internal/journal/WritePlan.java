@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The plan for one request of a persistent actor. It puts the atomic writes into as few batches as
- * the limits allow, and says for each write whether it is rejected. A write is never split between
- * two batches.
+ * The plan for one request of a persistent actor, or one append of the event store. It puts the
+ * atomic writes into as few batches as the limits allow, and says for each write whether it is
+ * rejected. A write is never split between two batches.
  *
  * <p>Rejected events are replaced with empty rows (<em>fillers</em>) before the actor gets its
  * answer. Suppose that event 7 is rejected, and the actor saves a snapshot at 7. Without a filler,
@@ -46,22 +46,20 @@ public final class WritePlan {
 
   private List<EventRow> openBatch = new ArrayList<>();
   private long openBytes;
-
-  /** An upper bound for the bytes of the open batch in the log. */
-  private long openLoggedBytes;
+  private long openLoggedBytes; // An upper bound for the open batch's entry in the writer log.
 
   /**
-   * @param rows each returns the rows of a write, or throws the reason for its rejection
-   * @param writes the same writes as a persistent actor has sent them; empty for an append of the
-   *     event store, whose versions have no gaps
+   * @param writes each returns its rows, or throws a {@link CompletionException} to be rejected
+   * @param ofActor the same writes as a persistent actor has sent them, for the numbers of fillers;
+   *     empty for an append of the event store, whose versions have no gaps
    */
   private WritePlan(
-      JournalSettings settings, List<Supplier<List<EventRow>>> rows, List<AtomicWrite> writes) {
+      JournalSettings settings, List<Supplier<List<EventRow>>> writes, List<AtomicWrite> ofActor) {
     this.settings = settings;
-    rows.forEach(this::addWrite);
+    writes.forEach(this::addOrReject);
     closeBatch();
-    if (anyRejected && !writes.isEmpty()) {
-      fillEnd(writes);
+    if (anyRejected && !ofActor.isEmpty()) {
+      fillEnd(ofActor);
     }
   }
 
@@ -139,20 +137,14 @@ public final class WritePlan {
     }
   }
 
-  private void addWrite(Supplier<List<EventRow>> rows) {
+  private void addOrReject(Supplier<List<EventRow>> rows) {
     try {
-      add(rows.get());
+      checkAndAdd(rows.get());
       rejections.add(Optional.empty());
-    } catch (CompletionException e) {
-      reject(Stages.unwrap(e));
-    } catch (IllegalArgumentException | BatchRejectedException e) {
-      reject(e);
+    } catch (CompletionException | IllegalArgumentException | BatchRejectedException e) {
+      anyRejected = true;
+      rejections.add(Optional.of(rejection(Stages.unwrap(e))));
     }
-  }
-
-  private void reject(Throwable cause) {
-    anyRejected = true;
-    rejections.add(Optional.of(rejection(cause)));
   }
 
   /** The exception for an event that cannot be converted to a row. */
@@ -162,8 +154,8 @@ public final class WritePlan {
         : new SerializationException("an event could not be serialized: " + cause, cause);
   }
 
-  /** Rejects a write that exceeds a limit alone. Otherwise it joins the open or a new batch. */
-  private void add(List<EventRow> rows) {
+  /** Measures a write, in the table and in the writer log. Throws if it exceeds a limit alone. */
+  private void checkAndAdd(List<EventRow> rows) {
     EventRow first = rows.get(0);
     PersistenceIds.check(first.persistenceId());
     long idBytes = sizeInBytes(first.persistenceId());
@@ -180,6 +172,10 @@ public final class WritePlan {
       loggedBytes = idBytes + Utf8Strings.sizeOf(types(rows)) + Utf8Strings.sizeOf(tags(rows));
     }
     requireWithinLimits(rows, bytes, loggedBytes);
+    addToOpenOrNewBatch(rows, bytes, loggedBytes);
+  }
+
+  private void addToOpenOrNewBatch(List<EventRow> rows, long bytes, long loggedBytes) {
     long last = rows.get(rows.size() - 1).sequenceNr();
     // Counts sequence numbers, not rows: fillers will replace rejected events in between.
     if (!openBatch.isEmpty()
@@ -225,16 +221,10 @@ public final class WritePlan {
 
   private void closeBatch() {
     if (!openBatch.isEmpty()) {
-      EventRow first = openBatch.get(0);
-      EventRow last = openBatch.get(openBatch.size() - 1);
-      batches.add(
-          new Batch<>(
-              first.persistenceId(),
-              first.sequenceNr(),
-              last.sequenceNr(),
-              openBatch,
-              types(openBatch),
-              tags(openBatch)));
+      String id = openBatch.get(0).persistenceId();
+      long first = openBatch.get(0).sequenceNr();
+      long last = openBatch.get(openBatch.size() - 1).sequenceNr();
+      batches.add(new Batch<>(id, first, last, openBatch, types(openBatch), tags(openBatch)));
       openBatch = new ArrayList<>();
       openBytes = 0;
       openLoggedBytes = 0;

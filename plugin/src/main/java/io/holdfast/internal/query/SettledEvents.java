@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the settled events of one stream without its actor. An event that was emitted always stays
  * in the stream's history. Thread-safe. Each run of a source reads the events again.
+ *
+ * <p>Each read first finds where the settled events end. That {@link SettledStream} is
+ * <em>complete</em>, unless a claim in progress leaves the last batch unsettled.
  */
 public final class SettledEvents {
   /** The delay before the next look at a stream that is being claimed. */
@@ -62,7 +65,7 @@ public final class SettledEvents {
 
   private CompletionStage<CurrentPages> openCurrent(
       String persistenceId, long from, long to, SettledStream settled) {
-    return open(persistenceId, SequenceNrRange.undeleted(from, to, settled), Use.byConsumer())
+    return openPages(persistenceId, SequenceNrRange.undeleted(from, to, settled), Use.byConsumer())
         .thenApply(pages -> new CurrentPages(settled, pages));
   }
 
@@ -74,8 +77,8 @@ public final class SettledEvents {
         .next()
         .thenApply(
             page -> {
-              if (page.isEmpty() && !isEnough(current.settled(), to)) {
-                throw unsettled(persistenceId, current.settled());
+              if (page.isEmpty()) {
+                requireEnough(persistenceId, current.settled(), to);
               }
               return page;
             });
@@ -121,6 +124,7 @@ public final class SettledEvents {
     CompletionStage<Optional<List<EventRow>>> next() {
       ReadAhead<EventRow> pages = rangePages();
       if (pages != null) {
+        // The end of a range must not end the source, so it becomes a page without rows.
         return pages.next().thenApply(page -> Optional.of(page.orElseGet(this::closeRange)));
       }
       return nextNr > to
@@ -133,7 +137,7 @@ public final class SettledEvents {
       nextNr = Math.max(nextNr, Math.min(to, settled.sequenceNr()) + 1);
       return range.isEmpty()
           ? completedFuture(Optional.of(List.of()))
-          : open(persistenceId, range, Use.bySubscriber())
+          : openPages(persistenceId, range, Use.bySubscriber())
               .thenCompose(
                   pages -> {
                     setRangePages(pages);
@@ -170,14 +174,9 @@ public final class SettledEvents {
   /** One event of the feed. Empty if it is deleted and not kept, rejected, or not yet stored. */
   public CompletionStage<Optional<EventRow>> find(String persistenceId, long sequenceNr) {
     return awaitSettled(persistenceId, sequenceNr)
-        .thenCompose(
-            settled -> {
-              if (!isEnough(settled, sequenceNr)) {
-                throw unsettled(persistenceId, settled);
-              }
-              SequenceNrRange range = SequenceNrRange.stored(sequenceNr, sequenceNr, settled);
-              return open(persistenceId, range, Use.byNode());
-            })
+        .thenApply(settled -> requireEnough(persistenceId, settled, sequenceNr))
+        .thenApply(settled -> SequenceNrRange.stored(sequenceNr, sequenceNr, settled))
+        .thenCompose(range -> openPages(persistenceId, range, Use.byNode()))
         .thenCompose(pages -> pages.next().whenComplete((found, failure) -> pages.close()))
         .thenApply(rows -> rows.map(found -> found.get(0)));
   }
@@ -191,22 +190,18 @@ public final class SettledEvents {
   /** A stream with all events that were acknowledged before the call. */
   CompletionStage<SettledStream> whole(String persistenceId) {
     return awaitSettled(persistenceId, Long.MAX_VALUE)
-        .thenApply(
-            settled -> {
-              if (!settled.complete()) {
-                throw unsettled(persistenceId, settled);
-              }
-              return settled;
-            });
+        .thenApply(settled -> requireEnough(persistenceId, settled, Long.MAX_VALUE));
   }
 
-  /** A result is <em>complete</em> unless a claim in progress leaves the last batch unsettled. */
   private static boolean isEnough(SettledStream settled, long to) {
     return settled.complete() || settled.sequenceNr() >= to;
   }
 
-  private QueryUnavailableException unsettled(String persistenceId, SettledStream settled) {
-    return new QueryUnavailableException(
+  private SettledStream requireEnough(String persistenceId, SettledStream settled, long to) {
+    if (isEnough(settled, to)) {
+      return settled;
+    }
+    throw new QueryUnavailableException(
         String.format(
             Locale.ROOT,
             "'%s' has been claimed by another writer for more than %,d ms (%s), and whether its events"
@@ -251,7 +246,8 @@ public final class SettledEvents {
             });
   }
 
-  private CompletionStage<ReadAhead<EventRow>> open(
+  /** The use tells the node's memory budget who holds the pages, and how long to wait for room. */
+  private CompletionStage<ReadAhead<EventRow>> openPages(
       String persistenceId, SequenceNrRange range, Use use) {
     long limit = Long.MAX_VALUE;
     int pageSize = settings.pageSize();
@@ -259,14 +255,16 @@ public final class SettledEvents {
     return storage.readEvents(persistenceId, all, use);
   }
 
-  /** Sequence numbers to read, both inclusive. */
+  /**
+   * Sequence numbers to read, both inclusive. The rows up to {@code settled.deletedTo()} are gone.
+   * The stream's properties may name later events that are deleted, but still stored for the feed.
+   */
   private record SequenceNrRange(long from, long to) {
     static SequenceNrRange undeleted(long from, long to, SettledStream settled) {
       long firstUndeleted = KeptDeletions.deletedTo(/* erasedTo= */ 0, settled.properties()) + 1;
       return stored(Math.max(from, firstUndeleted), to, settled);
     }
 
-    /** Includes deleted events that are kept for the feed; the stream's properties name these. */
     static SequenceNrRange stored(long from, long to, SettledStream settled) {
       return new SequenceNrRange(
           Math.max(Math.max(1, from), settled.deletedTo() + 1), Math.min(to, settled.sequenceNr()));

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Common rules for all stored JSON. It is checked when it is written, because it cannot be repaired
- * later. Thread-safe.
+ * Checks, parses and compares stored JSON. It is checked when it is written, because it cannot be
+ * repaired later. Thread-safe.
  */
 public final class StoredJson {
   public static final int MAX_METADATA_NESTING = 500;
@@ -79,7 +79,7 @@ public final class StoredJson {
   }
 
   /**
-   * Checks JSON that was just written, token by token.
+   * Checks JSON that was just written, and finds its shape in the same pass.
    *
    * @throws IOException if the text is not one JSON value, has a duplicate name or exceeds a limit
    *     of the parser
@@ -88,6 +88,7 @@ public final class StoredJson {
    */
   public static Shape check(JsonParser written) throws IOException {
     written.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    // Lets NaN and infinities reach checkToken, whose refusal names their place.
     written.enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS.mappedFeature());
     JsonToken token = written.nextToken();
     if (token == null) {
@@ -101,34 +102,41 @@ public final class StoredJson {
       if (isComplete) {
         throw new JsonParseException(written, "a second value follows, which would not be read");
       }
-      hash = 31 * hash + token.id();
+      checkToken(written, token);
+      hash = 31 * hash + token.id() + (isZeroOrEmpty(written, token) ? 1 : 0);
       if (token.isStructStart()) {
         depth++;
         levels = Math.max(levels, depth);
       } else if (token.isStructEnd()) {
         depth--;
       } else if (token == JsonToken.FIELD_NAME) {
-        checkText(written, "name", written.currentName());
         hash = 31 * hash + written.currentName().hashCode();
-      } else if (token == JsonToken.VALUE_STRING) {
-        checkText(
-            written,
-            "string",
-            CharBuffer.wrap(
-                written.getTextCharacters(), written.getTextOffset(), written.getTextLength()));
-        hash += written.getTextLength() == 0 ? 1 : 0;
-      } else if (token == JsonToken.VALUE_NUMBER_INT) {
-        hash += written.getTextLength() == 1 && written.getText().equals("0") ? 1 : 0;
-      } else if (written.isNaN()) {
-        throw new SerializationException(
-            "the number%s is %s, which JSON cannot say"
-                .formatted(place(written), written.getText()));
-      } else if (token == JsonToken.VALUE_NUMBER_FLOAT) {
-        hash += written.getDecimalValue().signum() == 0 ? 1 : 0;
       }
       isComplete = depth == 0;
     }
     return new Shape(levels, hash);
+  }
+
+  private static void checkToken(JsonParser parser, JsonToken token) throws IOException {
+    if (token == JsonToken.FIELD_NAME) {
+      checkText(parser, "name", parser.currentName());
+    } else if (token == JsonToken.VALUE_STRING) {
+      char[] buffer = parser.getTextCharacters();
+      CharBuffer text = CharBuffer.wrap(buffer, parser.getTextOffset(), parser.getTextLength());
+      checkText(parser, "string", text);
+    } else if (token == JsonToken.VALUE_NUMBER_FLOAT && parser.isNaN()) {
+      throw new SerializationException(
+          "the number%s is %s, which JSON cannot say".formatted(place(parser), parser.getText()));
+    }
+  }
+
+  private static boolean isZeroOrEmpty(JsonParser parser, JsonToken token) throws IOException {
+    return switch (token) {
+      case VALUE_STRING -> parser.getTextLength() == 0;
+      case VALUE_NUMBER_INT -> parser.getTextLength() == 1 && parser.getText().equals("0");
+      case VALUE_NUMBER_FLOAT -> parser.getDecimalValue().signum() == 0;
+      default -> false;
+    };
   }
 
   private static void checkText(JsonParser parser, String what, CharSequence text) {

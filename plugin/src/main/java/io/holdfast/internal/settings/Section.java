@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
 /**
  * A section of the configuration. A missing or wrong value ends with an {@link
  * IllegalArgumentException} that names the value's full path and what it must be. For Holdfast's
- * own packages. Immutable.
+ * own packages. Immutable. Static methods find the store of a Pekko plugin, and the reverse.
  */
 public final class Section {
   /** The path of the default store's sections. */
@@ -74,29 +74,31 @@ public final class Section {
   }
 
   /**
-   * The path of the store that a plugin belongs to. This is the section that contains both the
-   * plugin's section and a section {@code cassandra}, or {@code holdfast} if there is none.
-   *
-   * @param path of the plugin's section
+   * The path of the store of the plugin at {@code path}. For {@code tenant2.journal}, that is
+   * {@code tenant2} if it has a section {@code cassandra}, and otherwise {@code holdfast}.
    */
   public static String storeAround(Config root, String path) {
     String store = path.substring(0, Math.max(0, path.lastIndexOf('.')));
     if (!store.isEmpty() && root.hasPath(store + ".cassandra")) {
       return store;
     }
+    refuseIfOtherKeyspaceMayBeMeant(root, path, store);
+    return DEFAULT_STORE;
+  }
+
+  private static void refuseIfOtherKeyspaceMayBeMeant(Config root, String path, String parent) {
     if (!root.hasPath(path)) {
       throw new IllegalArgumentException(
           "%s: only a configuration that was given at run time has it, such as journalPluginConfig, and %s would use the keyspace of the store 'holdfast'. Put all sections of a store into the configuration of the actor system"
               .formatted(path, path));
     }
-    for (String key : List.of(path + ".keyspace", path + ".cassandra", store + ".keyspace")) {
-      if (!key.startsWith(".") && root.hasPath(key)) { // An empty store leaves a leading dot.
+    for (String key : List.of(path + ".keyspace", path + ".cassandra", parent + ".keyspace")) {
+      if (!key.startsWith(".") && root.hasPath(key)) { // An empty parent leaves a leading dot.
         throw new IllegalArgumentException(
             "%s: nothing reads it, and %s would use the keyspace of the store 'holdfast'. A keyspace of its own takes a copy of all sections, as in tenant2 = ${holdfast} { cassandra.keyspace = another }, and its plugins, as tenant2.journal"
                 .formatted(key, path));
       }
     }
-    return DEFAULT_STORE;
   }
 
   /**

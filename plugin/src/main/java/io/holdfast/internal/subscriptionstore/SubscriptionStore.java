@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * The stored state of durable subscriptions to the feed: their definitions, the progress of their
  * instances, and their parked events. For Holdfast's own packages. Thread-safe; no method blocks.
  *
+ * <p>Each instance has a row. Its <em>owner</em> is the id of the run that has {@linkplain #take
+ * taken} it last.
+ *
  * <p>Stages fail if storage fails. {@link #mayHaveTakenEffect} tells whether a failed change may
  * still have been stored.
  */
@@ -78,8 +81,8 @@ public interface SubscriptionStore {
     }
 
     /** Whether the rescaling that an earlier definition asks for is still in progress. */
-    public boolean isHandoverOf(Subscription old) {
-      return generation.equals(old.generation) && isRescaling();
+    public boolean isHandoverOf(Subscription earlier) {
+      return generation.equals(earlier.generation) && isRescaling();
     }
 
     /** Whether this definition has the number of instances of an earlier one, and keeps it. */
@@ -87,7 +90,7 @@ public interface SubscriptionStore {
       return instances == earlier.instances && !isRescaling();
     }
 
-    /** The number of partitions for parked events. It never changes, so that they need not move. */
+    /** Parked events have a partition for each of the first instances, so they never move. */
     public int partitions() {
       return firstInstances == 0 ? instances : firstInstances;
     }
@@ -186,7 +189,7 @@ public interface SubscriptionStore {
   /** The definition. Fails with {@link Retirement.RetiredException} if deleted or renamed. */
   CompletionStage<Subscription> read(String name);
 
-  /** The stored definition, also if a {@link Retirement} marks it as deleted or renamed. */
+  /** Like {@link #read}, but also if its {@code build} marks it as deleted or renamed. */
   CompletionStage<Optional<Subscription>> find(String name);
 
   /** Stores a definition as it is. Returns false if there is one of that name. */
@@ -195,7 +198,7 @@ public interface SubscriptionStore {
   /** Deletes the definition, if it has this build. */
   CompletionStage<Void> remove(String name, String build);
 
-  /** The owners of all rows of instances, also of former instances, and of the {@link #lease}. */
+  /** The owners of all rows, by number. Former instances and the {@link #lease} have rows, too. */
   CompletionStage<Map<Integer, UUID>> owners(String name);
 
   /** Deletes the row of an instance, if it has this owner. */
@@ -229,13 +232,14 @@ public interface SubscriptionStore {
   default CompletionStage<Void> requestInstances(String name, int instances) {
     return read(name)
         .thenCompose(
-            now -> {
-              if (instances == (now.isRescaling() ? now.nextInstances() : now.instances())) {
+            stored -> {
+              int planned = stored.isRescaling() ? stored.nextInstances() : stored.instances();
+              if (instances == planned) {
                 return completedFuture(null);
-              } else if (now.isRescaling()) {
-                throw now.stillRescaling();
+              } else if (stored.isRescaling()) {
+                throw stored.stillRescaling();
               }
-              return setNextInstances(name, now, instances)
+              return setNextInstances(name, stored, instances)
                   .thenCompose(
                       done -> done ? completedFuture(null) : requestInstances(name, instances));
             });
@@ -252,7 +256,7 @@ public interface SubscriptionStore {
   CompletionStage<Void> rescale(String name, Subscription before, FeedOffset beginning);
 
   /**
-   * Replaces the holder of the lease for replays; null is nobody.
+   * Passes the right to replay parked events from one holder to the next; null is nobody.
    *
    * @param time whole seconds, after which nobody holds it
    * @return whether {@code next} holds it now

@@ -2,19 +2,14 @@
 package io.holdfast.cli.importing;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.cli.importing.Choices.Duplicates;
-import io.holdfast.cli.importing.Choices.Gaps;
-import io.holdfast.cli.importing.ImportFinding.Kind;
 import io.holdfast.cli.importing.SourceRows.UnreadableException;
 import io.holdfast.cli.importing.SourceSession.Rows;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.EventRow;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,21 +28,18 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The row that loses is reported as a duplicate. {@link IdImport} pulls the events with {@link
- * #nextUpTo}. It stops writing after a <em>problem</em>, but not after a <em>note</em>.
+ * #nextUpTo}, and {@link SourceFaults} judges how serious each fault is.
  */
 final class SourceEvents {
-  private static final boolean PROBLEM = true;
-  private static final boolean NOTE = false;
   private final SourceTables tables;
   private final Original original;
-  private final Choices choices;
-  private final ImportFindings findings;
+  private final SourceFaults faults;
   private final String id;
   private final long from;
-  private final long comparedTo;
-  private final long importedTo;
+  private final long comparedTo; // The checksum has the rows up to here already.
+  private final long importedTo; // The target has the numbers up to here, so no gap is reported.
   private final Deque<Long> partitions;
-  private final ReplayFilter filter = new ReplayFilter(this::reportDuplicate);
+  private final ReplayFilter filter;
 
   /**
    * The further rows with the latest sequence number. The old journal ends a replay at the first
@@ -72,7 +64,7 @@ final class SourceEvents {
    * @param from the first sequence number to read
    * @param compared the checksum of the rows that an earlier run has found equal, or {@link
    *     RowSum#NONE}. The last of these rows may be read again, but is not added twice
-   * @param importedTo the target's highest sequence number. No duplicate up to there is refused
+   * @param importedTo the target's highest sequence number
    */
   SourceEvents(
       SourceTables tables,
@@ -84,8 +76,8 @@ final class SourceEvents {
       ImportFindings findings) {
     this.tables = tables;
     this.original = original;
-    this.choices = choices;
-    this.findings = findings;
+    this.faults = new SourceFaults(original, importedTo, choices, findings);
+    this.filter = new ReplayFilter(faults::reportDuplicate);
     this.id = original.listed().id();
     this.from = from;
     this.comparedTo = compared.highest();
@@ -137,7 +129,7 @@ final class SourceEvents {
     allRowsRead = partitions.isEmpty();
     rows = allRowsRead ? null : tables.events(id, partitions.remove(), from);
     if (allRowsRead) {
-      rivals.forEach(this::reportDuplicate);
+      rivals.forEach(faults::reportDuplicate);
     }
   }
 
@@ -165,14 +157,14 @@ final class SourceEvents {
       EventRow event = tables.eventRows().event(id, row);
       if (sequenceNr <= highestOfEarlierPartitions) {
         // The old journal reads a partition only from the end of the one before.
-        reportDuplicate(event);
+        faults.reportDuplicate(event);
       } else if (isNewNumber) {
         offer(event);
       } else {
         rivals.add(event);
       }
     } catch (UnreadableException e) {
-      findings.add(Kind.UNREADABLE, PROBLEM, sequenceNr, "the event: " + e.getMessage());
+      faults.reportUnreadable(sequenceNr, e);
     }
   }
 
@@ -190,14 +182,8 @@ final class SourceEvents {
     highestNr = sequenceNr;
   }
 
-  /** Gives an event to the filter. Checks its size, unless it is imported already. */
   private void offer(EventRow event) {
-    if (event.sequenceNr() > importedTo) {
-      choices
-          .limits()
-          .problem(event)
-          .ifPresent(problem -> findings.add(Kind.TOO_LARGE, PROBLEM, event.sequenceNr(), problem));
-    }
+    faults.reportIfTooLarge(event);
     filter.add(event);
   }
 
@@ -213,45 +199,6 @@ final class SourceEvents {
     if (tables.deletedTo(id) > original.deletedTo()) {
       throw new StorageException("its events were deleted meanwhile: run again", Effect.NONE);
     }
-    reportGap(first, last);
-  }
-
-  /** A gap is only a note if the latest snapshot covers it, or if the operator keeps gaps. */
-  private void reportGap(long first, long last) {
-    String missing = "events %s to %s are missing".formatted(first, last);
-    // After an event, each missing number costs a filler row. A gap at the beginning is skipped.
-    boolean followsEvents = first > original.deletedTo() + 1;
-    if (last > Limits.MAX_SEQUENCE_NR || (followsEvents && last - first >= Limits.MAX_GAP)) {
-      findings.add(
-          Kind.TOO_LARGE,
-          PROBLEM,
-          first,
-          String.format(
-              Locale.ROOT,
-              "%s, above the limit of %,d; if a snapshot has the state, delete the earlier events",
-              missing,
-              followsEvents ? Limits.MAX_GAP : Limits.MAX_SEQUENCE_NR));
-    } else if (last <= original.coveredTo()) {
-      findings.add(Kind.GAP, NOTE, first, missing + "; a snapshot has the state after them");
-    } else if (choices.gaps() == Gaps.KEEP) {
-      findings.add(Kind.GAP, NOTE, first, missing + "; the actor recovers without them");
-    } else {
-      findings.add(Kind.GAP, PROBLEM, first, missing + "; restore them, or give --gaps keep");
-    }
-  }
-
-  private void reportDuplicate(EventRow event) {
-    boolean refused = choices.duplicates() == Duplicates.REFUSE && event.sequenceNr() > importedTo;
-    findings.add(
-        Kind.DUPLICATE,
-        /* problem= */ refused,
-        event.sequenceNr(),
-        "two writers wrote at once; %s the event of writer %s from %s"
-            .formatted(
-                refused
-                    ? "delete the wrong rows, or give --duplicates discard to leave out"
-                    : "left out is",
-                event.writerUuid(),
-                Instant.ofEpochMilli(event.timestampMillis())));
+    faults.reportGap(first, last);
   }
 }

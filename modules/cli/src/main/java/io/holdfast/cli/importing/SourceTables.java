@@ -33,8 +33,10 @@ final class SourceTables {
    */
   private static final int LOOK_BACK = 2;
 
+  /** The condition that selects one persistence id. */
   static final String ID = " WHERE persistence_id = ?";
-  private static final String PARTITION = ID + " AND partition_nr = ? AND sequence_nr >= ?";
+
+  private static final String WHERE_ROWS = ID + " AND partition_nr = ? AND sequence_nr >= ?";
 
   private record Metadata(PreparedStatement scan, PreparedStatement one) {}
 
@@ -61,21 +63,30 @@ final class SourceTables {
     this.tagViews = tagViews;
     this.probe =
         session.prepare(
-            "SELECT sequence_nr FROM " + messages + PARTITION + " LIMIT 1", consistency);
-    // The columns depend on the old plugin's version, and CQL cannot combine * with those of
-    // RowSum. So SELECT * is prepared only to learn their names.
-    StringJoiner columns = new StringJoiner(", ").add(RowSum.COLUMNS);
-    session
-        .prepare("SELECT * FROM " + messages + PARTITION, consistency)
-        .getResultSetDefinitions()
-        .forEach(column -> columns.add(column.getName().asCql(false)));
+            "SELECT sequence_nr FROM " + messages + WHERE_ROWS + " LIMIT 1", consistency);
+    String columns = eventColumns(session, messages, consistency);
     this.events =
-        session.prepare("SELECT " + columns + " FROM " + messages + PARTITION, consistency);
+        session.prepare("SELECT " + columns + " FROM " + messages + WHERE_ROWS, consistency);
     this.eventRows =
         new SourceRows(messages, events, /* payload= */ "event", /* formerPayload= */ "message");
     this.keys = new SourceKeys(session, messages, consistency);
     this.metadata = metadata == null ? null : prepareMetadata(session, metadata, consistency);
     this.snapshots = snapshots;
+  }
+
+  /**
+   * The columns of a row's checksum, and then all columns of the table. The latter depend on the
+   * old plugin's version, and CQL cannot combine {@code *} with other selectors. So {@code SELECT
+   * *} is prepared only to learn their names.
+   */
+  private static String eventColumns(
+      SourceSession session, String messages, ConsistencyLevel consistency) {
+    StringJoiner columns = new StringJoiner(", ").add(RowSum.COLUMNS);
+    session
+        .prepare("SELECT * FROM " + messages + WHERE_ROWS, consistency)
+        .getResultSetDefinitions()
+        .forEach(column -> columns.add(column.getName().asCql(false)));
+    return columns.toString();
   }
 
   private static Metadata prepareMetadata(
@@ -103,7 +114,8 @@ final class SourceTables {
               row -> {
                 String id = requireNonNull(row.getString(0));
                 long deletedTo = row.getLong(1);
-                listing.add(id, Fact.DELETION, deletedTo, 0); // This fact has no second number.
+                long noSecondNumber = 0; // Other kinds of facts have two numbers.
+                listing.add(id, Fact.DELETION, deletedTo, noSecondNumber);
               });
     }
     if (snapshots != null) {
@@ -147,9 +159,10 @@ final class SourceTables {
    */
   Deque<Long> partitions(ListedId listed, long from, boolean onlyTheEnd) {
     Deque<Long> found = new ArrayDeque<>();
-    Long partition = listed.partitions().floor(Long.MAX_VALUE);
+    Long partition = listed.partitions().floor(Long.MAX_VALUE); // the highest; null if none
     while (partition != null) {
-      if (onlyTheEnd && !found.isEmpty() && !hasEvents(listed.id(), partition, from)) {
+      boolean isHighest = found.isEmpty();
+      if (onlyTheEnd && !isHighest && !hasEvents(listed.id(), partition, from)) {
         break;
       }
       found.addFirst(partition);
@@ -158,6 +171,7 @@ final class SourceTables {
     return found;
   }
 
+  /** The nearest listed or non-empty partition within the look-back, else the next lower listed. */
   private @Nullable Long previousPartition(ListedId listed, long partition, long from) {
     for (long nr = partition - 1; nr >= Math.max(0, partition - LOOK_BACK); nr--) {
       if (listed.partitions().contains(nr) || hasEvents(listed.id(), nr, from)) {

@@ -33,10 +33,11 @@ import java.util.function.BiFunction;
  * block. They throw an {@link IllegalArgumentException} for a refusal, and a {@link
  * io.holdfast.internal.StorageException} if Cassandra does not answer.
  *
+ * <p>It sends its requests to {@linkplain #of(AllReplicas) all replicas}, or at quorum: through
+ * {@linkplain #of(KeyspaceReader) a reader}, or in a session that a static method opens for itself.
+ *
  * <p>A keyspace of an earlier build has no table for the lock, and locking it does nothing. No node
- * that knows the lock can run there, because it needs this table to start. But the table also seems
- * to be missing if the schema of a Cassandra node lags. The stored schema version tells these two
- * cases apart.
+ * that knows the lock can run there, because it needs this table to start.
  *
  * <p>Commands such as {@code prepare-restore} and {@code repair --stopped} use it through {@link
  * io.holdfast.cli.common.StoppedNodes}. A <em>node</em> is a process of the application, unless it
@@ -60,7 +61,8 @@ public final class ExclusiveUse {
     replicas.awaitSchema();
     LockRequests requests = new LockRequests(replicas.settings(), replicas::execute);
     boolean isLockTableKnown = requests.has(StoreLockTable.DEFINITION);
-    // The table should exist. Without this refusal, the command would change an unlocked store.
+    // The table also seems to be missing if the schema of a Cassandra node lags. Locking would then
+    // do nothing, and the command would change an unlocked store.
     if (!isLockTableKnown && !mayLackLockTable(requests, replicas.names())) {
       throw new IllegalArgumentException(
           ("a Cassandra node does not know the table store_lock of keyspace '%s'. Run the command"
@@ -71,16 +73,14 @@ public final class ExclusiveUse {
     return new ExclusiveUse(requests, isLockTableKnown);
   }
 
-  /**
-   * The table may be missing if the schema version has no lock. That version is in the table {@code
-   * settings}, which an interrupted {@code prepare-restore} may have dropped. That command passed
-   * this check before it dropped anything, so the answer is then yes.
-   */
+  /** Whether the keyspace is of a schema version that has no lock. */
   private static boolean mayLackLockTable(LockRequests requests, Set<String> tablesAndColumns) {
-    boolean isRestoreUnfinished = tablesAndColumns.contains(RestoreCheck.PLAN);
-    return tablesAndColumns.contains(SettingsTable.DEFINITION.name())
-        ? !SchemaVersion.of(requests.readSettings()).hasLock()
-        : isRestoreUnfinished;
+    if (tablesAndColumns.contains(SettingsTable.DEFINITION.name())) {
+      return !SchemaVersion.of(requests.readSettings()).hasLock();
+    }
+    // The version cannot be read. Accept that if an interrupted prepare-restore has left its plan:
+    // that command had passed this check before it dropped the settings.
+    return tablesAndColumns.contains(RestoreCheck.PLAN);
   }
 
   /**
@@ -113,10 +113,10 @@ public final class ExclusiveUse {
    * @return whether there was anything to withdraw
    */
   public static boolean withdraw(Config config, String store) {
-    return connected(config, store, ExclusiveUse::withdrawCommand);
+    return withOwnSession(config, store, ExclusiveUse::withdrawLeftovers);
   }
 
-  private boolean withdrawCommand(SchemaVersion version) {
+  private boolean withdrawLeftovers(SchemaVersion version) {
     if (!hasLockTable()) {
       throw new IllegalArgumentException(
           ("keyspace '%s' has no table store_lock, so no command can have locked it. Check"
@@ -128,11 +128,11 @@ public final class ExclusiveUse {
 
   /** Connects, and returns the {@link #recordedNodes()}. It needs only a quorum, and no table. */
   public static List<String> findRecordedNodes(Config config, String store) {
-    return connected(config, store, (use, version) -> use.recordedNodes());
+    return withOwnSession(config, store, (use, version) -> use.recordedNodes());
   }
 
   /** Runs a task at the stored consistency. It gets version 0 if no settings are found. */
-  private static <T> T connected(
+  private static <T> T withOwnSession(
       Config config, String store, BiFunction<ExclusiveUse, SchemaVersion, T> task) {
     CassandraSettings given = CassandraSettings.of(config, store);
     CqlSession session = KeyspaceSession.connect(config, given);

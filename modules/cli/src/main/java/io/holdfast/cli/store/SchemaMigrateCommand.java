@@ -68,14 +68,26 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     return code == ExitCode.FINE && mustBeLatest ? exitCodeOfVersion() : code;
   }
 
+  /** The differences that one run removes. */
+  private record Plan(
+      List<Difference> missing, List<Difference> oldVersion, List<Difference> tunings) {
+    boolean adds() {
+      return !missing.isEmpty();
+    }
+
+    boolean raisesVersion() {
+      return !oldVersion.isEmpty();
+    }
+
+    boolean tunes() {
+      return !tunings.isEmpty();
+    }
+  }
+
   private void migrate(List<Difference> found) {
-    List<Difference> missing = fixable(found, Kind.MISSING);
-    // Apart from tunings, the only warning with a statement is that of an old schema version.
-    List<Difference> raise =
-        missing.isEmpty() || areNodesStopped ? fixable(found, Kind.WARNING) : List.of();
-    List<Difference> tunings = found.stream().filter(Difference::tunes).toList();
-    boolean isStepDue = !(missing.isEmpty() && raise.isEmpty());
-    if (!isStepDue && tunings.isEmpty()) {
+    Plan plan = plan(found);
+    boolean isStepDue = plan.adds() || plan.raisesVersion();
+    if (!isStepDue && !plan.tunes()) {
       return;
     }
     if (areNodesStopped && isStepDue) {
@@ -84,15 +96,27 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
           "; or leave out --stopped");
     }
     found.forEach(this::tell);
-    confirm(!missing.isEmpty(), !tunings.isEmpty(), !raise.isEmpty());
-    if (!missing.isEmpty()) {
-      runStatementsOf(missing);
+    confirm(plan);
+    carryOut(plan);
+  }
+
+  private Plan plan(List<Difference> found) {
+    List<Difference> missing = fixable(found, Kind.MISSING);
+    boolean mayRaiseVersion = missing.isEmpty() || areNodesStopped;
+    // Apart from tunings, the only warning with a statement is that of an old schema version.
+    List<Difference> oldVersion = mayRaiseVersion ? fixable(found, Kind.WARNING) : List.of();
+    return new Plan(missing, oldVersion, found.stream().filter(Difference::tunes).toList());
+  }
+
+  private void carryOut(Plan plan) {
+    if (plan.adds()) {
+      runStatementsOf(plan.missing());
     }
-    if (!raise.isEmpty() && (haveEarlierBuildsEnded || findsNoEarlierBuild())) {
-      raiseVersion(raise);
+    if (plan.raisesVersion() && (haveEarlierBuildsEnded || checkNoEarlierBuildRuns())) {
+      raiseVersion(plan.oldVersion());
     }
-    if (!tunings.isEmpty()) {
-      runStatementsOf(tunings);
+    if (plan.tunes()) {
+      runStatementsOf(plan.tunings());
     }
   }
 
@@ -100,17 +124,17 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
     SchemaDiff.remove(connection().config(), connection().store(), differences);
   }
 
-  private void confirm(boolean adds, boolean tunes, boolean raises) {
+  private void confirm(Plan plan) {
     StringJoiner changes = new StringJoiner(" ");
-    if (adds) {
+    if (plan.adds()) {
       changes.add(
           "What is missing is added. Any condition in parentheses above must hold. Settings come"
               + " from --config, or else are the defaults.");
     }
-    if (tunes) {
+    if (plan.tunes()) {
       changes.add("The options of tables are changed as shown.");
     }
-    if (raises) {
+    if (plan.raisesVersion()) {
       changes.add(
           "The schema version is changed. All nodes of earlier builds must have ended, and cannot"
               + " start any more."
@@ -124,7 +148,7 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
    */
   private void raiseVersion(List<Difference> changes) {
     try (KeyspaceReader keyspace = connection().open()) {
-      ExclusiveUse.of(keyspace).requireLatestVersion();
+      ExclusiveUse.of(keyspace).requireLatestVersion(); // Stores this demand in the lock.
     }
     runStatementsOf(changes);
   }
@@ -141,10 +165,11 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
   }
 
   /**
-   * Without {@code --stopped}, an earlier build is no failure: a repeated job must not stop the
-   * rollout that replaces it.
+   * Prints any signs of a node of an earlier build, and returns true if there are none. Signs fail
+   * the command only with {@code --stopped}. Otherwise it may be a repeated job of a rollout, and
+   * must not stop that rollout from replacing the earlier build.
    */
-  private boolean findsNoEarlierBuild() {
+  private boolean checkNoEarlierBuildRuns() {
     try (EarlierBuilds builds = new EarlierBuilds(connection().config(), connection().store())) {
       List<String> obstacles = VersionObstacles.find(builds, this::tell);
       if (!obstacles.isEmpty()) {

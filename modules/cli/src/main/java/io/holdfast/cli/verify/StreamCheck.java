@@ -59,54 +59,55 @@ final class StreamCheck {
 
   /** Reads partitions that looked wrong again, and returns what is wrong each time. */
   List<Finding> confirm(Collection<Place> places) {
-    return reads.confirm(places.stream().map(Suspect::new).toList(), Suspect::check);
+    return reads.confirm(places.stream().map(Suspect::new).toList(), Suspect::recheck);
   }
 
   /** A partition that looked wrong. */
   private final class Suspect {
     private final Place place;
-    private Optional<StreamOwnership> owner;
+    private Optional<StreamOwnership> stream;
 
     /** The faults that were there each time. All others were changes in flight. */
-    private Set<FindingKind> kinds = EnumSet.allOf(FindingKind.class);
+    private Set<FindingKind> lastingKinds = EnumSet.allOf(FindingKind.class);
 
     Suspect(Place place) {
       this.place = place;
-      this.owner = reads.owner(place.persistenceId());
+      this.stream = reads.owner(place.persistenceId());
     }
 
-    List<Finding> check() {
-      Optional<StreamOwnership> before = owner;
+    List<Finding> recheck() {
+      Optional<StreamOwnership> before = stream;
       PartitionRows rows = read(place);
-      owner = reads.owner(place.persistenceId());
+      stream = reads.owner(place.persistenceId());
       List<Finding> wrong =
           rows == null
               ? List.of()
-              : StreamCheck.this.check(rows, before, owner).stream()
-                  .filter(finding -> kinds.contains(finding.kind()))
+              : check(rows, before, stream).stream()
+                  .filter(finding -> lastingKinds.contains(finding.kind()))
                   .toList();
-      kinds = wrong.stream().map(Finding::kind).collect(Collectors.toSet());
+      lastingKinds = wrong.stream().map(Finding::kind).collect(Collectors.toSet());
       return wrong;
     }
   }
 
   /** For a stream in which the scan found no rows: reports the events that its head promises. */
   List<Finding> checkEmpty(String persistenceId) {
-    Optional<StreamOwnership> owner = reads.owner(persistenceId);
-    long head = owner.map(StreamOwnership::head).orElse(0L);
-    long deletedTo = owner.map(StreamOwnership::deletedTo).orElse(0L);
+    Optional<StreamOwnership> stream = reads.owner(persistenceId);
+    long head = stream.map(StreamOwnership::head).orElse(0L);
+    long deletedTo = stream.map(StreamOwnership::deletedTo).orElse(0L);
     // A batch lies in the partition of its first row, so the head is in one of two partitions.
     boolean isEmpty =
         readLastRow(persistenceId, partitions.highestOf(head)).isEmpty()
             && readLastRow(persistenceId, partitions.lowestOf(head)).isEmpty();
     // The row is read again, because a deletion may have removed the events meanwhile.
-    return deletedTo < head && isEmpty && reads.owner(persistenceId).equals(owner)
+    return deletedTo < head && isEmpty && reads.owner(persistenceId).equals(stream)
         ? List.of(new Finding(FindingKind.MISSING_EVENTS, persistenceId, deletedTo + 1, head))
         : List.of();
   }
 
   /** Reads a whole partition; {@code null} if it has no rows. */
   private @Nullable PartitionRows read(Place place) {
+    // A summary of the rows, begun with the first one. The array lets the lambda assign it.
     PartitionRows[] rows = new PartitionRows[1];
     reads.forEachPage(
         reads.keyspace().scanEvents(place.persistenceId(), place.partitionNr(), 0, Long.MAX_VALUE),
@@ -136,22 +137,22 @@ final class StreamCheck {
       return List.of(
           new Finding(FindingKind.UNKNOWN_STREAM, persistenceId, rows.first().sequenceNr(), last));
     }
-    StreamOwnership owner = after.get();
+    StreamOwnership stream = after.get();
     List<Finding> found = new ArrayList<>();
     checkDeletion(rows, before).ifPresent(found::add);
     // After a takeover during the read, the head and the epoch may be newer than the rows.
-    boolean ownerStayed = before.map(StreamOwnership::epoch).equals(Optional.of(owner.epoch()));
-    if (last <= owner.deletedTo()) {
-      if (ownerStayed && owner.deletedTo() < owner.head()) {
+    boolean ownerStayed = before.map(StreamOwnership::epoch).equals(Optional.of(stream.epoch()));
+    if (last <= stream.deletedTo()) {
+      if (ownerStayed && stream.deletedTo() < stream.head()) {
         // This partition has only deleted events, but the later ones up to the head must exist.
-        checkHead(rows, owner).map(one -> withoutDeleted(one, owner)).ifPresent(found::add);
+        checkHead(rows, stream).map(one -> withoutDeleted(one, stream)).ifPresent(found::add);
       }
       return found;
     }
-    found.addAll(checkRows(rows, owner));
+    found.addAll(checkRows(rows, stream));
     if (ownerStayed) {
-      checkEpoch(rows, owner).ifPresent(found::add);
-      checkHead(rows, owner).ifPresent(found::add);
+      checkEpoch(rows, stream).ifPresent(found::add);
+      checkHead(rows, stream).ifPresent(found::add);
     }
     return found;
   }
@@ -168,46 +169,47 @@ final class StreamCheck {
    * The faults that the rows show by themselves ({@link PartitionRows#strange}) or at the
    * partition's border, except those that a deletion or an unacknowledged last batch explains.
    */
-  private List<Finding> checkRows(PartitionRows rows, StreamOwnership owner) {
+  private List<Finding> checkRows(PartitionRows rows, StreamOwnership stream) {
     List<Finding> suspicions = new ArrayList<>(rows.strange());
-    suspicions.addAll(checkBorder(rows, owner.deletedTo()));
+    suspicions.addAll(checkBorder(rows, stream.deletedTo()));
     long last = rows.last().sequenceNr();
     long batchEnd = rows.last().batchLastSequenceNr();
-    if (suspicions.isEmpty() && batchEnd <= last) {
+    boolean hasEndOfLastBatch = batchEnd <= last;
+    if (suspicions.isEmpty() && hasEndOfLastBatch) {
       return List.of();
     }
     // Missing data in the last batch is damage only if that batch belongs to the stream: an owner
     // has found it, later events follow, or a claim would fail on it.
-    boolean isSettled = rows.lastBatchBegins() <= owner.head() || hasLaterPartition(rows);
-    boolean failsClaim = !isSettled && claimWouldFail(rows.persistenceId(), owner);
+    boolean isSettled = rows.lastBatchBegins() <= stream.head() || hasLaterPartition(rows);
+    boolean failsClaim = !isSettled && claimWouldFail(rows.persistenceId(), stream);
     if (failsClaim) {
       finding(FindingKind.PARTIAL_BATCH, rows, last + 1, batchEnd).ifPresent(suspicions::add);
     }
-    return unexplained(suspicions, rows, owner, /* lastBatchCounts= */ isSettled || failsClaim);
+    return unexplained(suspicions, rows, stream, /* lastBatchCounts= */ isSettled || failsClaim);
   }
 
   /** Drops suspicions about deleted events, and losses in a last batch that does not count. */
   private static List<Finding> unexplained(
       List<Finding> suspicions,
       PartitionRows rows,
-      StreamOwnership owner,
+      StreamOwnership stream,
       boolean lastBatchCounts) {
     List<Finding> found = new ArrayList<>();
     for (Finding one : suspicions) {
       boolean mayBeUnacknowledged = !lastBatchCounts && one.first() >= rows.lastBatchBegins();
-      if (one.last() > owner.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {
-        found.add(withoutDeleted(one, owner));
+      if (one.last() > stream.deletedTo() && !(mayBeUnacknowledged && isLoss(one.kind()))) {
+        found.add(withoutDeleted(one, stream));
       }
     }
     return found;
   }
 
-  private boolean claimWouldFail(String persistenceId, StreamOwnership owner) {
-    return reads.get(keyspace -> keyspace.findLostBatch(persistenceId, owner)).isPresent();
+  private boolean claimWouldFail(String persistenceId, StreamOwnership stream) {
+    return reads.get(keyspace -> keyspace.findLostBatch(persistenceId, stream)).isPresent();
   }
 
-  private static Finding withoutDeleted(Finding finding, StreamOwnership owner) {
-    return finding.from(owner.deletedTo() + 1);
+  private static Finding withoutDeleted(Finding finding, StreamOwnership stream) {
+    return finding.from(stream.deletedTo() + 1);
   }
 
   private static boolean isLoss(FindingKind kind) {
@@ -245,47 +247,53 @@ final class StreamCheck {
     Optional<StoredEvent> previous = readRowBefore(rows, deletedTo);
     long previousEnd = Math.max(deletedTo, previous.map(StoredEvent::sequenceNr).orElse(0L));
     if (previousEnd >= first.sequenceNr()) {
-      return List.of(
-          new Finding(
-              FindingKind.MISPLACED_EVENTS,
-              rows.persistenceId(),
-              first.sequenceNr(),
-              Math.min(previousEnd, rows.last().sequenceNr()),
-              "in partitions %s and %s"
-                  .formatted(
-                      previous.map(StoredEvent::partitionNr).orElse(rows.partitionNr()),
-                      rows.partitionNr())));
+      long previousPartition = previous.map(StoredEvent::partitionNr).orElse(rows.partitionNr());
+      return List.of(overlap(rows, previousPartition, previousEnd));
     }
     List<Finding> found = new ArrayList<>();
     if (previousEnd + 1 < first.sequenceNr()) {
       found.add(PartitionRows.gap(previous.orElse(null), previousEnd + 1, first));
     }
-    boolean hasHeader = first.epoch() > 0;
+    boolean hasHeader = first.epoch() > 0; // A row without one has no known epoch.
     if (hasHeader && previous.filter(row -> row.epoch() > first.epoch()).isPresent()) {
       found.add(PartitionRows.outOfOrder(first));
     }
     return found;
   }
 
+  private static Finding overlap(PartitionRows rows, long previousPartition, long previousEnd) {
+    return new Finding(
+        FindingKind.MISPLACED_EVENTS,
+        rows.persistenceId(),
+        rows.first().sequenceNr(),
+        Math.min(previousEnd, rows.last().sequenceNr()),
+        "in partitions %s and %s".formatted(previousPartition, rows.partitionNr()));
+  }
+
   /**
-   * Checks that the owner's epoch begins right after the head. If it begins elsewhere, or rows have
-   * a later epoch, the tables do not fit. Rows of an earlier epoch after the head are uncleared.
+   * Compares the last epoch among the rows with that of the stream's owner:
+   *
+   * <ul>
+   *   <li>If it is the same, it must begin right after the head.
+   *   <li>If it is later, {@code events} and {@code streams} do not fit together.
+   *   <li>If it is earlier, it must have no rows after the head.
+   * </ul>
    */
-  private static Optional<Finding> checkEpoch(PartitionRows rows, StreamOwnership owner) {
+  private static Optional<Finding> checkEpoch(PartitionRows rows, StreamOwnership stream) {
     long lastEpoch = rows.lastEpoch();
     long last = rows.last().sequenceNr();
-    long epochBegins = Math.max(rows.lastEpochBegins(), owner.deletedTo() + 1);
+    long epochBegins = Math.max(rows.lastEpochBegins(), stream.deletedTo() + 1);
     // The partition's first number that follows both the head and the deleted events.
-    long afterHead = Math.max(rows.first().sequenceNr(), owner.settledTo() + 1);
+    long afterHead = Math.max(rows.first().sequenceNr(), stream.settledTo() + 1);
     if (lastEpoch == 0) {
       return Optional.empty(); // No row has a header.
-    } else if (owner.hasEpoch(lastEpoch)) {
+    } else if (stream.hasEpoch(lastEpoch)) {
       // With head 7, the owner's epoch must begin at 8. If it begins at 6, report 6–7; if at 10,
       // report 8–9. If it begins at 8, the second range is empty, and nothing is reported.
-      return epochBegins <= owner.head()
-          ? finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, Math.min(last, owner.head()))
+      return epochBegins <= stream.head()
+          ? finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, Math.min(last, stream.head()))
           : finding(FindingKind.FOREIGN_EPOCH, rows, afterHead, epochBegins - 1);
-    } else if (lastEpoch > owner.epoch()) {
+    } else if (lastEpoch > stream.epoch()) {
       return finding(FindingKind.FOREIGN_EPOCH, rows, epochBegins, last);
     }
     // A former owner's rows, which the claim should have deleted. A falling epoch has its own
@@ -296,24 +304,24 @@ final class StreamCheck {
   }
 
   /** Reports the events that are missing between the stream's last row and its head. */
-  private Optional<Finding> checkHead(PartitionRows rows, StreamOwnership owner) {
+  private Optional<Finding> checkHead(PartitionRows rows, StreamOwnership stream) {
     long last = rows.last().sequenceNr();
-    if (last >= owner.head()) {
+    if (last >= stream.head()) {
       return Optional.empty();
     }
-    for (long p = rows.partitionNr() + 1; p <= partitions.highestOf(owner.head()); p++) {
+    for (long p = rows.partitionNr() + 1; p <= partitions.highestOf(stream.head()); p++) {
       if (readLastRow(rows.persistenceId(), p).isPresent()) {
         // The gap before that partition is found there.
         return Optional.empty();
       }
     }
     return finding(
-        rows.last().batchLastSequenceNr() >= owner.head()
+        rows.last().batchLastSequenceNr() >= stream.head()
             ? FindingKind.PARTIAL_BATCH
             : FindingKind.MISSING_EVENTS,
         rows,
         last + 1,
-        owner.head());
+        stream.head());
   }
 
   /** Empty if there is no number in the range. */

@@ -26,8 +26,11 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * The table {@code events}. A batch is in the {@linkplain Partitions partition} of its first row. A
+ * The table {@code events}: its statements, writes and deletions, and the makers of its readers. A
  * row's write time is its owner's epoch, so a former owner's late row replaces nothing.
+ *
+ * <p>A batch is in the partition of its first row. So a sequence number may be in either of two
+ * {@link Partitions}: {@code highestOf} it, or the one before, {@code lowestOf}.
  */
 public final class EventsTable {
   /**
@@ -52,11 +55,14 @@ public final class EventsTable {
   private static final String SELECT_ROWS = "SELECT " + COLUMNS + " FROM %s.events" + PARTITION;
 
   /** A row's epoch is the first of these write times; in schema version 1, it is the second. */
+  private static final String EPOCH = ", writetime(header), writetime(batch_first_seq_nr)";
+
   private static final String SELECT_ROWS_WITH_EPOCHS =
-      "SELECT "
-          + COLUMNS
-          + ", writetime(header), writetime(batch_first_seq_nr) FROM %s.events"
-          + PARTITION;
+      "SELECT " + COLUMNS + EPOCH + " FROM %s.events" + PARTITION;
+  private static final String SELECT_OF_STREAMS =
+      "SELECT " + COLUMNS + EPOCH + ", persistence_id FROM %s.events WHERE persistence_id IN ?";
+  private static final String TOKEN_RANGE =
+      " WHERE token(persistence_id, partition_nr) > ? AND token(persistence_id, partition_nr) <= ?";
 
   /** In a row without checksums, a column with another write time shows a later change. */
   private static final String SCAN =
@@ -128,10 +134,8 @@ public final class EventsTable {
           SELECT_ROWS_WITH_EPOCHS + " AND seq_nr > ? AND seq_nr < ? ORDER BY seq_nr DESC LIMIT 1");
   static final TableStatement SELECT_LAST_ROWS =
       DEFINITION.statement(
-          "SELECT "
-              + COLUMNS
-              + ", writetime(header), writetime(batch_first_seq_nr), persistence_id FROM %s.events"
-              + " WHERE persistence_id IN ? AND partition_nr = ? AND seq_nr > ?"
+          SELECT_OF_STREAMS
+              + " AND partition_nr = ? AND seq_nr > ?"
               + " ORDER BY seq_nr DESC PER PARTITION LIMIT 1 LIMIT ?");
   static final TableStatement SELECT_BATCH =
       DEFINITION.statement(SELECT_ROWS_WITH_EPOCHS + " AND seq_nr >= ? AND seq_nr <= ?");
@@ -139,22 +143,14 @@ public final class EventsTable {
       DEFINITION.statement(SELECT_ROWS_WITH_EPOCHS + " AND seq_nr = ?");
   private static final TableStatement SELECT_FIRST_ROWS =
       DEFINITION.statement(
-          "SELECT "
-              + COLUMNS
-              + ", writetime(header), writetime(batch_first_seq_nr), persistence_id FROM %s.events"
-              + " WHERE persistence_id IN ? AND partition_nr = 0 PER PARTITION LIMIT ? LIMIT ?");
-  public static final TableStatement SCAN_RANGE =
-      DEFINITION.scan(
-          SCAN
-              + " WHERE token(persistence_id, partition_nr) > ?"
-              + " AND token(persistence_id, partition_nr) <= ?");
+          SELECT_OF_STREAMS + " AND partition_nr = 0 PER PARTITION LIMIT ? LIMIT ?");
+  public static final TableStatement SCAN_RANGE = DEFINITION.scan(SCAN + TOKEN_RANGE);
 
   /** Only for a read from one replica, because a quorum would repair the keys without the rows. */
   public static final TableStatement SCAN_ENDS =
       DEFINITION.scan(
           "SELECT persistence_id, max(seq_nr) FROM %s.events"
-              + " WHERE token(persistence_id, partition_nr) > ?"
-              + " AND token(persistence_id, partition_nr) <= ?"
+              + TOKEN_RANGE
               + " GROUP BY persistence_id, partition_nr");
 
   public static final TableStatement SCAN_PARTITION =
@@ -216,7 +212,7 @@ public final class EventsTable {
   private final Statements statements;
   private final GroupedWrites writes;
   private final Partitions partitions;
-  private final EventRows rows;
+  private final EventRows binder;
   private final Reading reading;
   private final BatchReads batches;
   private final EventOutlines outlines;
@@ -242,23 +238,23 @@ public final class EventsTable {
             new TagIndex(budget.maxBytes() / 4));
     this.batches = new BatchReads(reading, statements, settings.maxBatchBytes());
     this.outlines = new EventOutlines(reading, statements.get(SELECT_OUTLINES));
-    this.rows =
+    this.binder =
         new EventRows(statements.get(INSERT_ACTOR_EVENT), statements.get(INSERT_STREAM_EVENT));
   }
 
-  /** Writes a batch from {@code batchFirst}, the stream's next number. Gaps get fillers. */
+  /** Writes a batch. Each number from {@code batchFirst} on that has no event gets a filler. */
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
     long last = batch.lastSequenceNr();
     EventHeader.Place place =
         new EventHeader.Place(
             batchFirst, last, writer, logPosition, batch.transaction(), batch.sizes());
-    EventRows.Position position = position(batch.persistenceId(), place, epoch);
+    EventRows.Position shared = sharedValues(batch.persistenceId(), place, epoch);
     List<BoundStatement> bound = new ArrayList<>(batch.rows().size());
     long next = batchFirst;
     for (EventRow row : batch.rows()) {
-      bindFillers(bound, position, next, row.sequenceNr() - 1);
-      bound.add(rows.bind(position, row));
+      bindFillers(bound, shared, next, row.sequenceNr() - 1);
+      bound.add(binder.bind(shared, row));
       next = row.sequenceNr() + 1;
     }
     return write(batch.persistenceId(), batch.firstSequenceNr(), last, bound);
@@ -268,19 +264,19 @@ public final class EventsTable {
       String persistenceId, long first, long last, long epoch, UUID writer, long logPosition) {
     List<BoundStatement> bound = new ArrayList<>();
     EventHeader.Place place = new EventHeader.Place(first, last, writer, logPosition);
-    bindFillers(bound, position(persistenceId, place, epoch), first, last);
+    bindFillers(bound, sharedValues(persistenceId, place, epoch), first, last);
     return write(persistenceId, first, last, bound);
   }
 
-  private EventRows.Position position(String persistenceId, EventHeader.Place place, long epoch) {
-    return new EventRows.Position(
-        persistenceId, partitions.after(place.batchFirstSequenceNr() - 1), place, epoch);
+  private EventRows.Position sharedValues(String id, EventHeader.Place place, long epoch) {
+    long partitionNr = partitions.after(place.batchFirstSequenceNr() - 1);
+    return new EventRows.Position(id, partitionNr, place, epoch);
   }
 
   private void bindFillers(
-      List<BoundStatement> bound, EventRows.Position position, long first, long last) {
+      List<BoundStatement> bound, EventRows.Position shared, long first, long last) {
     for (long sequenceNr = first; sequenceNr <= last; sequenceNr++) {
-      bound.add(rows.bindFiller(position, sequenceNr));
+      bound.add(binder.bindFiller(shared, sequenceNr));
     }
   }
 
@@ -304,9 +300,8 @@ public final class EventsTable {
 
   /**
    * The lowest sequence number up to {@code deletedTo} that has a row; 0 if none has. A deletion
-   * goes from the lowest partition to the highest, and begins with the next one only when the
-   * previous one is stored. So the rows that an incomplete deletion has left begin in some
-   * partition and continue in all partitions after it. The search therefore goes downwards.
+   * empties the partitions one by one, from the lowest. If it is interrupted, it leaves rows only
+   * in the highest ones. The search therefore goes downwards.
    */
   public CompletionStage<Long> firstUndeleted(String persistenceId, long deletedTo) {
     return firstUndeleted(persistenceId, deletedTo, partitions.highestOf(deletedTo), 0);
@@ -330,12 +325,11 @@ public final class EventsTable {
             });
   }
 
-  /** Deletes later rows up to this epoch, in the partition where the next batch would be. */
+  /** Clears the rows after a number that have this epoch or an older one, even if they are late. */
   public CompletionStage<Void> clearAfter(String persistenceId, long sequenceNr, long epoch) {
+    long nextBatchPartition = partitions.after(sequenceNr);
     BoundStatement delete =
-        statements
-            .get(DELETE_AFTER)
-            .bind(epoch, persistenceId, partitions.after(sequenceNr), sequenceNr);
+        statements.get(DELETE_AFTER).bind(epoch, persistenceId, nextBatchPartition, sequenceNr);
     return requests
         .send(delete, "clear the end of stream '%s'", persistenceId)
         .thenApply(cleared -> null);

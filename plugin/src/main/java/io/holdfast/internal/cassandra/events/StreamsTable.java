@@ -64,7 +64,7 @@ public final class StreamsTable {
             contested set<bigint>)
           WITH read_repair = 'BLOCKING'"""
               + TableDefinition.COMPACTION,
-          "properties text",
+          "properties text", // From here on: the columns that a start adds to older tables.
           "births set<frozen<tuple<timeuuid, bigint>>>",
           "checked_by uuid",
           "bids set<frozen<tuple<timeuuid, bigint, bigint, bigint>>>",
@@ -73,9 +73,9 @@ public final class StreamsTable {
   private static final String COLUMNS =
       "persistence_id, owner, epoch, head, deleted_to, properties, births, checked_by, bids, contested";
 
+  private static final String ROWS = "SELECT " + COLUMNS + " FROM %s.streams";
   private static final TableStatement SELECT =
-      DEFINITION.statement(
-          "SELECT " + COLUMNS + " FROM %s.streams WHERE persistence_id IN ? LIMIT ?");
+      DEFINITION.statement(ROWS + " WHERE persistence_id IN ? LIMIT ?");
 
   // Read by position, since thousands of streams may start within a second.
   private static final int OWNER = Columns.indexOf("owner", COLUMNS);
@@ -93,33 +93,23 @@ public final class StreamsTable {
       "persistence_id, token(persistence_id), owner, epoch, head, deleted_to, properties, births,"
           + " checked_by, bids, contested";
 
-  /**
-   * Selects all rows: no token is below the smallest one, and the partitioner gives the smallest
-   * one to no key.
-   */
+  private static final String LIST_ABOVE_TOKEN =
+      "SELECT " + LIST_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > ";
+
+  /** Selects all rows, because the partitioner gives the smallest token to no key. */
   private static final TableStatement SELECT_IDS =
-      DEFINITION.statement(
-          "SELECT "
-              + LIST_COLUMNS
-              + " FROM %s.streams WHERE token(persistence_id) > -9223372036854775808");
+      DEFINITION.statement(LIST_ABOVE_TOKEN + Long.MIN_VALUE);
 
   private static final TableStatement SELECT_IDS_AFTER =
-      DEFINITION.statement(
-          "SELECT " + LIST_COLUMNS + " FROM %s.streams WHERE token(persistence_id) > token(?)");
+      DEFINITION.statement(LIST_ABOVE_TOKEN + "token(?)");
 
-  private static final String SELECT_FROM_ID =
-      "SELECT " + COLUMNS + " FROM %s.streams WHERE token(persistence_id) >= token(?)";
-
-  private static final TableStatement SCAN_FROM = DEFINITION.statement(SELECT_FROM_ID);
-
+  private static final String ROWS_FROM_ID = ROWS + " WHERE token(persistence_id) >= token(?)";
+  private static final TableStatement SCAN_FROM = DEFINITION.statement(ROWS_FROM_ID);
   private static final TableStatement SELECT_BETWEEN =
-      DEFINITION.statement(SELECT_FROM_ID + " AND token(persistence_id) <= token(?)");
-
+      DEFINITION.statement(ROWS_FROM_ID + " AND token(persistence_id) <= token(?)");
   public static final TableStatement SCAN =
       DEFINITION.statement(
-          "SELECT "
-              + COLUMNS
-              + " FROM %s.streams WHERE token(persistence_id) > ? AND token(persistence_id) <= ?");
+          ROWS + " WHERE token(persistence_id) > ? AND token(persistence_id) <= ?");
 
   // Read by position, since a list has the rows of all streams.
   private static final int LISTED_ID = Columns.indexOf("persistence_id", LIST_COLUMNS);
@@ -128,7 +118,7 @@ public final class StreamsTable {
   private static final int LISTED_BIRTHS = Columns.indexOf("births", LIST_COLUMNS);
 
   // The writes without a condition. No other statement writes their columns.
-  private static final TableStatement ANNOUNCE =
+  private static final TableStatement BIRTH =
       DEFINITION.statement("UPDATE %s.streams SET births = births + ? WHERE persistence_id = ?");
 
   /**
@@ -149,7 +139,7 @@ public final class StreamsTable {
       DEFINITION.statement(
           "UPDATE %s.streams USING TIMESTAMP ? SET contested = ? WHERE persistence_id = ?");
 
-  private static final TableStatement CREATE =
+  private static final TableStatement TAKE_FIRST =
       DEFINITION.statement(
           "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ?"
               + " WHERE persistence_id = ? IF owner = null");
@@ -192,31 +182,28 @@ public final class StreamsTable {
   }
 
   /**
-   * Empty for a row that has only its key. An earlier build selected only the keys to list the
-   * streams. So it could copy the key of an unfinished creation to another replica.
+   * Bids that follow the last {@link #take} name the owner; without any, the column {@code owner}
+   * does. Empty for a row that has only its key: an earlier build listed streams by their keys
+   * alone, so its read repair could copy just the key of an unfinished creation.
    */
   static Optional<StreamOwnership> ownership(Row row) {
     UUID owner = row.getUuid(OWNER);
     List<Bid> bids = BidColumns.read(row, BIDS, BidColumns.BIDS);
     StreamOwnership claimed = null;
     if (owner != null) {
+      long epoch = row.getLong(EPOCH);
+      long deletedTo = row.getLong(DELETED_TO);
       claimed =
-          new StreamOwnership(
-                  owner,
-                  row.getLong(EPOCH),
-                  row.getLong(HEAD),
-                  row.getLong(DELETED_TO),
-                  row.getString(PROPERTIES))
+          new StreamOwnership(owner, epoch, row.getLong(HEAD), deletedTo, row.getString(PROPERTIES))
               .withCheckBy(row.getUuid(CHECKED_BY));
     } else if (bids.isEmpty()) { // A claim or a later bid makes the births outdated.
       bids = BidColumns.read(row, BIRTHS, BidColumns.BIRTHS);
     }
-    return StreamOwnership.of(
-        claimed,
-        bids,
+    long lastContestedEpoch =
         row.isNull(CONTESTED)
             ? StreamOwnership.NEVER_CONTESTED
-            : Collections.max(requireNonNull(row.getSet(CONTESTED, Long.class))));
+            : Collections.max(requireNonNull(row.getSet(CONTESTED, Long.class)));
+    return StreamOwnership.of(claimed, bids, lastContestedEpoch); // Drops outdated bids.
   }
 
   /** Adds a bid, and returns whether the stream must be claimed before it has events. */
@@ -224,7 +211,7 @@ public final class StreamsTable {
     BoundStatement row =
         bid.isBirth()
             ? statements
-                .get(ANNOUNCE)
+                .get(BIRTH)
                 .boundStatementBuilder()
                 .set(0, BidColumns.of(bid), BidColumns.BIRTHS)
                 .setString(1, persistenceId)
@@ -241,6 +228,7 @@ public final class StreamsTable {
         .thenApply(done -> birthsNeedClaim);
   }
 
+  /** Lets no bid win until a {@link #take} has replaced this epoch. */
   public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
     Set<Long> contested = Set.of(claimedEpoch);
     return writes.write(
@@ -251,12 +239,13 @@ public final class StreamsTable {
         () -> "begin the claim of stream '%s'".formatted(persistenceId));
   }
 
+  /** Stores the next owner, unless a conditional write has changed the previous row. */
   public CompletionStage<RowUpdate> take(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
     return previous.claimedEpoch() == 0
         ? update(
             () -> "create stream '%s'".formatted(persistenceId),
-            CREATE,
+            TAKE_FIRST,
             next.owner(),
             next.epoch(),
             next.head(),

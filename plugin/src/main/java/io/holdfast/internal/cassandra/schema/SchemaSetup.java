@@ -46,7 +46,7 @@ public final class SchemaSetup {
   /**
    * The state of the keyspace.
    *
-   * @param unrecorded its present or planned replication, unless a table's comment records one
+   * @param unrecorded its replication, if the comment of {@code settings} has yet to record it
    */
   public record Keyspace(boolean exists, Optional<Replication> unrecorded) {}
 
@@ -63,7 +63,7 @@ public final class SchemaSetup {
   private final CqlSession session;
   private final CassandraSettings settings;
   private final StorageDemands demands;
-  private final ReplicationWatch replication;
+  private final ReplicationWatch watch;
   private final Schema schema;
   private final SetupRequests requests;
   private final StoredSettings storedSettings;
@@ -73,11 +73,11 @@ public final class SchemaSetup {
       CqlSession session,
       CassandraSettings settings,
       StorageDemands demands,
-      ReplicationWatch replication) {
+      ReplicationWatch watch) {
     this.session = session;
     this.settings = settings;
     this.demands = demands;
-    this.replication = replication;
+    this.watch = watch;
     this.schema = new Schema(settings);
     this.requests = new SetupRequests(session, settings);
     this.storedSettings = new StoredSettings(requests, settings);
@@ -96,7 +96,7 @@ public final class SchemaSetup {
 
   private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
     // The watch begins before the check, so that it notices each change that the check misses.
-    replication.countReplicasIn(datacenter);
+    watch.countReplicasIn(datacenter);
     SchemaCheck findings = new SchemaCheck(settings);
     return check(findings, datacenter)
         .thenCompose(
@@ -173,19 +173,24 @@ public final class SchemaSetup {
         settings.keyspace(),
         settings.replication());
     // Otherwise the driver would read the schema again after each statement, and wait a second for
-    // more changes. Below, null restores the configured value.
+    // more changes.
     session.setSchemaMetadataEnabled(false);
-    return completedFuture(keyspace)
-        .thenCompose(known -> known.exists() ? completedFuture(known) : createAndCheck(datacenter))
-        // Lists them again: another node may have created the keyspace with another replication.
-        .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
-        .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
-        .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
-        .thenCompose(agreed -> checkNewTables())
+    return thenRestoreMetadataSetting(
+        completedFuture(keyspace)
+            .thenCompose(old -> old.exists() ? completedFuture(old) : createAndCheck(datacenter))
+            // Lists them again: another node may have made the keyspace with another replication.
+            .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
+            .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
+            .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
+            .thenCompose(agreed -> checkNewTables()));
+  }
+
+  /** Restores it also after a failure, because the application may go on with the session. */
+  private CompletionStage<Void> thenRestoreMetadataSetting(CompletionStage<Void> changes) {
+    return changes
         .exceptionallyCompose(
             failure -> {
-              // The session may belong to the application, which goes on with it.
-              session.setSchemaMetadataEnabled(null);
+              session.setSchemaMetadataEnabled(null); // Null stands for the configured value.
               return failedFuture(Stages.unwrap(failure));
             })
         .thenCompose(done -> session.setSchemaMetadataEnabled(null))
@@ -243,14 +248,14 @@ public final class SchemaSetup {
 
   /** Creates the keyspace, and checks it: another node may have been faster, with other options. */
   private CompletionStage<Keyspace> createAndCheck(Optional<String> datacenter) {
-    SchemaCheck check = new SchemaCheck(settings);
+    SchemaCheck findings = new SchemaCheck(settings);
     return createKeyspace(datacenter)
         // The nodes list the keyspace itself among its tables.
         .thenCompose(done -> requests.awaitTables(Set.of(settings.keyspace())))
-        .thenCompose(agreed -> checkKeyspace(check, datacenter))
+        .thenCompose(agreed -> checkKeyspace(findings, datacenter))
         .thenApply(
             keyspace -> {
-              logOrRefuse(check);
+              logOrRefuse(findings);
               if (!keyspace.exists()) {
                 throw new StorageException(
                     "keyspace '%s' was created, but not all Cassandra nodes know it yet"
@@ -293,18 +298,18 @@ public final class SchemaSetup {
    * one with which a quorum lacks stored rows. For this reason, a start reads nothing from the
    * tables before this check.
    */
-  public CompletionStage<Keyspace> check(SchemaCheck check, Optional<String> datacenter) {
-    return checkKeyspace(check, datacenter)
+  public CompletionStage<Keyspace> check(SchemaCheck findings, Optional<String> datacenter) {
+    return checkKeyspace(findings, datacenter)
         .thenCompose(
             keyspace ->
-                checkTables(check)
+                checkTables(findings)
                     .thenCompose(
-                        done -> keyspace.exists() ? checkAccord(check) : completedFuture(null))
+                        done -> keyspace.exists() ? checkAccord(findings) : completedFuture(null))
                     .thenApply(done -> keyspace));
   }
 
   /** Accord, the transactions of Cassandra 6, would override the write times of the fence. */
-  private CompletionStage<Void> checkAccord(SchemaCheck check) {
+  private CompletionStage<Void> checkAccord(SchemaCheck findings) {
     Set<String> ours = schema.createTables().keySet();
     return requests
         .rows("DESCRIBE KEYSPACE " + settings.keyspace())
@@ -319,7 +324,7 @@ public final class SchemaSetup {
               for (Row row : rows) {
                 String name = String.valueOf(row.getString("name"));
                 if ("table".equals(row.getString("type")) && ours.contains(name)) {
-                  check.accord(name, String.valueOf(row.getString("create_statement")));
+                  findings.accord(name, String.valueOf(row.getString("create_statement")));
                 }
               }
             });
@@ -327,12 +332,14 @@ public final class SchemaSetup {
 
   /** Cassandra may have given new tables to Accord. */
   private CompletionStage<Void> checkNewTables() {
-    SchemaCheck check = new SchemaCheck(settings);
-    return checkAccord(check).thenAccept(done -> logOrRefuse(check));
+    SchemaCheck findings = new SchemaCheck(settings);
+    return checkAccord(findings).thenAccept(done -> logOrRefuse(findings));
   }
 
-  private CompletionStage<Keyspace> checkKeyspace(SchemaCheck check, Optional<String> datacenter) {
+  private CompletionStage<Keyspace> checkKeyspace(
+      SchemaCheck findings, Optional<String> datacenter) {
     String where = " WHERE keyspace_name = '%s'".formatted(settings.keyspace());
+    String options = "SELECT replication, durable_writes FROM system_schema.keyspaces" + where;
     return requests
         .rows("SELECT comment FROM system_schema.tables" + where + " AND table_name = 'settings'")
         .thenApply(tables -> tables.stream().findFirst())
@@ -340,25 +347,25 @@ public final class SchemaSetup {
         .thenCompose(
             recorded ->
                 requests
-                    .rows("SELECT replication, durable_writes FROM system_schema.keyspaces" + where)
-                    .thenApply(
-                        rows ->
-                            rows.isEmpty()
-                                ? new Keyspace(/* exists= */ false, schema.newReplication())
-                                : checkOptions(check, rows.get(0), recorded, datacenter)));
+                    .rows(options)
+                    .thenApply(rows -> checkOptions(findings, rows, recorded, datacenter)));
   }
 
   private Keyspace checkOptions(
-      SchemaCheck check,
-      Row keyspace,
+      SchemaCheck findings,
+      List<Row> keyspaces,
       Optional<Replication> recorded,
       Optional<String> datacenter) {
+    if (keyspaces.isEmpty()) {
+      return new Keyspace(/* exists= */ false, schema.newReplication());
+    }
+    Row keyspace = keyspaces.get(0);
     Map<String, String> options = keyspace.getMap("replication", String.class, String.class);
     Replication live = Replication.of(Objects.requireNonNull(options, "replication"));
     long up = nodes(datacenter).stream().filter(node -> node.getState() == NodeState.UP).count();
-    check.durableWrites(keyspace.getBoolean("durable_writes"));
+    findings.durableWrites(keyspace.getBoolean("durable_writes"));
     Replication ofStoredRows = recorded.orElse(live);
-    check.replication(live, ofStoredRows, datacenter.orElse(null), (int) up);
+    findings.replication(live, ofStoredRows, datacenter.orElse(null), (int) up);
     return new Keyspace(true, recorded.isEmpty() ? Optional.of(live) : Optional.empty());
   }
 
@@ -370,7 +377,7 @@ public final class SchemaSetup {
   }
 
   /** Checks the tables' options, traces of a restore or a truncation, and Cassandra's limits. */
-  private CompletionStage<Void> checkTables(SchemaCheck check) {
+  private CompletionStage<Void> checkTables(SchemaCheck findings) {
     Set<String> ours = schema.createTables().keySet();
     return requests
         .rows(
@@ -378,23 +385,23 @@ public final class SchemaSetup {
                 .formatted(settings.keyspace()))
         .thenCompose(
             rows -> {
-              rows.forEach(row -> checkTable(check, row, ours));
-              return RestoreCheck.run(requests, rows, check);
+              rows.forEach(row -> checkTable(findings, row, ours));
+              return RestoreCheck.run(requests, rows, findings);
             })
-        .thenCompose(done -> checkAndKeepLimits(check));
+        .thenCompose(done -> checkAndKeepLimits(findings));
   }
 
-  private static void checkTable(SchemaCheck check, Row row, Set<String> ours) {
+  private static void checkTable(SchemaCheck findings, Row row, Set<String> ours) {
     String name = String.valueOf(row.getString("table_name"));
     if (ours.contains(name)) {
       String readRepair = String.valueOf(row.getString("read_repair"));
       int ttl = row.getInt("default_time_to_live");
-      check.table(new SchemaCheck.Table(name, readRepair, ttl, row.getInt("gc_grace_seconds")));
-      check.speculativeRetry(name, String.valueOf(row.getString("speculative_retry")));
+      findings.table(new SchemaCheck.Table(name, readRepair, ttl, row.getInt("gc_grace_seconds")));
+      findings.speculativeRetry(name, String.valueOf(row.getString("speculative_retry")));
     }
   }
 
-  private CompletionStage<Void> checkAndKeepLimits(SchemaCheck check) {
+  private CompletionStage<Void> checkAndKeepLimits(SchemaCheck findings) {
     return ServerSettings.readAll(session, settings)
         .thenAccept(
             servers -> {
@@ -406,7 +413,7 @@ public final class SchemaSetup {
                       server.failure().orElseThrow());
                 }
               }
-              check.limits(servers, demands);
+              findings.limits(servers, demands);
               inLimits = InLimits.of(servers);
             });
   }
@@ -421,19 +428,19 @@ public final class SchemaSetup {
     return inLimits;
   }
 
-  private void logOrRefuse(SchemaCheck check) {
-    check.warnings().forEach(LOG::warn);
-    if (!check.tunings().isEmpty()) {
+  private void logOrRefuse(SchemaCheck findings) {
+    findings.warnings().forEach(LOG::warn);
+    if (!findings.tunings().isEmpty()) {
       LOG.info(
           "In keyspace {}, tables {} have {}. To change that, run `holdfast schema migrate`",
           settings.keyspace(),
-          check.tunings().keySet(),
+          findings.tunings().keySet(),
           SchemaCheck.UNTUNED);
     }
-    if (!check.refusals().isEmpty()) {
+    if (!findings.refusals().isEmpty()) {
       throw new IllegalStateException(
           "keyspace '%s' is not as Holdfast needs it: %s"
-              .formatted(settings.keyspace(), String.join("; ", check.refusals())));
+              .formatted(settings.keyspace(), String.join("; ", findings.refusals())));
     }
   }
 }

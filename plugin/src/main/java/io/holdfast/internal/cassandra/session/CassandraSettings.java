@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * @param maxRequestPartitions the most partitions that one request writes to
  * @param maxRequestBytes the most bytes that a request to several partitions writes
  * @param largestEventBytes the assumed size of an event before it is read
- * @param maxPartialRequests while this many requests are in flight, others wait until they are full
+ * @param maxPartialRequests with this many requests in flight, writes wait to fill the next one
  */
 public record CassandraSettings(
     String store,
@@ -63,17 +63,17 @@ public record CassandraSettings(
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
 
   public static CassandraSettings of(Config root, String store) {
-    Section all = Section.ofStore(root, store);
-    Section section = all.section("cassandra");
-    Section journal = all.section("journal");
-    Section advanced = FormerSettings.advanced(all, "cassandra");
+    Section ofStore = Section.ofStore(root, store);
+    Section section = ofStore.section("cassandra");
+    Section journal = ofStore.section("journal");
+    Section advanced = FormerSettings.advanced(ofStore, "cassandra");
     return new CassandraSettings(
         store,
         keyspace(section),
         replication(section, store),
         consistency(section),
         journal.flag("feed"),
-        all.section("feed").flag("copies"),
+        ofStore.section("feed").flag("copies"),
         section.flag("schema.create"),
         section.flag("require-commitlog-sync"),
         section.integer("partition-size", 1, 10_000_000),
@@ -89,7 +89,7 @@ public record CassandraSettings(
         reads(section),
         Math.max(
             LARGE_EVENT_BYTES,
-            all.section("event-store").bytes("max-event-bytes", 1 << 10, 16 << 20)),
+            ofStore.section("event-store").bytes("max-event-bytes", 1 << 10, 16 << 20)),
         BatchSettings.maxBatchBytes(journal),
         section.positiveTime("connect.timeout"),
         section.positiveTime("connect.recovery-timeout"),
@@ -122,20 +122,23 @@ public record CassandraSettings(
 
   private static Consistency consistency(Section section) {
     String name = section.text("consistency");
+    String must = "'quorum' or 'local-quorum'; weaker levels cannot keep two writers apart";
     return Consistency.named(name)
-        .orElseThrow(
-            () ->
-                section.refused(
-                    "consistency",
-                    "'" + name + "'",
-                    "'quorum' or 'local-quorum'; weaker levels cannot keep two writers apart"));
+        .orElseThrow(() -> section.refused("consistency", "'" + name + "'", must));
   }
 
-  /**
-   * The default comes from {@link Replication#completed}. In {@code reference.conf}, it would be
-   * merged with the application's options.
-   */
   private static Map<String, String> replication(Section section, String store) {
+    Map<String, String> options = replicationOptions(section);
+    upgradeOrRefuseFormerForm(options, section, store);
+    String must =
+        "a class and what it needs, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }";
+    // This adds the default. One in reference.conf would be merged with the application's options.
+    return Replication.completed(options)
+        .orElseThrow(() -> section.refused(REPLICATION, options.toString(), must))
+        .options();
+  }
+
+  private static Map<String, String> replicationOptions(Section section) {
     TreeMap<String, String> options = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> option : section.map(REPLICATION).entrySet()) {
       if (option.getValue().valueType() == ConfigValueType.OBJECT) {
@@ -148,9 +151,19 @@ public record CassandraSettings(
         options.put(option.getKey(), option.getValue().unwrapped().toString());
       }
     }
+    return options;
+  }
+
+  /**
+   * Two deprecated forms are accepted: only the class, or a factor beside named data centres. Only
+   * the default store may have the second: a copy of its section would inherit a factor unnoticed.
+   */
+  private static void upgradeOrRefuseFormerForm(
+      Map<String, String> options, Section section, String store) {
     // Any option besides the class and the factor names a data centre.
     boolean hasFactorAndNames = options.containsKey(Replication.FACTOR) && options.size() > 2;
-    if (isFormerForm(options, hasFactorAndNames, store)) {
+    if (options.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
+        && (options.size() == 1 || (hasFactorAndNames && store.equals(Section.DEFAULT_STORE)))) {
       options.putIfAbsent(Replication.FACTOR, "1");
       FormerSettings.warn(
           "%s = %s: replication_factor applies to each data centre that is not named. This form is deprecated; name all data centres instead, as in { class = NetworkTopologyStrategy, datacenter1 = 3 }"
@@ -162,24 +175,5 @@ public record CassandraSettings(
           "replication_factor or data centres by name, not both; a copy of another store's section"
               + " has what that one sets: take it away, as in replication_factor = null");
     }
-    return Replication.completed(options)
-        .orElseThrow(
-            () ->
-                section.refused(
-                    REPLICATION,
-                    options.toString(),
-                    "a class and what it needs, as in { class = NetworkTopologyStrategy,"
-                        + " datacenter1 = 3 }"))
-        .options();
-  }
-
-  /**
-   * Two deprecated forms are accepted: only the class, or a factor beside named data centres. Only
-   * the default store may have the second: a copy of its section would inherit a factor unnoticed.
-   */
-  private static boolean isFormerForm(
-      Map<String, String> options, boolean hasFactorAndNames, String store) {
-    return options.getOrDefault("class", "").endsWith("NetworkTopologyStrategy")
-        && (options.size() == 1 || (hasFactorAndNames && store.equals(Section.DEFAULT_STORE)));
   }
 }

@@ -19,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  *   <li>The append gets a conflict. {@link #takeBack} restores [a] for the next decision.
  * </ol>
  *
- * <p>A state may <em>borrow</em> {@link Constants}, which all streams share. {@link
- * Constants#guarding} gives their imprint to one function at a time, and undoes its changes.
+ * <p>A state may <em>borrow</em> {@link Constants}: objects that all streams share, such as a
+ * static list. {@link Constants#guarding} runs one function at a time, and undoes its changes to
+ * them. A state is <em>copyable</em> if its imprint is complete, and <em>shareable</em> among
+ * commands if it is immutable as well.
  */
 final class UndeclaredState<S> implements HeldState<S> {
   private final S state;
   private final Constants constants;
   private volatile @Nullable Contents contents; // Recorded on demand; changes are undone to this.
 
-  /** Undoes {@link #afterNew}. Null for a shareable state; a no-op for an uncopyable one. */
+  /** Not null once {@link #afterNew} may have changed the state. Run only for a copyable one. */
   private @Nullable Runnable undo;
 
   /** The state without its constants, and the constants in it that can be changed. */
@@ -68,18 +70,19 @@ final class UndeclaredState<S> implements HeldState<S> {
       return function.apply(state);
     }
     return constants.guarding(
-        before.borrowed(),
-        shared -> {
-          try {
-            // New events get copies of parts of the state, which may change before the write.
-            R result = function.apply(state);
-            Predicate<Object> mayBeOfState =
-                part -> before.own().has(part) || shared.has(part) || JdkParts.isView(part);
-            return imprintToCopy(result).copy(result, mayBeOfState);
-          } finally {
-            before.own().undoing().run();
-          }
-        });
+        before.borrowed(), borrowed -> applyAndUndo(function, before.own(), borrowed));
+  }
+
+  /** The result (new events) gets copies of the state's parts, which may change before a write. */
+  private <R> R applyAndUndo(Function<S, R> function, Imprint own, Imprint borrowed) {
+    Predicate<Object> mayChangeWithState = // A view is a collection such as keySet().
+        part -> own.has(part) || borrowed.has(part) || JdkParts.isView(part);
+    try {
+      R result = function.apply(state);
+      return imprintToCopy(result).copy(result, mayChangeWithState);
+    } finally {
+      own.undoing().run(); // undoing() finds the changes so far, and run() reverts them.
+    }
   }
 
   private Imprint imprintToCopy(@Nullable Object value) {
@@ -119,9 +122,12 @@ final class UndeclaredState<S> implements HeldState<S> {
             constants.guarding(
                 borrowed, imprint -> imprint.withChangesCopied(evolve.apply(before, event)));
       }
-      // Constants mostly leave a state early, so inspect it when the count is a power of two.
-      if (constants.has(next) || (!borrowed.isEmpty() && Integer.bitCount(++guardedEvents) == 1)) {
+      if (constants.has(next)) { // evolve has returned a constant, such as the initial state.
         borrowed = inspect(next).borrowed();
+      } else if (!borrowed.isEmpty()) {
+        // Constants mostly leave a state early, so look again after 1, 2, 4, 8, … guarded events.
+        guardedEvents++;
+        borrowed = Integer.bitCount(guardedEvents) == 1 ? inspect(next).borrowed() : borrowed;
       }
     }
     return new UndeclaredState<>(next, constants);
@@ -154,7 +160,7 @@ final class UndeclaredState<S> implements HeldState<S> {
 
   @Override
   public boolean isShareable() {
-    return contents().own().isComplete() && !contents().own().isMutable();
+    return isCopyable() && !contents().own().isMutable();
   }
 
   @Override

@@ -28,9 +28,13 @@ import org.jspecify.annotations.Nullable;
  * The content of a feed offset; {@linkplain io.holdfast.internal.feed.offset the package} has an
  * example. Immutable.
  *
- * <p>It has one of three forms. A <em>known</em> offset has {@code logPositions}. A <em>merged</em>
- * one has an offset for each range of slices. The others are {@link #NOW}, {@link #STREAMS_FIRST}
- * and a time, which the feed resolves to positions when a reader begins.
+ * <p>It has one of three forms. Most offsets have {@code logPositions}. A <em>merged</em> one has
+ * an offset for each range of slices. <em>Unresolved</em> are {@link #NOW}, {@link #STREAMS_FIRST}
+ * and a time, which the feed turns into positions when a reader begins. The methods for a
+ * <em>single log</em> serve stores in memory.
+ *
+ * <p>Positions <em>name</em> an event if they end just after it, within a row or a stream. They
+ * <em>await</em> an entry if the reader has passed its row before its event was stored.
  */
 public final class FeedPosition extends FeedOffset {
   private static final int BETWEEN_EVENTS = 0;
@@ -47,7 +51,7 @@ public final class FeedPosition extends FeedOffset {
   private static final String PARTS_TEXT = "@p";
   private static final Pattern PARTS = Pattern.compile("(.*)" + PARTS_TEXT + "([1-9][0-9]*)");
 
-  /** {@code null} in offsets that fit any store, such as the beginning, or of earlier builds. */
+  /** The store's id. Offsets that fit any store, and those of earlier builds, have none. */
   private final @Nullable String store;
 
   private final @Nullable LogPositions logPositions;
@@ -58,8 +62,8 @@ public final class FeedPosition extends FeedOffset {
   private final int usedEventParts;
 
   /**
-   * Positions <em>name</em> an event if they end within its row or stream. Those after a whole row
-   * do not, so these name its last event for {@link #afterPart}. Neither compared nor stored.
+   * After a whole row, {@code logPositions} name no event, but {@link #afterPart} needs one. So
+   * these positions name the last event of that row. Neither compared nor stored.
    */
   private final @Nullable LogPositions lastEvent;
 
@@ -87,7 +91,7 @@ public final class FeedPosition extends FeedOffset {
     return new FeedPosition(null, null, since, isStreamsFirst, BETWEEN_EVENTS, null, null);
   }
 
-  private static FeedPosition known(
+  private static FeedPosition inLogs(
       @Nullable String store, @Nullable LogPositions positions, int usedEventParts) {
     return new FeedPosition(store, positions, null, false, usedEventParts, null, null);
   }
@@ -114,19 +118,14 @@ public final class FeedPosition extends FeedOffset {
 
   /** A position that names no store. */
   public static FeedPosition of(LogPositions logPositions) {
-    return known(null, logPositions, BETWEEN_EVENTS);
+    return inLogs(null, logPositions, BETWEEN_EVENTS);
   }
 
   static FeedPosition of(SliceOffsets merged) {
     return new FeedPosition(null, null, null, false, BETWEEN_EVENTS, null, merged);
   }
 
-  /**
-   * The position after a row.
-   *
-   * @param lastEvent names the last event of the row that the reader gets. An <em>awaited</em>
-   *     event comes after its row was passed; for it, these are the positions that still await it
-   */
+  /** The position after a row. For an awaited event, {@code lastEvent} must still await it. */
   public static FeedPosition afterRow(String storeId, LogPositions after, LogPositions lastEvent) {
     return new FeedPosition(storeId, after, null, false, BETWEEN_EVENTS, lastEvent, null);
   }
@@ -159,7 +158,7 @@ public final class FeedPosition extends FeedOffset {
       return this;
     }
     // Positions cannot name an awaited entry's event. A reader from here gets all its parts again.
-    return known(store, atEvent, atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
+    return inLogs(store, atEvent, atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -169,7 +168,7 @@ public final class FeedPosition extends FeedOffset {
     }
     return logPositions == null
         ? this
-        : known(store, logPositions.awaiting(List.of()), usedEventParts);
+        : inLogs(store, logPositions.awaiting(List.of()), usedEventParts);
   }
 
   /** Whether this position names a part of an event. A merged one never does. */
@@ -179,7 +178,7 @@ public final class FeedPosition extends FeedOffset {
 
   /** The position after all parts of the event that this one is within. */
   public FeedPosition afterEvent() {
-    return known(store, logPositions, BETWEEN_EVENTS);
+    return inLogs(store, logPositions, BETWEEN_EVENTS);
   }
 
   /**
@@ -191,7 +190,7 @@ public final class FeedPosition extends FeedOffset {
     UsedPart used = before.usedPart(); // null while the reader scans the streams
     long sequenceNr =
         used == null ? requireNonNull(before.streams()).sequenceNr() : used.sequenceNr();
-    return sequenceNr == 0 ? Optional.empty() : Optional.of(known(store, before, BETWEEN_EVENTS));
+    return sequenceNr == 0 ? Optional.empty() : Optional.of(inLogs(store, before, BETWEEN_EVENTS));
   }
 
   /** The number of used parts, if this is a position within an event of the stream; else 0. */
@@ -255,8 +254,8 @@ public final class FeedPosition extends FeedOffset {
       }
       Matcher inStore = STORE_AND_REST.matcher(text);
       return inStore.matches()
-          ? parseKnown(inStore.group(2)).in(inStore.group(1))
-          : parseKnown(text);
+          ? parseInLogs(inStore.group(2)).in(inStore.group(1))
+          : parseInLogs(text);
     } catch (DateTimeException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException(
           "'%s' is no offset of the feed; it is what FeedOffset.toString gives, 'now', 'streams-first', or 'since:' and a time like 2026-01-31T12:00:00Z"
@@ -265,7 +264,7 @@ public final class FeedPosition extends FeedOffset {
     }
   }
 
-  private static FeedPosition parseKnown(String text) {
+  private static FeedPosition parseInLogs(String text) {
     Matcher parts = PARTS.matcher(text);
     if (!parts.matches()) {
       return of(LogPositionsText.parse(text));
@@ -274,10 +273,10 @@ public final class FeedPosition extends FeedOffset {
     if (!event.namesEvent()) {
       throw new IllegalArgumentException(text);
     }
-    return known(null, event, Integer.parseInt(parts.group(2)));
+    return inLogs(null, event, Integer.parseInt(parts.group(2)));
   }
 
-  /** The offset before an event, from 1, in a feed with a single log, as in memory. */
+  /** The offset before the event at a position of a single log. Positions begin at 1. */
   @SuppressWarnings("deprecation") // Only applications should not call it.
   public static FeedPosition inSingleLog(long position) {
     return of(singleLog(position));
@@ -325,10 +324,7 @@ public final class FeedPosition extends FeedOffset {
     return Optional.ofNullable(since);
   }
 
-  /**
-   * Whether the positions in the logs are known. Those of {@link #NOW}, {@link #STREAMS_FIRST} and
-   * a time must be resolved first.
-   */
+  /** Whether neither this offset nor one of its ranges is unresolved. */
   public boolean isKnown() {
     return merged == null
         ? logPositions != null

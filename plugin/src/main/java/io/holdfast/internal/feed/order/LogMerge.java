@@ -21,12 +21,15 @@ import java.util.function.Consumer;
 
 /**
  * Chooses the logs that one reader has open, and moves its positions; {@link MergedLogs} orders
- * their rows. A log is <em>living</em> until its writer is retired, and has then <em>ended</em>.
- * For the reader, it is <em>unread</em> until a row of it is passed, and <em>finished</em> when all
- * are. Living logs are opened at once, and ended ones a few at a time: the oldest first, and those
- * that other logs wait for. A log costs nothing until it is opened. Positions name a log by its
- * writer's number in the list of writers. A reader that resumes in the middle of a row has a {@link
- * UsedPart} of that row. Not thread-safe.
+ * their rows. Positions name a log by its writer's number in the list of writers. A reader that
+ * resumes in the middle of a row has a {@link UsedPart} of that row. Not thread-safe.
+ *
+ * <p>A log is <em>living</em> until its writer is retired, and has then <em>ended</em>. For the
+ * reader, it is <em>unread</em> until a row of it is passed, and <em>finished</em> when all are. A
+ * reader's range may stop earlier in a log: {@code isAtEnd} always means the end of that range.
+ *
+ * <p>A log costs nothing until it is opened. Living logs are opened at once, and ended ones a few
+ * at a time: the oldest first, and the <em>awaited</em> ones, on which rows of other logs depend.
  *
  * <p>The reader's cursor repeats these calls: {@link #update} the open logs, {@link #add} rows to
  * each that {@link #needsRows}, {@link #take} the next row, and {@link #pass} it.
@@ -88,7 +91,7 @@ public final class LogMerge {
       positions.addWriters(lastNewWriter); // Their logs are unread now.
       openLiving(firstNewWriter);
     }
-    List.copyOf(open.keySet()).forEach(this::finishIfAtEnd);
+    List.copyOf(open.keySet()).forEach(this::finishIfAllPassed);
     openEnded();
     for (UUID id : merged.awaited()) {
       writers.numberOf(id).ifPresentOrElse(this::openIfUnread, () -> unknown.accept(id));
@@ -109,7 +112,7 @@ public final class LogMerge {
 
   private void openEnded() {
     long endedInUse =
-        open.keySet().stream().filter(id -> endOf(id).isPresent() && !merged.isAtEnd(id)).count();
+        ids().stream().filter(id -> finishOf(id).isPresent() && !merged.isAtEnd(id)).count();
     if (endedInUse > MAX_ENDED_LOGS / 2) {
       return;
     }
@@ -127,7 +130,7 @@ public final class LogMerge {
     return positions.unread().ceiling(nextEnded);
   }
 
-  /** Returns false if the log is open already or has nothing to read. */
+  /** Returns whether one more log is open now: not if it was open, or has nothing to read. */
   private boolean openLog(long number) {
     UUID id = writers.get(number).id();
     if (open.putIfAbsent(id, number) != null) {
@@ -135,13 +138,13 @@ public final class LogMerge {
     }
     merged.add(id, positions.of(number));
     range.endOf(id).ifPresent(end -> merged.endAt(id, end));
-    finishIfAtEnd(id);
+    finishIfAllPassed(id);
     return open.containsKey(id);
   }
 
-  private void finishIfAtEnd(UUID id) {
+  private void finishIfAllPassed(UUID id) {
     long number = numberOf(id);
-    if (positions.of(number) >= endOf(id).orElse(Long.MAX_VALUE)) {
+    if (positions.of(number) >= finishOf(id).orElse(Long.MAX_VALUE)) {
       merged.finish(id);
       open.remove(id);
       positions.finish(number);
@@ -152,7 +155,7 @@ public final class LogMerge {
    * Where the reader finishes a log; empty if it has not ended. The reader may have begun a row
    * after the end of a closed log before it learned of that end. It then completes that row.
    */
-  private OptionalLong endOf(UUID id) {
+  private OptionalLong finishOf(UUID id) {
     long number = numberOf(id);
     OptionalLong end = writers.get(number).end();
     UsedPart used = positions.usedPart();
@@ -189,7 +192,7 @@ public final class LogMerge {
 
   /** Whether a log has ended, and all of its rows have been read. */
   public boolean isReadWhole(UUID id) {
-    return nextToRead(id) >= endOf(id).orElse(Long.MAX_VALUE);
+    return nextToRead(id) >= finishOf(id).orElse(Long.MAX_VALUE);
   }
 
   public boolean needsRows(UUID id) {
@@ -202,7 +205,7 @@ public final class LogMerge {
 
   /** A position below which the log is known to have all rows. */
   public long storedTo(UUID id) {
-    return Math.max(range.endOf(id).orElse(0L), endOf(id).orElse(0L));
+    return Math.max(range.endOf(id).orElse(0L), finishOf(id).orElse(0L));
   }
 
   /** Adds rows from {@link #nextToRead} on. */
@@ -242,6 +245,6 @@ public final class LogMerge {
   /** Moves the positions behind a row that was taken. */
   public void pass(Taken taken) {
     positions.use(numberOf(taken.writer()), taken.row().position());
-    finishIfAtEnd(taken.writer());
+    finishIfAllPassed(taken.writer());
   }
 }

@@ -67,8 +67,8 @@ public final class StreamReads {
   /**
    * A stream that the scan has found.
    *
-   * @param scanned its first events, and how far the scan could show them to be settled
-   * @param settled how far the stream is settled in all, which may be further
+   * @param scanned its first events; its {@code settled()} says up to where they may be delivered
+   * @param settled where the whole stream's settled events end. Those beyond the scan must be read
    */
   public record FoundStream(StreamGroups.Stream scanned, SettledStream settled) {}
 
@@ -89,7 +89,7 @@ public final class StreamReads {
     this.writers = writers;
   }
 
-  /** Begins a run, if the reader's positions belong to the logs. */
+  /** Begins a run. Fails unless the reader's positions belong to this store's logs. */
   public static CompletionStage<StreamReads> begin(
       FenceStorage<?> storage, LogCursor.Node node, Reader reader) {
     return node.logs()
@@ -107,8 +107,8 @@ public final class StreamReads {
   public Source<FeedRow, NotUsed> rows(
       StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
     return Source.fromMaterializer(
-            (materializer, given) ->
-                groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(given))))
+            (materializer, attrs) ->
+                groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(attrs))))
         .mapMaterializedValue(ignored -> NotUsed.getInstance())
         // In lists, since each element of an inner source costs a message.
         .flatMapConcat(group -> events(group, pages))
@@ -130,7 +130,8 @@ public final class StreamReads {
 
   private CompletionStage<SettledStream> awaitSettled(String persistenceId, WaitListener waits) {
     CompletableFuture<SettledStream> result = new CompletableFuture<>();
-    var stalls = new Stalls(node, range.end().isPresent(), result::completeExceptionally, waits);
+    boolean hasEnd = range.end().isPresent();
+    var stalls = new Stalls(node, hasEnd, /* fail= */ result::completeExceptionally, waits);
     pollUntilSettled(persistenceId, stalls, result);
     return result;
   }
@@ -156,28 +157,28 @@ public final class StreamReads {
 
   /** The events of a group after the reader's offset, one stream after the other. */
   private Source<List<FeedRow>, NotUsed> events(List<FoundStream> group, FeedPages pages) {
-    List<FeedRow> read = new ArrayList<>();
-    List<WantedRow> unread = new ArrayList<>();
-    Map<String, Integer> order = new HashMap<>();
+    List<FeedRow> scanned = new ArrayList<>();
+    List<WantedRow> toRead = new ArrayList<>();
+    Map<String, Integer> rankById = new HashMap<>();
     for (FoundStream stream : group) {
-      order.put(stream.scanned().persistenceId(), order.size());
-      add(stream, read, unread);
+      rankById.put(stream.scanned().persistenceId(), rankById.size());
+      add(stream, scanned, toRead);
     }
-    node.measurements().add(Quantity.FEED_EVENTS, read.size());
-    if (unread.isEmpty()) {
-      return Source.single(read);
+    node.measurements().add(Quantity.FEED_EVENTS, scanned.size());
+    if (toRead.isEmpty()) {
+      return Source.single(scanned);
     }
-    return Source.from(read)
-        .mergeSorted(
-            Source.single(unread).via(pages),
-            Comparator.<FeedRow>comparingInt(
-                    event -> requireNonNull(order.get(event.row().persistenceId())))
-                .thenComparingLong(event -> event.row().sequenceNr()))
+    // An offset names one place among the streams, so both kinds must come in a single order.
+    Comparator<FeedRow> byStream =
+        Comparator.comparingInt(event -> requireNonNull(rankById.get(event.row().persistenceId())));
+    Comparator<FeedRow> inOrder = byStream.thenComparingLong(event -> event.row().sequenceNr());
+    return Source.from(scanned)
+        .mergeSorted(Source.single(toRead).via(pages), inOrder)
         .map(List::of);
   }
 
-  /** Adds a stream's undelivered events: to {@code read} if scanned, else to {@code unread}. */
-  public void add(FoundStream stream, List<FeedRow> read, List<WantedRow> unread) {
+  /** Adds a stream's undelivered events: those that the scan has, and a request for the others. */
+  public void add(FoundStream stream, List<FeedRow> scanned, List<WantedRow> toRead) {
     SettledStream settled = stream.settled();
     String id = stream.scanned().persistenceId();
     long deliveredTo = id.equals(resumeAfter.persistenceId()) ? resumeAfter.sequenceNr() : 0;
@@ -194,13 +195,13 @@ public final class StreamReads {
       if (event.sequenceNr() >= first
           && event.sequenceNr() <= scannedTo
           && reader.filter().includes(id, event.type(), event.tags())) {
-        read.add(new FeedRow(event, offsetAfter(id, event.sequenceNr())));
+        scanned.add(new FeedRow(event, offsetAfter(id, event.sequenceNr())));
       }
     }
     if (scannedTo < last) {
       EntryPart unscanned = new EntryPart(entry, /* index= */ 0, Math.max(first, scannedTo + 1));
       WantedRow.Offsets offsets = (part, sequenceNr) -> offsetAfter(id, sequenceNr);
-      unread.add(new WantedRow(offsets, offsetAfter(id, last), List.of(unscanned)));
+      toRead.add(new WantedRow(offsets, offsetAfter(id, last), List.of(unscanned)));
     }
   }
 

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls {@code onErased} in one instance for each <em>subject</em> (a person) whose key was
  * destroyed, and reports the progress in a row; see {@link ErasureHandling}. The instance's steps
- * call these methods. A result of false means that the instance must open its store again.
+ * call these methods. A result of false means that the instance must open its session again.
  *
  * <p>The <em>mark</em> is the erasure up to which all callbacks have succeeded. If one fails, that
  * erasure is the <em>obstacle</em>, and the mark stays before it. Later callbacks still run, so
@@ -55,7 +55,7 @@ final class ErasureSteps {
   private final ErasureReport reportRow;
   private final UUID owner;
 
-  /** The subjects that were erased while the feed was open. */
+  /** Erased since the feed was opened. Their events may wait in decrypted form. */
   private final Set<String> erasedSubjects = new HashSet<>();
 
   /** Later erasures that have failed, too. Each retry of the obstacle also retries one of them. */
@@ -88,7 +88,7 @@ final class ErasureSteps {
         () -> findMark(generation).thenCompose(found -> asOwner(() -> reportMark(generation))));
   }
 
-  /** Runs a step only as the instance's owner, so that a former one leaves the report alone. */
+  /** Reads first who owns the instance now, so that a former owner leaves the report alone. */
   private CompletionStage<Boolean> asOwner(Supplier<CompletionStage<Boolean>> step) {
     return ifTrue(local.store().isOwner(local.name(), reportRow.instance(), owner), step);
   }
@@ -106,22 +106,23 @@ final class ErasureSteps {
             verified -> {
               setMark(verified);
               erasedSubjects.clear();
-              erasures.forgetKeys().accept(any -> true); // Another node may have moved the mark.
+              // Empty the cache of keys, because another node may have moved the mark.
+              erasures.forgetKeys().accept(anySubject -> true);
             });
   }
 
   /** Whether an event was decrypted before its erasure. Handling it would write the data back. */
   boolean hasOvertaken(List<Delivery> events) {
-    return !erasedSubjects.isEmpty()
-        && events.stream()
-            .anyMatch(
-                one ->
-                    one instanceof Delivery.Given given
-                        && ErasureHandling.isInClear(given.event().event())
-                        && erasedSubjects.contains(given.event().event().subject()));
+    return !erasedSubjects.isEmpty() && events.stream().anyMatch(this::isErasedButInClear);
   }
 
-  /** Reports "no mark" while the handler's database is away: a restore may undo the callbacks. */
+  private boolean isErasedButInClear(Delivery delivery) {
+    return delivery instanceof Delivery.Given given
+        && ErasureHandling.isInClear(given.event().event())
+        && erasedSubjects.contains(given.event().event().subject());
+  }
+
+  /** Reports "no mark" when the session cannot open: a restore may be undoing the callbacks. */
   CompletionStage<Boolean> retract(UUID generation) {
     setMark(Mark.NONE);
     return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
@@ -135,7 +136,7 @@ final class ErasureSteps {
     return Optional.ofNullable(obstacle).map(Obstacle::error);
   }
 
-  /** Runs the callback for the erasures that are due. */
+  /** Retries the obstacle if that is due, runs the untried erasures, and reports the mark. */
   CompletionStage<Boolean> follow(UUID generation, FeedOffset offset) {
     Moment began = local.clocks().now();
     CompletionStage<Long> lastNr = erasures.log().last();
@@ -149,7 +150,7 @@ final class ErasureSteps {
   }
 
   private CompletionStage<Boolean> runUntried(
-      FeedOffset offset, long last, int left, Moment began) {
+      FeedOffset offset, long last, int quota, Moment began) {
     CompletionStage<Optional<Entry>> untried = erasures.log().next(lastTriedNr, last);
     return untried.thenCompose(
         next -> {
@@ -159,9 +160,9 @@ final class ErasureSteps {
           return ifTrue(
               runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
               () ->
-                  left == 1 || isOver(local.settings().pollInterval(), began)
+                  quota == 1 || isOver(local.settings().pollInterval(), began)
                       ? completedFuture(true)
-                      : runUntried(offset, last, left - 1, began));
+                      : runUntried(offset, last, quota - 1, began));
         });
   }
 
@@ -182,20 +183,21 @@ final class ErasureSteps {
     return local.clocks().remaining(time, since).isZero();
   }
 
-  /** The session may store an entry's mark. So erasures after the obstacle get the present one. */
   private CompletionStage<Boolean> runCallback(
       Entry erasure, boolean movesMark, FeedOffset offset) {
     erasures.forgetKeys().accept(erasure.subject()::equals);
     erasedSubjects.add(erasure.subject());
     lastTriedNr = Math.max(lastTriedNr, erasure.mark().number());
+    // The session may store the entry's mark, which must not pass the obstacle.
+    Entry toStore = movesMark ? erasure : new Entry(mark, erasure.subject());
     return session
-        .erase(movesMark ? erasure : new Entry(mark, erasure.subject()), offset)
+        .erase(toStore, offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Refused refused) {
                 noteFailure(erasure, movesMark, refused.error());
               } else if (movesMark) {
-                setMark(erasure.mark());
+                setMark(erasure.mark()); // If it was displaced, open() finds the true mark again.
               }
               return !(commit instanceof Commit.Displaced);
             });

@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an {@link InstanceMachine}: carries out its effects, and passes their results back. It
- * decides nothing. {@link Orders} are the subscription's definition as {@code local} has last read
- * it. Use it on its event loop only.
+ * decides nothing. Use it on its event loop only. {@link Orders} are the subscription's definition
+ * as {@code local}, which this node's instances share, has last read it.
+ *
+ * <p>An idle instance puts the id of the node's pulse into its row. Each beat of that pulse then
+ * renews the report, without a write of the row.
  */
 public final class InstanceRunner {
   private final LocalSubscription local;
@@ -53,9 +56,7 @@ public final class InstanceRunner {
   private InstanceState state;
   private @Nullable FeedRun feed;
   private boolean isClosed;
-
-  /** The pulse that the instance's row may name. */
-  private volatile @Nullable UUID pulse;
+  private volatile @Nullable UUID pulseInRow; // The id that the instance's row may have.
 
   /** One reading of the feed. */
   private final class FeedRun implements FeedReader.Follower {
@@ -97,6 +98,7 @@ public final class InstanceRunner {
   /**
    * Starts an instance.
    *
+   * @param replay gets the parked events that are due for another attempt
    * @param onEnd gets true if the number of instances has changed, and another runner should follow
    */
   public InstanceRunner(
@@ -130,7 +132,7 @@ public final class InstanceRunner {
             local.parked(definition),
             () -> state.progress(),
             this::eventsAfter);
-    loop.execute(this::polled);
+    loop.execute(this::pollUntilClosed);
   }
 
   /** Stops when the step in flight has completed and the offset is stored. */
@@ -144,7 +146,7 @@ public final class InstanceRunner {
       isClosed = true;
       unfollow();
       timers.values().forEach(EventLoop.Timer::cancel);
-      questions.doubt(); // Nobody hears "handled" any more.
+      questions.doubt(); // Withholds all answers.
       watch.close();
       endPulse();
     }
@@ -152,15 +154,15 @@ public final class InstanceRunner {
 
   /** Makes the node change its pulse's id, so that the row no longer looks alive. */
   private void endPulse() {
-    UUID named = pulse;
+    UUID named = pulseInRow;
     if (named != null) {
       local.node().pulse().end(named);
     }
   }
 
   /**
-   * Asks whether events are handled; see {@link HandledQuestions#ask}. The caller may know of a
-   * reset that this instance has not noticed yet. Without an answer, it asks again.
+   * Replies when the events are handled. If they are of another generation, the caller may know of
+   * a reset, so the definition is read again first. A caller that gets no reply asks again.
    */
   public void ask(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
     if (InstanceSlices.instanceOf(events.streamId(), machine.instances()) != number) {
@@ -181,13 +183,13 @@ public final class InstanceRunner {
         });
   }
 
-  private void polled() {
+  private void pollUntilClosed() {
     if (!isClosed) {
       watch.look(state, steps.parkedCount(), loop.now());
       accept(new InstanceInput.Defined(Orders.of(local)));
       accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);
-      loop.whenComplete(local.nextPoll(), (polled, failure) -> polled());
+      loop.whenComplete(local.nextPoll(), (polled, failure) -> pollUntilClosed());
     }
   }
 
@@ -200,16 +202,19 @@ public final class InstanceRunner {
     }
   }
 
+  private void acceptResult(
+      @Nullable InstanceInput result,
+      @Nullable Throwable failure,
+      Function<String, InstanceInput> ifFailed) {
+    accept(failure == null ? requireNonNull(result) : ifFailed.apply(FailureText.of(failure)));
+  }
+
   private void carryOut(Effect effect) {
     if (effect instanceof Effect.Step step) {
       // In a stage, so that an exception of the step itself is a failure, too.
       loop.whenComplete(
           completedFuture(step).thenCompose(this::runStep),
-          (result, failure) ->
-              accept(
-                  failure == null
-                      ? requireNonNull(result)
-                      : new InstanceInput.Failed(FailureText.of(failure))));
+          (result, failure) -> acceptResult(result, failure, InstanceInput.Failed::new));
     } else if (effect instanceof Effect.Announce announce) {
       InstanceInput.Passed passed = announce.passed();
       passed.events().forEach(part -> questions.passed(part, passed.isParked()));
@@ -229,9 +234,9 @@ public final class InstanceRunner {
     } else if (effect instanceof Effect.Seek seek) {
       seek(seek);
     } else if (effect instanceof Effect.Doubt) {
-      questions.doubt(); // A reset may have undone events: nobody hears "handled" until Begin.
+      questions.doubt(); // Withholds all answers: a reset or restore may have undone events.
     } else if (effect instanceof Effect.Begin) {
-      questions.begin();
+      questions.begin(); // The instance knows its place again, so the answers go on.
     } else if (effect instanceof Effect.Warn warning) {
       watch.warnOfRetry(warning.operation(), warning.error(), loop.now());
     } else {
@@ -252,16 +257,13 @@ public final class InstanceRunner {
       return steps.open(open.reported(), state.progress().generation());
     } else if (step instanceof Effect.MoveOn move) {
       return steps.moveOn(move.later());
-    } else if (step instanceof Effect.HandOver part) {
-      return handover.next(part.old(), part.reported());
+    } else if (step instanceof Effect.HandOver handOver) {
+      return handover.next(handOver.old(), handOver.reported());
     }
-    // The only other step is Take.
-    return local
-        .store()
-        .take(local.name(), number, owner)
-        .thenCompose(
-            last ->
-                local.read().thenApply(read -> new InstanceInput.Taken(Orders.of(local), last)));
+    // Only Take is left. It shuts former owners out of the row, and returns their last report.
+    var lastReport = local.store().take(local.name(), number, owner);
+    return lastReport.thenCompose(
+        last -> local.read().thenApply(read -> new InstanceInput.Taken(Orders.of(local), last)));
   }
 
   private void follow(Effect.Follow order) {
@@ -283,31 +285,28 @@ public final class InstanceRunner {
 
   private void report(Effect.Report report) {
     Instant now = loop.now();
-    CompletionStage<Optional<UUID>> named =
+    CompletionStage<Optional<UUID>> pulseIfIdle =
         report.isIdle() ? local.node().pulse().id() : completedFuture(Optional.empty());
     loop.whenComplete(
-        named.thenCompose(pulseId -> store(report, now, pulseId)),
+        pulseIfIdle.thenCompose(pulseId -> storeReport(report, now, pulseId)),
         (result, failure) -> {
           if (failure != null) {
             endPulse(); // The row may still say that the instance is idle.
           }
-          accept(
-              failure == null
-                  ? requireNonNull(result)
-                  : new InstanceInput.NotReported(report, FailureText.of(failure)));
+          acceptResult(result, failure, error -> new InstanceInput.NotReported(report, error));
         });
   }
 
-  private CompletionStage<InstanceInput> store(
+  private CompletionStage<InstanceInput> storeReport(
       Effect.Report report, Instant now, Optional<UUID> pulseId) {
-    pulseId.ifPresent(id -> pulse = id); // Even a write that fails may store it.
+    pulseId.ifPresent(id -> pulseInRow = id); // Even a write that fails may store it.
     var stored = report.progress().toStored(now, report.isIdle(), pulseId);
     return local
         .store()
         .checkpoint(local.name(), number, owner, stored)
         .<InstanceInput>thenApply(
             isOwner -> {
-              pulse = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
+              pulseInRow = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
               return isOwner ? new InstanceInput.Reported(report, pulseId) : Signal.SUPERSEDED;
             });
   }
@@ -320,14 +319,17 @@ public final class InstanceRunner {
           local.store().isOwner(local.name(), number, owner),
           (isOwner, failure) -> {
             if (Boolean.FALSE.equals(isOwner)) {
-              pulse = null;
+              pulseInRow = null;
               accept(Signal.SUPERSEDED);
             }
           });
     }
   }
 
-  /** Finds the feed's end, and then checks that no event is ahead. The reverse could skip one. */
+  /**
+   * Looks whether an idle instance can move to the feed's end, so that old logs can be deleted. It
+   * finds the end first, and then checks that no event is ahead. The reverse order could skip one.
+   */
   private void seek(Effect.Seek seek) {
     CompletionStage<FeedOffset> feedEnd = local.events().findOffset(FeedOffset.now());
     loop.whenComplete(
@@ -350,10 +352,9 @@ public final class InstanceRunner {
     RangeReads reads = new RangeReads(local, local.selection(local.definition()), slices);
     return EventsAhead.read(reads, offset)
         .thenCompose(
-            events ->
-                local
-                    .confirm(reads.selection())
-                    .thenApply(
-                        isConfirmed -> isConfirmed ? Optional.of(events) : Optional.empty()));
+            events -> {
+              CompletionStage<Boolean> isOwnBuild = local.confirm(reads.selection());
+              return isOwnBuild.thenApply(isOwn -> isOwn ? Optional.of(events) : Optional.empty());
+            });
   }
 }

@@ -29,8 +29,11 @@ import java.util.concurrent.CompletionStage;
  * Where a subscription's progress is stored, and how its handler is called. Nothing else tells the
  * kinds of handlers apart. Thread-safe; every failure comes in the stage. Offsets are in Cassandra
  * ({@code ReportedProgress}), in the handler's own database ({@code TransactionalProgress}), or
- * beside a read model in SQL ({@code LedgerProgress}). A <em>row</em> is a parked event in
- * Cassandra. An event is <em>passed</em> when it is handled or parked, so the instance can move on.
+ * beside a read model in SQL ({@code LedgerProgress}). Here, <em>the store</em> means that place.
+ *
+ * <p>An instance <em>passes</em> events through a {@link Session}: it handles or parks them, and
+ * moves on. A parked event has a <em>row</em> in Cassandra until its {@link #replay}. A handover
+ * calls {@link #freeze} for each instance, and then {@link #assign}.
  */
 public interface ProgressStore {
   /**
@@ -67,7 +70,7 @@ public interface ProgressStore {
 
   /** The outcome of an attempt to pass events. */
   sealed interface Commit {
-    /** The handler has failed. {@code ifGivenUp} is blamed for a timeout or an interrupt. */
+    /** The handler has failed. After a timeout or an interrupt, the blame is {@code ifGivenUp}. */
     static Commit refusedBy(HandlerException failure, Blame ifGivenUp) {
       return new Refused(failure.blameOr(ifGivenUp), failure);
     }
@@ -78,7 +81,7 @@ public interface ProgressStore {
     /** The store is not where the instance left it, so the instance must open it again. */
     record Displaced() implements Commit {}
 
-    /** The events are not passed. */
+    /** The events are not passed. The blame says whether the attempt counts towards parking. */
     record Refused(Blame blame, Throwable cause) implements Commit {
       public String error() {
         return FailureText.of(cause);
@@ -105,7 +108,7 @@ public interface ProgressStore {
     /** Gives events, perhaps none, to the handler, and moves on to the offset. */
     CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
 
-    /** The same for a parked event that comes again. A receipt in the offset says "handled". */
+    /** Also notes in the offset that a parked event is handled, in case a crash leaves its row. */
     default CompletionStage<Commit> handle(
         List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
       return handle(events, offset);
@@ -121,10 +124,13 @@ public interface ProgressStore {
     Optional<Mark> erased();
   }
 
-  /** Witnesses tell lost offsets from a new database. Called once, before any instance runs. */
+  /**
+   * Called once, before any instance runs. Witnesses are the running nodes that have seen an offset
+   * in the store. If there is one, an empty database is not new, but has lost its offsets.
+   */
   default void meet(OffsetWitnesses witnesses) {}
 
-  /** Looks for a restore, because {@code resume()} accepts only one that is known. Never fails. */
+  /** Reads the store, as {@code resume()} confirms only a restore that was seen. Never fails. */
   default CompletionStage<Void> beforeResume() {
     return CompletableFuture.completedFuture(null);
   }
@@ -132,7 +138,7 @@ public interface ProgressStore {
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
-  /** Whether its database lists parked events, too. {@link Discards} must then leave a record. */
+  /** Whether the store lists parked events, too. Removing a row then does not discard one. */
   default boolean listsParked() {
     return false;
   }
