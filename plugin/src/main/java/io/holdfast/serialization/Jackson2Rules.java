@@ -35,11 +35,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hooks the shared rules into Jackson 2: which constructor creates an object ({@link
- * Constructors}), under which other names a property may be stored ({@link OtherNames}), and which
- * annotations this version would ignore ({@link ForeignAnnotations}). Jackson calls the hooks when
- * it first meets a class; a hook that returns null leaves the decision to Jackson. Reads also skip
- * computed getters, accept a scalar for one parameter, and keep a Kotlin object a singleton.
+ * Gives Jackson 2 the rules that it shares with Jackson 3: which constructor creates an object
+ * ({@link Constructors}), under which other names a property may be stored ({@link OtherNames}),
+ * and which annotations of Jackson 3 cause a warning or failure ({@link ForeignAnnotations}).
+ * Jackson calls the hooks when it first meets a class; a hook that returns null leaves the decision
+ * to Jackson. Reads also skip computed getters, accept a scalar for one parameter, and keep a
+ * Kotlin object a singleton.
  */
 final class Jackson2Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
@@ -59,15 +60,15 @@ final class Jackson2Rules extends SimpleModule {
 
   @Override
   public void setupModule(SetupContext context) {
-    context.insertAnnotationIntrospector(new Names(context.getOwner()));
+    context.insertAnnotationIntrospector(new ImpliedAnnotations(context.getOwner()));
     context.addBeanSerializerModifier(new Writing());
     context.addBeanDeserializerModifier(new Reading());
   }
 
-  private final class Names extends NopAnnotationIntrospector {
+  private final class ImpliedAnnotations extends NopAnnotationIntrospector {
     private final ObjectMapper mapper;
 
-    Names(ObjectMapper mapper) {
+    ImpliedAnnotations(ObjectMapper mapper) {
       this.mapper = mapper;
     }
 
@@ -83,7 +84,8 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonCreator.@Nullable Mode findCreatorAnnotation(
         MapperConfig<?> config, Annotated creator) {
-      // Without Kotlin's module, Jackson uses the constructor without parameters. Keep it so.
+      // Without Kotlin's module, Jackson prefers a constructor without parameters. Stored events
+      // must be read alike with the module, so disable a constructor that yields to such a one.
       return hasDetectedKotlin
               && !creator.hasAnnotation(JsonCreator.class)
               && Constructors.yields(creator.getAnnotated())
@@ -91,6 +93,7 @@ final class Jackson2Rules extends SimpleModule {
           : null;
     }
 
+    /** The declared aliases, and those that {@link Reading#addOtherNames} has noted. */
     @Override
     public @Nullable List<PropertyName> findPropertyAliases(Annotated member) {
       return otherNames.aliases(
@@ -111,7 +114,7 @@ final class Jackson2Rules extends SimpleModule {
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
-      return KotlinObjects.around(deserializer, bean.getBeanClass());
+      return KotlinObjects.around(deserializer, bean.getBeanClass()); // Keeps singletons single.
     }
 
     @Override
@@ -119,7 +122,7 @@ final class Jackson2Rules extends SimpleModule {
         DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
       foreign.check(bean.getBeanClass(), config.findMixInClassFor(bean.getBeanClass()));
       addOtherNames(bean);
-      skipComputed(bean.getBeanClass(), bean.findProperties(), builder);
+      skipComputed(bean, builder);
       if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
         keepScalarForm(creators);
       }
@@ -129,20 +132,20 @@ final class Jackson2Rules extends SimpleModule {
     /** Also accepts the names that a property gets without Kotlin's module, or from Jackson 3. */
     private void addOtherNames(BeanDescription bean) {
       Class<?> type = bean.getBeanClass();
-      Map<String, String> formerNames =
+      Map<String, String> plainNameByGetter =
           hasDetectedKotlin && Language.KOTLIN.has(type)
               ? OtherNames.withoutModules(type)
               : Map.of();
       Optional<UnaryOperator<String>> jackson3 =
           Jackson.THREE.isPresent() ? Jackson3Names.of(bean.getClassInfo()) : Optional.empty();
-      if (formerNames.isEmpty() && jackson3.isEmpty()) {
+      if (plainNameByGetter.isEmpty() && jackson3.isEmpty()) {
         return;
       }
       List<String> ownNames =
           bean.findProperties().stream().map(BeanPropertyDefinition::getName).toList();
       for (BeanPropertyDefinition property : bean.findProperties()) {
         if (property.hasGetter()) {
-          String nameWithoutKotlin = formerNames.get(property.getGetter().getName());
+          String nameWithoutKotlin = plainNameByGetter.get(property.getGetter().getName());
           otherNames.add(property.getMutator(), nameWithoutKotlin, /* taken= */ ownNames);
         }
         if (jackson3.isPresent() && !property.isExplicitlyNamed()) {
@@ -172,18 +175,18 @@ final class Jackson2Rules extends SimpleModule {
       }
     }
 
-    /** Ignores the JSON of computed getters. Jackson would add it to their collections. */
-    private void skipComputed(
-        Class<?> type, List<BeanPropertyDefinition> properties, BeanDeserializerBuilder builder) {
+    /** Ignores the JSON of computed getters, or Jackson would fill the collections they return. */
+    private void skipComputed(BeanDescription bean, BeanDeserializerBuilder builder) {
+      Class<?> type = bean.getBeanClass();
       List<String> stored =
-          properties.stream()
+          bean.findProperties().stream()
               .filter(property -> property.couldDeserialize() && property.couldSerialize())
               .map(BeanPropertyDefinition::getInternalName)
               .toList();
       boolean takesArguments = builder.getValueInstantiator().canCreateFromObjectWith();
       // If the stored properties cover all fields, any other getter computes its value.
       if ((takesArguments || Language.KOTLIN.has(type)) && Constructors.areAllData(type, stored)) {
-        for (BeanPropertyDefinition property : properties) {
+        for (BeanPropertyDefinition property : bean.findProperties()) {
           if (!property.couldDeserialize()
               && builder.removeProperty(property.getFullName()) != null) {
             builder.addIgnorable(property.getName());

@@ -173,13 +173,15 @@ public final class Jackson3EventSerializer implements EventSerializer {
      *     lacks a module or has annotations that only Jackson 2 knows
      */
     public Jackson3EventSerializer build() {
+      // Jackson 2 serves the upcasters, and Jackson 3 the registered classes.
       Jackson2Binding trees =
           new Jackson2Binding(DefaultMapper.create().registerModule(Jackson3Trees.module()));
       try {
         Jackson3Binding objects = new Jackson3Binding(mapper, modules, trees);
-        return new Jackson3EventSerializer(common.build(trees, objects, objects::prepare));
-      } catch (NoSuchMethodError | NoSuchFieldError e) {
-        throw JacksonVersions.explain(e);
+        return new Jackson3EventSerializer(
+            common.build(trees, objects, /* check= */ objects::prepare));
+      } catch (NoSuchMethodError | NoSuchFieldError wrongVersion) {
+        throw JacksonVersions.explain(wrongVersion);
       }
     }
   }

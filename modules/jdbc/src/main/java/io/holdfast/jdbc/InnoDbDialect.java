@@ -15,18 +15,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part that MariaDB and MySQL share. The server itself ends the transaction of a silent node.
- * Neither database has timeouts for one transaction, so those of the session are changed and put
- * back.
+ * One transaction of a read model, as far as MariaDB and MySQL agree: it bounds the waits, checks
+ * the definitions of the ledger's tables, and detects the restore of a dump.
  *
- * <p>For the {@link RestoreRule}, the stamp of a table is the time of its creation. A dump replaces
- * one table after the other, in the order of their names, so it may reach the application's tables
- * before those of the ledger. {@code 0_holdfast} sorts first, and so shows that a restore has
- * begun. The rule compares the stamp with a stored copy, which is in {@code holdfast_streams}. That
- * table is empty for a moment when the dump reaches it, so {@code 0_holdfast} also stores a copy of
- * its own stamp.
+ * <p>The server itself ends the transaction of a silent node. Neither database has timeouts for one
+ * transaction, so those of the session are changed and put back.
  *
- * <p>For example, a dump has the application's table {@code accounts}:
+ * <p>The {@link RestoreRule} notices a restore by the <em>stamp</em>: a map with each table's
+ * creation time under the key {@code #name}, and with the server. The read model stores a copy of
+ * the stamp in ordinary rows. A restore brings the old copy into new tables, so the two differ.
+ *
+ * <p>A dump replaces the tables in the order of their names, so it may reach the application's
+ * tables before those of the ledger. The <em>first table</em>, {@code 0_holdfast}, sorts before
+ * them, and so shows that a restore has begun. With the application's table {@code accounts}:
  *
  * <ol>
  *   <li>The restore drops {@code 0_holdfast}. That waits for the transactions in flight, which have
@@ -42,7 +43,7 @@ abstract class InnoDbDialect extends Dialect {
   static final String SERVER = "CRC32(CONCAT(@@global.server_id, '/', @@hostname))";
 
   /** The key of {@code 0_holdfast} in a stamp. */
-  private static final String FIRST_TABLE = "#" + LedgerSchema.FIRST_TABLE;
+  private static final String FIRST_TABLE_KEY = "#" + LedgerSchema.FIRST_TABLE;
 
   /** Lacks the name of its last variable, which is {@link #silenceVariable}. */
   private static final String SESSION =
@@ -117,7 +118,8 @@ abstract class InnoDbDialect extends Dialect {
   }
 
   /**
-   * At the default level, "repeatable read", a query misses rows that were committed after the
+   * Returns the session's isolation level if the transaction must use "read committed" instead. At
+   * the default level, "repeatable read", a query misses rows that were committed after the
    * transaction's first query, and no error shows that. Gap locks would also make instances wait
    * for each other.
    */
@@ -125,8 +127,9 @@ abstract class InnoDbDialect extends Dialect {
   final Optional<Integer> levelToReplace(WaitLimits limits) throws SQLException {
     int level = connection().getTransactionIsolation();
     facts.isSerializable = level == Connection.TRANSACTION_SERIALIZABLE;
-    return level == Connection.TRANSACTION_REPEATABLE_READ
-            || (limits.readsCommitted() && level != Connection.TRANSACTION_READ_COMMITTED)
+    boolean needsReadCommitted =
+        level == Connection.TRANSACTION_REPEATABLE_READ || limits.readsCommitted();
+    return needsReadCommitted && level != Connection.TRANSACTION_READ_COMMITTED
         ? Optional.of(level)
         : Optional.empty();
   }
@@ -136,15 +139,17 @@ abstract class InnoDbDialect extends Dialect {
     pipeline.query(SESSION + silenceVariable, List.of(), this::rememberSession);
     int lock = WaitLimits.seconds(limits.lock());
     execute(setTimeoutsSql(lock, lock, WaitLimits.seconds(limits.silence())));
-    findSchema(SCHEMA, /* quote= */ "`");
+    findSchema(SCHEMA, /* quote= */ "`"); // Notes it in the facts, unless they have it.
   }
 
   private void rememberSession(ResultSet row) throws SQLException {
     long id = row.getLong(1);
     String server = row.getString(2);
     String schema = String.valueOf(row.getString(3));
-    String resetTimeoutsSql = setTimeoutsSql(row.getLong(4), row.getLong(5), row.getLong(6));
-    session = new Session(id, server, schema, resetTimeoutsSql);
+    long rowLock = row.getLong(4);
+    long tableLock = row.getLong(5);
+    long silence = row.getLong(6);
+    session = new Session(id, server, schema, setTimeoutsSql(rowLock, tableLock, silence));
   }
 
   private String setTimeoutsSql(long rowLock, long tableLock, long silence) {
@@ -164,6 +169,7 @@ abstract class InnoDbDialect extends Dialect {
     return Optional.of("DO 0");
   }
 
+  /** The {@link #repairs}, but only if an earlier release has created the faulty tables. */
   @Override
   final List<String> upgrades() throws SQLException {
     boolean areCreatedByHoldfast = column(FOREIGN_TABLES, schema(), schema()).isEmpty();
@@ -184,22 +190,27 @@ abstract class InnoDbDialect extends Dialect {
         row -> stamp.put("#" + row.getString(1), row.getLong(2)));
     stamp.values().removeIf(time -> time == 0); // JDBC reads a creation time of NULL as 0.
     stamp.put(RestoreRule.SERVER, Long.valueOf(session().server));
-    return new Tables(/* token= */ "", stamp);
+    return new Tables(/* token= */ "", stamp); // Only PostgreSQL has a token.
   }
 
   @Override
   final boolean lacksFirstTable() throws SQLException {
-    return !tables().stamp().containsKey(FIRST_TABLE);
+    return !tables().stamp().containsKey(FIRST_TABLE_KEY);
   }
 
   @Override
   final void holdFirstTable() throws SQLException {
-    if (facts.restores.trust().tables().stamp().containsKey(FIRST_TABLE)) {
+    Tables lastAccepted = facts.restores.trust().tables();
+    if (lastAccepted.stamp().containsKey(FIRST_TABLE_KEY)) {
       // Even a query without rows holds the table's metadata lock until the transaction ends.
       execute("SELECT 1 FROM " + LedgerSchema.FIRST_TABLE + " WHERE 1 = 0");
     }
   }
 
+  /**
+   * The first table stores a copy of its own part of the stamp. The main copy is in {@code
+   * holdfast_streams}, which is empty for a moment when a dump reaches it.
+   */
   @Override
   final Map<String, Long> stampInFirstTable() throws SQLException {
     Map<String, Long> stamp = new HashMap<>();
@@ -209,14 +220,14 @@ abstract class InnoDbDialect extends Dialect {
           List.of(),
           row ->
               stamp.putAll(
-                  Map.of(RestoreRule.SERVER, row.getLong(1), FIRST_TABLE, row.getLong(2))));
+                  Map.of(RestoreRule.SERVER, row.getLong(1), FIRST_TABLE_KEY, row.getLong(2))));
     }
     return stamp;
   }
 
   @Override
   final void storeInFirstTable(Map<String, Long> stamp) throws SQLException {
-    Long created = stamp.get(FIRST_TABLE);
+    Long created = stamp.get(FIRST_TABLE_KEY);
     if (created != null) {
       Long server = requireNonNull(stamp.get(RestoreRule.SERVER));
       pipeline.update(

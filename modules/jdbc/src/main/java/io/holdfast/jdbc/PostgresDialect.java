@@ -12,11 +12,14 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * PostgreSQL. All settings end with the transaction.
+ * One transaction of a read model on PostgreSQL: it bounds the waits for locks, replaces offsets,
+ * and checks Holdfast's tables. All settings end with the transaction. The {@code pipeline} sends
+ * the statements of its {@code …Later} methods together with the next one, and {@code facts}
+ * outlast the transaction.
  *
- * <p>Its own timeout for idle transactions misses a node that freezes in the middle of a batch of
- * statements. So the node that waits for an offset ends a silent holder. With the default {@link
- * WaitLimits}:
+ * <p>PostgreSQL's own timeout for idle transactions misses a node that freezes in the middle of a
+ * batch of statements. So the node that waits for an offset ends a silent holder. With the default
+ * {@link WaitLimits}:
  *
  * <ol>
  *   <li>Node A locks an offset, and freezes. Node B takes its work over.
@@ -26,7 +29,8 @@ import javax.sql.DataSource;
  *
  * <p>The {@link RestoreRule} notices by a <em>stamp</em> that a restore has created the tables
  * anew. Here it is the OID of {@code holdfast_offsets}, which is the same on a standby. The
- * <em>token</em> changes whenever the tables must be checked again, also after a restart.
+ * <em>token</em> adds the server's start time. A node remembers the token of the tables that it has
+ * checked, and {@link #replaceOffset} can require that it is still the same.
  *
  * <p>At the level "serializable", each read locks a page or a table, and conflicts with the writes
  * of other read models there. The check of {@code ON CONFLICT} takes no such lock. So at that level
@@ -47,7 +51,14 @@ final class PostgresDialect extends Dialect {
         current_setting('default_transaction_isolation') = 'serializable'"""
           .formatted(PID_AND_START.formatted("pg_backend_pid()", "now()"));
 
-  /** {@code pg_restore} drops all keys first, and adds them when it has filled all tables. */
+  // Columns of the answer to BEGIN.
+  private static final int IDENTITY_COLUMN = 1;
+  private static final int IS_SERIALIZABLE_COLUMN = 4;
+
+  /**
+   * Selects a statement that adds the key, for each table without one. {@code pg_restore} drops all
+   * keys first, and adds them when it has filled all tables.
+   */
   private static final String MISSING_KEYS =
       """
       SELECT 'ALTER TABLE ' || name || ' ADD PRIMARY KEY (' || key_columns || ')' FROM (%s) tables
@@ -80,7 +91,7 @@ final class PostgresDialect extends Dialect {
    * counts 1 if the offset was replaced. If the row is missing, it inserts an empty offset and
    * counts 0, so its transaction is rolled back.
    */
-  private static final String REPLACE_UNREAD_OFFSET =
+  private static final String UPSERT_OFFSET =
       """
       WITH changed AS (
         INSERT INTO holdfast_offsets AS former (read_model, instance_nr, feed_offset) VALUES (?, ?, '')
@@ -100,6 +111,11 @@ final class PostgresDialect extends Dialect {
    * Describes the sessions that have long held offsets, and ends this read model's silent ones. A
    * holder has the advisory lock of {@link #BEGIN} ({@code marked}), or has locked an offset's row
    * ({@code xmax}). It is ended only if it is marked, has the same user, and waits for its client.
+   *
+   * <p>{@code pg_locks} shows an advisory lock's two keys as {@code classid} and {@code objid},
+   * with {@code objsubid = 2}. A transaction has a {@code backend_xid} once it has written.
+   * PostgreSQL may hide the {@code xact_start} of other users, whose sessions are then listed at
+   * any age.
    *
    * <p>The parameters are the hash of the read model's name, the longest silence, the name, and the
    * age from which a transaction is listed.
@@ -148,13 +164,13 @@ final class PostgresDialect extends Dialect {
     if (limits.readsCommitted()) {
       pipeline.updateLater("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", List.of(), rows -> {});
     }
-    findSchema(SCHEMA, /* quote= */ "\"");
+    findSchema(SCHEMA, /* quote= */ "\""); // Notes it in the facts, unless they have it.
     pipeline.queryLater(
         BEGIN,
         List.of(WaitLimits.millis(limits.lock()) + "ms", name.hashCode()),
         row -> {
-          identity = row.getString(1);
-          facts.isSerializable = row.getBoolean(4);
+          identity = row.getString(IDENTITY_COLUMN);
+          facts.isSerializable = row.getBoolean(IS_SERIALIZABLE_COLUMN);
         });
   }
 
@@ -162,25 +178,32 @@ final class PostgresDialect extends Dialect {
    * Replaces an offset if it is the expected one. The outcome comes with the next statement.
    *
    * @param checksTables whether the tables must be those that the node trusts
+   * @param outcome learns whether the offset was replaced
    */
   void replaceOffset(String name, OffsetChange change, boolean checksTables, Ledger.Outcome outcome)
       throws SQLException {
     String before = change.before().orElseThrow();
-    List<Object> values =
-        new ArrayList<>(
-            avoidsReads
-                ? List.of(name, change.instance(), change.after(), before)
-                : List.of(change.after(), name, change.instance(), before));
     String condition = checksTables ? IN_TRUSTED_TABLES : "";
-    if (checksTables) {
-      values.add(facts.restores.trust().tables().token());
-    }
     if (avoidsReads) {
       pipeline.queryLater(
-          REPLACE_UNREAD_OFFSET + condition, values, row -> outcome.accept(row.getInt(1) == 1));
+          UPSERT_OFFSET + condition,
+          withTokenIf(checksTables, List.of(name, change.instance(), change.after(), before)),
+          row -> outcome.accept(row.getInt(1) == 1));
     } else {
-      pipeline.updateLater(REPLACE_OFFSET + condition, values, rows -> outcome.accept(rows == 1));
+      pipeline.updateLater(
+          REPLACE_OFFSET + condition,
+          withTokenIf(checksTables, List.of(change.after(), name, change.instance(), before)),
+          rows -> outcome.accept(rows == 1));
     }
+  }
+
+  /** Adds the parameter of {@link #IN_TRUSTED_TABLES}. */
+  private List<Object> withTokenIf(boolean checksTables, List<Object> values) {
+    List<Object> all = new ArrayList<>(values);
+    if (checksTables) {
+      all.add(facts.restores.trust().tables().token());
+    }
+    return all;
   }
 
   @Override
@@ -190,7 +213,7 @@ final class PostgresDialect extends Dialect {
 
   @Override
   void waitForNoLock() throws SQLException {
-    limitLockWaits(1);
+    limitLockWaits(1); // 0 would mean no limit.
   }
 
   private void limitLockWaits(int millis) throws SQLException {
@@ -215,8 +238,11 @@ final class PostgresDialect extends Dialect {
     pipeline.query(
         TABLES,
         List.of(),
-        row ->
-            found.add(new Tables(row.getString(1), Map.of("#holdfast_offsets", row.getLong(2)))));
+        row -> {
+          String token = row.getString(1);
+          Map<String, Long> stamp = Map.of("#holdfast_offsets", row.getLong(2));
+          found.add(new Tables(token, stamp));
+        });
     return found.get(0);
   }
 
@@ -238,7 +264,7 @@ final class PostgresDialect extends Dialect {
   /** The server does not notice a closed connection while it runs a statement. */
   @Override
   void abort(Connection own, DataSource others) throws SQLException {
-    free(own);
+    free(own); // Aborts it, so that the pool has room for the other one.
     try (Connection other = others.getConnection()) {
       run(
           other,

@@ -32,15 +32,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts events to CloudEvents in Kafka's binary mode: the attributes are headers, and the
- * payload is the record's value. The store's serializer writes the value. For the attributes,
- * {@link CloudEventWriter} writes the event as JSON, with a small placeholder as its payload.
- * Thread-safe.
+ * payload is the record's value. Thread-safe.
+ *
+ * <ol>
+ *   <li>The store's serializer writes the payload, without compression and encryption.
+ *   <li>{@link CloudEventWriter} writes the event as a CloudEvent in JSON, whose members become the
+ *       headers. They depend only on the kind of the payload, so a small placeholder stands for it.
+ *       Only a string or null is passed as it is.
+ *   <li>That JSON has the placeholder as {@code data}, as {@code data_base64}, or not at all. This
+ *       decides the form of the value.
+ * </ol>
  */
 final class Records {
   private static final String CONTENT_TYPE = "datacontenttype";
   private static final String DATA = "data";
   private static final String GZIP = "application/vnd.holdfast.gzip";
-  private static final Set<String> NOT_COPIED =
+  private static final Set<String> NOT_COPIED_TO_HEADERS =
       Set.of("specversion", DATA, CloudEventWriter.DATA_BASE64);
   private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -67,31 +74,35 @@ final class Records {
    * </ul>
    */
   ProducerRecord<String, byte[]> of(StreamDomainEvent<?> event) {
-    SerializedPayload payload = inClear(event);
+    SerializedPayload payload = payloadToPublish(event);
     ObjectNode json = WRITER.write(withPlaceholder(event, payload));
     var record = KafkaMessageFactory.createWriter(topic, event.streamId()).create(SpecVersion.V1);
     for (Map.Entry<String, JsonNode> member : json.properties()) {
-      if (!NOT_COPIED.contains(member.getKey())) {
+      if (!NOT_COPIED_TO_HEADERS.contains(member.getKey())) {
         record.withContextAttribute(member.getKey(), member.getValue().asText());
       }
     }
-    boolean isBinary = json.has(CloudEventWriter.DATA_BASE64);
-    if (payload == null || (!isBinary && !json.has(DATA))) {
+    boolean hasBase64 = json.has(CloudEventWriter.DATA_BASE64);
+    boolean hasData = hasBase64 || json.has(DATA);
+    if (payload == null || !hasData) {
       // Null would be a tombstone, for which consumers do not call their deserializer.
       return record.end(BytesCloudEventData.wrap(new byte[0]));
     }
-    if (!isBinary && !json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
+    if (!hasBase64 && !json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
       record.withContextAttribute(CONTENT_TYPE, SerializedPayload.JSON);
     }
     return record.end(BytesCloudEventData.wrap(value(json, payload)));
   }
 
-  /** The value for a CloudEvent with data. A string in it is the payload, not a placeholder. */
+  /**
+   * The value of the record. If the data in {@code json} is a string, it is the real payload, and
+   * may need decoding. All other data is a placeholder for the serialized payload.
+   */
   private static byte[] value(ObjectNode json, SerializedPayload payload) {
     byte[] serialized = payload.bytes().toArrayUnsafe();
-    JsonNode binary = json.get(CloudEventWriter.DATA_BASE64);
-    if (binary != null) {
-      return binary.isTextual() ? Base64.getDecoder().decode(binary.asText()) : serialized;
+    JsonNode base64 = json.get(CloudEventWriter.DATA_BASE64);
+    if (base64 != null) {
+      return base64.isTextual() ? Base64.getDecoder().decode(base64.asText()) : serialized;
     }
     JsonNode data = json.path(DATA);
     boolean isPlainText =
@@ -102,18 +113,14 @@ final class Records {
   }
 
   /** The payload without compression and encryption; {@code null} if none is published. */
-  private @Nullable SerializedPayload inClear(StreamDomainEvent<?> event) {
+  private @Nullable SerializedPayload payloadToPublish(StreamDomainEvent<?> event) {
     if (event.payload() instanceof ErasedPayload) {
       return null;
     }
     // The event is decoded already. Serializing it again shows which layers the store adds.
     SerializedPayload stored = serializer.serialize(event.type(), event.payload());
     SerializedPayload plain = serializer.unwrap(event.type(), stored);
-    // Any layer but compression counts as encryption, also that of the user's own serializer.
-    boolean isPlain =
-        stored.equals(plain)
-            || (stored.mediaType().equals(GZIP)
-                && stored.parameter("content").equals(Optional.of(plain.contentType())));
+    boolean isPlain = isAtMostCompressed(stored, plain);
     boolean hasPersonalData = event.subject() != null && !event.isRedacted();
     if (isPlain && !hasPersonalData) {
       return plain;
@@ -126,6 +133,16 @@ final class Records {
               "%s is stored encrypted, and topic '%s' would have it in clear; set KafkaPublisher.encryptedPayloads to LEAVE_OUT or SEND_IN_CLEAR, or filter the event out"
                   .formatted(name(event), topic));
     };
+  }
+
+  /**
+   * Any layer but compression counts as encryption, also that of the user's own serializer. A
+   * compressed payload names the content type of the layer below it in its parameter "content".
+   */
+  private static boolean isAtMostCompressed(SerializedPayload stored, SerializedPayload plain) {
+    return stored.equals(plain)
+        || (stored.mediaType().equals(GZIP)
+            && stored.parameter("content").equals(Optional.of(plain.contentType())));
   }
 
   /** The event with as much of its payload as decides the attributes. */

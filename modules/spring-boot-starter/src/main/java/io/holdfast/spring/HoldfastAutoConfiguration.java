@@ -67,7 +67,7 @@ public final class HoldfastAutoConfiguration {
     }
   }
 
-  /** A name that is taken, and no health indicator. */
+  /** A bean that only occupies a name. */
   record Nothing() {}
 
   /**
@@ -83,11 +83,13 @@ public final class HoldfastAutoConfiguration {
     return new Nothing();
   }
 
+  /** Makes Boot build its session with {@link SessionSetup#sessionBuilder}. */
   @Bean
   static SessionBuilders holdfastSessionBuilders() {
     return new SessionBuilders();
   }
 
+  /** Starts a Cassandra if {@code holdfast.spring.embedded-cassandra-folder} is set. */
   @Bean
   static DevelopmentCassandra holdfastDevelopmentCassandra() {
     return new DevelopmentCassandra();
@@ -114,38 +116,54 @@ public final class HoldfastAutoConfiguration {
     ClassLoader loader = loader(context);
     TestStores.check(properties.store(), loader);
     Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
-    Config config = ActorSystemConfig.create(properties.store(), given, loader);
-    if (config.getString(SERVICE).isEmpty()) {
-      // The actor systems of all applications have the same name by default.
-      config =
-          config.withValue(
-              SERVICE,
-              ConfigValueFactory.fromAnyRef(
-                  environment.getProperty("spring.application.name", "")));
-    }
+    Config config =
+        withServiceName(ActorSystemConfig.create(properties.store(), given, loader), environment);
     ActorSystemSetup setup =
         ActorSystemSetup.create(BootstrapSetup.create(config).withClassloader(loader));
-    if (properties.store() != StoreType.CASSANDRA || ActorSystemConfig.hasContactPoints(config)) {
+    boolean wantsApplicationSession =
+        properties.store() == StoreType.CASSANDRA && !ActorSystemConfig.hasContactPoints(config);
+    if (!wantsApplicationSession) {
       return setup;
     }
     CqlSession session = open(sessions);
-    if (session != null) {
-      if (given.hasPath(DRIVER)) {
-        LOG.warn(
-            "{} has no effect on the application's session, which the event store uses. Set"
-                + " spring.cassandra.* instead, or {}.basic.contact-points for a session of its"
-                + " own. Ignored: {}",
-            DRIVER,
-            DRIVER,
-            given.getConfig(DRIVER).entrySet().stream().map(Map.Entry::getKey).sorted().toList());
-      }
-      return setup.and(new SessionSetup(session));
-    } else if (environment.containsProperty("spring.cassandra.local-datacenter")) {
+    if (session == null) {
+      refuseUnusedSpringSettings(environment);
+      return setup;
+    }
+    warnOfUnusedDriverSettings(given);
+    return setup.and(new SessionSetup(session));
+  }
+
+  /**
+   * Names the service that owns the subscriptions after the application, unless it has a name. It
+   * would otherwise get the actor system's name, which all applications share by default.
+   */
+  private static Config withServiceName(Config config, ConfigurableEnvironment environment) {
+    if (!config.getString(SERVICE).isEmpty()) {
+      return config;
+    }
+    String application = environment.getProperty("spring.application.name", "");
+    return config.withValue(SERVICE, ConfigValueFactory.fromAnyRef(application));
+  }
+
+  private static void refuseUnusedSpringSettings(ConfigurableEnvironment environment) {
+    if (environment.containsProperty("spring.cassandra.local-datacenter")) {
       throw new IllegalStateException(
           "spring.cassandra.* is set, but there is no session that uses it: add"
               + " org.springframework.boot:spring-boot-starter-cassandra");
     }
-    return setup;
+  }
+
+  private static void warnOfUnusedDriverSettings(Config given) {
+    if (given.hasPath(DRIVER)) {
+      LOG.warn(
+          "{} has no effect on the application's session, which the event store uses. Set"
+              + " spring.cassandra.* instead, or {}.basic.contact-points for a session of its"
+              + " own. Ignored: {}",
+          DRIVER,
+          DRIVER,
+          given.getConfig(DRIVER).entrySet().stream().map(Map.Entry::getKey).sorted().toList());
+    }
   }
 
   private static @Nullable CqlSession open(ObjectProvider<CqlSession> sessions) {
@@ -160,7 +178,8 @@ public final class HoldfastAutoConfiguration {
   }
 
   /**
-   * {@link ApplicationLifecycle} ends it; its {@code close} only if the application never starts.
+   * {@link ApplicationLifecycle} ends the actor system. Only if the application never starts does
+   * Spring end it, by calling its {@code close}.
    */
   @Bean
   @ConditionalOnMissingBean(ActorSystem.class)
@@ -186,6 +205,7 @@ public final class HoldfastAutoConfiguration {
     return loader == null ? HoldfastAutoConfiguration.class.getClassLoader() : loader;
   }
 
+  /** Defines a command service for each {@link Aggregate}, and collects their event types. */
   @Bean
   static Aggregates holdfastAggregates() {
     return new Aggregates();
@@ -206,10 +226,9 @@ public final class HoldfastAutoConfiguration {
       ObjectProvider<DataSubjects> subjects,
       ObjectProvider<EventStoreCustomizer> customizers,
       ObjectProvider<StoreDecorator> decorators) {
-    if (properties.store() == StoreType.TEST_CASSANDRA
-        && ActorSystemConfig.isAlone(system.settings().config())
-        && Cluster.get(system).selfMember().status() == MemberStatus.removed()) {
-      joinItself(system); // one of the application's own, for which tests have no seed nodes
+    if (properties.store() == StoreType.TEST_CASSANDRA && isAloneAndUnjoined(system)) {
+      // The application has made this actor system itself, and tests give it no seed nodes.
+      joinItself(system);
     }
     EventStoreBuilder builder =
         properties.store() == StoreType.MEMORY
@@ -230,6 +249,12 @@ public final class HoldfastAutoConfiguration {
     return store;
   }
 
+  /** Pekko gives a node the status "removed" until it has joined a cluster. */
+  private static boolean isAloneAndUnjoined(ActorSystem<?> system) {
+    return ActorSystemConfig.isAlone(system.settings().config())
+        && Cluster.get(system).selfMember().status() == MemberStatus.removed();
+  }
+
   /** Tells at start what is wrong, not only when the first request fails. */
   private static void report(ActorSystem<?> system, @Nullable Throwable failure) {
     if (failure == null) {
@@ -246,18 +271,21 @@ public final class HoldfastAutoConfiguration {
     return new DurableSubscriptions(system, store, context);
   }
 
+  /** Starts the subscriptions before the web server, and ends the actor system after it. */
   @Bean
   ApplicationLifecycle holdfastLifecycle(
       ApplicationContext context, ActorSystem<?> system, DurableSubscriptions subscriptions) {
     return new ApplicationLifecycle(context, system, subscriptions);
   }
 
+  /** Stops the subscriptions after the web server, and before Spring's executors. */
   @Bean
   SubscriptionsEnd holdfastSubscriptionsEnd(
       ApplicationContext context, ApplicationLifecycle application) {
     return new SubscriptionsEnd(context, application);
   }
 
+  /** Keeps the Cassandra of tests running until the application has ended. */
   @Bean
   @Conditional(OnTestCassandra.class)
   static TestCassandraEnd holdfastTestCassandraEnd() {

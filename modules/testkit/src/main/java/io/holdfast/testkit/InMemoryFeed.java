@@ -28,12 +28,15 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The feed of {@link InMemoryStreams}: a single log with the events of all streams, in the order of
- * their appends. An offset has the <em>position</em> of the next event to read. Thread-safe.
+ * their appends. A <em>position</em> is the number of an event in that log. An <em>offset</em>, the
+ * class {@link FeedPosition}, is <em>fixed</em> if it has the position of the next event to read.
+ * It may also say "now", or name a time. Thread-safe.
  *
- * <p>A <em>merged</em> offset has a position for each range of slices (shares of all streams). A
- * read begins at the lowest, and skips the events that their own range has passed. For example, the
- * slices 0–511 are at 5, and the others at 9. Of the events 5–8, the read delivers only those of
- * the first range. After event 6, the offset is (7, 9); after event 9, it is (10, 10).
+ * <p>A <em>merged</em> offset has a position for each range of slices (shares of all streams),
+ * because it combines the offsets of several readers. A read begins at the lowest, and skips the
+ * events that their own range has passed. For example, the slices 0–511 are at 5, and the others at
+ * 9. Of the events 5–8, the read delivers only those of the first range. After event 6, the offset
+ * is (7, 9); after event 9, it is (10, 10).
  */
 final class InMemoryFeed {
   private static final long FIRST = 1;
@@ -85,25 +88,32 @@ final class InMemoryFeed {
     FeedPosition ofOwnSlices =
         from.merged().map(merged -> merged.within(filter.sliceRange())).orElse(from);
     FeedPosition begin = find(ofOwnSlices);
-    if (begin.merged().isEmpty()) {
-      return readFrom.apply(position(begin));
-    }
-    SliceOffsets ranges = begin.merged().get();
+    return begin.merged().isEmpty()
+        ? readFrom.apply(position(begin))
+        : readMerged(filter, begin.merged().get(), readFrom);
+  }
+
+  private Source<FeedItem, NotUsed> readMerged(
+      FeedFilter filter, SliceOffsets ranges, LongFunction<Source<FeedItem, NotUsed>> readFrom) {
     long first =
         ranges.ranges().stream().mapToLong(range -> position(range.offset())).min().orElseThrow();
     return readFrom
         .apply(first)
         .filter(item -> filter.includesStream(item.streamId()))
         .filter(item -> !isPassed(item, ranges.ofStream(item.streamId())))
-        .map(
-            item ->
-                new FeedItem(
-                    item.streamId(),
-                    item.event(),
-                    ranges.map(rangeOffset -> laterOffset(item, rangeOffset))));
+        .map(item -> withMergedOffset(item, ranges));
   }
 
-  /** The later of the two offsets. The item's wins a tie, because only it names its event. */
+  /** After an item, each range has advanced to the item's offset, unless it began further on. */
+  private FeedItem withMergedOffset(FeedItem item, SliceOffsets ranges) {
+    FeedPosition after = ranges.map(rangeOffset -> laterOffset(item, rangeOffset));
+    return new FeedItem(item.streamId(), item.event(), after);
+  }
+
+  /**
+   * The later of the two offsets. If they are equal, it is the item's, because only that one also
+   * has the event's version.
+   */
   private FeedPosition laterOffset(FeedItem item, FeedPosition rangeOffset) {
     FeedPosition itemOffset = FeedPosition.of(item.offset());
     boolean isRangeAhead = isPassed(item, rangeOffset) && !rangeOffset.equals(itemOffset);
@@ -143,29 +153,35 @@ final class InMemoryFeed {
   @GuardedBy("this")
   private long firstPositionSince(Instant since, long end) {
     long position = FIRST;
-    while (position < end
-        && Instant.ofEpochMilli(item(position).event().event().timestampMillis()).isBefore(since)) {
+    while (position < end && timeOf(item(position)).isBefore(since)) {
       position++;
     }
     return position;
   }
 
   /**
-   * The time at which the latest wanted events before a time begin.
+   * Counts the wanted events backwards from a time, and returns the time of the last one counted.
    *
-   * @param events how many of them; the result is empty if there are fewer
+   * @param events how many to count; the result is empty if there are fewer
    */
   Optional<Instant> findLatest(Predicate<FeedItem> isWanted, Instant before, int events) {
     // A copy: the predicate locks a stream, and an append locks its stream before the feed.
     List<FeedItem> all = all(FIRST);
     int found = 0;
     for (int i = all.size() - 1; i >= 0; i--) {
-      Instant time = Instant.ofEpochMilli(all.get(i).event().event().timestampMillis());
-      if (time.isBefore(before) && isWanted.test(all.get(i)) && ++found == events) {
-        return Optional.of(time);
+      Instant time = timeOf(all.get(i));
+      if (time.isBefore(before) && isWanted.test(all.get(i))) {
+        found++;
+        if (found == events) {
+          return Optional.of(time);
+        }
       }
     }
     return Optional.empty();
+  }
+
+  private static Instant timeOf(FeedItem item) {
+    return Instant.ofEpochMilli(item.event().event().timestampMillis());
   }
 
   /** The event at a position. Completes when there is one. */

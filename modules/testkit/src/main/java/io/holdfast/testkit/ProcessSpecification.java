@@ -125,7 +125,8 @@ public final class ProcessSpecification<S, E> {
     Stream<List<Object>> all = Stream.empty();
     for (int i = 0; i < events.size(); i++) {
       Input.Event first = events.get(i);
-      if (entities.add(List.of(first.entityType(), first.entityId()))) {
+      boolean isEarliestOfEntity = entities.add(List.of(first.entityType(), first.entityId()));
+      if (isEarliestOfEntity) {
         List<Input.Event> rest = new ArrayList<>(events);
         rest.remove(i);
         all = Stream.concat(all, orders(rest).map(order -> joined(List.of(first), order)));
@@ -143,7 +144,7 @@ public final class ProcessSpecification<S, E> {
     given.forEach(run::take);
     // Expectations see only what follows. Earlier commands are kept, because one may be refused.
     run.events.clear();
-    run.sentBefore = run.sent.size();
+    run.sentByGiven = run.sent.size();
     when.forEach(run::take);
     return run;
   }
@@ -154,11 +155,11 @@ public final class ProcessSpecification<S, E> {
     final String example;
     final List<E> events = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
-    final List<Message> waiting = new ArrayList<>();
+    final List<Message> waiting = new ArrayList<>(); // Deadlines and timed commands.
     @Nullable String processId;
     S state;
     Instant now;
-    int sentBefore;
+    int sentByGiven; // The number of commands that expectations skip.
     boolean hasEnded;
 
     Run(ProcessManager<S, E> manager, Instant start, String example) {
@@ -172,25 +173,33 @@ public final class ProcessSpecification<S, E> {
       if (happening instanceof Duration time) {
         passTo(now.plus(time));
       } else if (happening instanceof Refused refused) {
-        Sent command =
-            sent.stream()
-                .filter(one -> one.command().equals(refused.command()))
-                .reduce((first, later) -> later)
-                .orElseThrow(() -> failure("a command " + refused.command() + " to refuse", sent));
+        Sent command = lastSent(refused.command());
         react(new Input.Refusal<>(command.target(), command.command(), refused.reason()));
-      } else if (!(happening instanceof Input.Event event) || belongsHere(event)) {
+      } else if (happening instanceof Input.Event event) {
+        takeEvent(event);
+      } else {
         react((Input) happening);
       }
     }
 
-    private boolean belongsHere(Input.Event event) {
+    private Sent lastSent(Object command) {
+      return sent.stream()
+          .filter(one -> one.command().equals(command))
+          .reduce((earlier, later) -> later)
+          .orElseThrow(() -> failure("a command " + command + " to refuse", sent));
+    }
+
+    /** Ignores an event of no process. The first other event sets the process of the example. */
+    private void takeEvent(Input.Event event) {
       Optional<String> id = manager.processIdOf(event);
-      if (processId == null) {
-        processId = id.orElse(null);
-      } else if (id.isPresent() && !id.get().equals(processId)) {
+      if (id.isEmpty()) {
+        return;
+      } else if (processId == null) {
+        processId = id.get();
+      } else if (!id.get().equals(processId)) {
         throw failure("only events of process " + processId, event + " of process " + id.get());
       }
-      return id.isPresent();
+      react(event);
     }
 
     private void react(Input input) {
@@ -223,13 +232,18 @@ public final class ProcessSpecification<S, E> {
         }
         Message message = waiting.remove(0);
         now = message.due().orElseThrow();
-        message
-            .target()
-            .ifPresentOrElse(
-                target -> sent.add(new Sent(target, message.payload())),
-                () -> react(new Input.Deadline(message.payload())));
+        deliver(message);
       }
       throw failure("at most " + MAX_DEADLINES + " deadlines", "more before " + end);
+    }
+
+    /** A message with a target is a command. Any other is a deadline of the process itself. */
+    private void deliver(Message message) {
+      if (message.target().isPresent()) {
+        sent.add(new Sent(message.target().orElseThrow(), message.payload()));
+      } else {
+        react(new Input.Deadline(message.payload()));
+      }
     }
 
     AssertionError failure(String expected, @Nullable Object found) {
@@ -276,7 +290,7 @@ public final class ProcessSpecification<S, E> {
     }
 
     private Stream<Sent> sent(Run<S, E> run) {
-      return run.sent.stream().skip(run.sentBefore);
+      return run.sent.stream().skip(run.sentByGiven);
     }
 
     private Then<S, E> expect(String what, Object expected, Function<Run<S, E>, Object> found) {

@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #readGrownSlots} notes its time.
  *   <li>If it is far ahead, {@link FarSlot#move} later stores it in a nearer slot, where it begins
  *       again.
- *   <li>{@link #fireDue} reads it when it is due, and starts its delivery.
+ *   <li>{@link #fireDue} reads it when it is due, and fires it.
  *   <li>{@link #handleOutcomes} marks it as done. After a failure, it first stores a new entry for
  *       the retry.
- *   <li>{@link #turn} truncates the done entries at the slot's beginning.
+ *   <li>{@link #truncateNearSlots} removes the done entries at the slot's beginning.
  * </ol>
  */
 final class DeadlineRunner {
@@ -80,6 +80,7 @@ final class DeadlineRunner {
   private int inFlight;
 
   /**
+   * @param fire delivers a deadline to its process; if it fails, the deadline is retried
    * @param wake asks for a turn
    */
   DeadlineRunner(
@@ -114,15 +115,30 @@ final class DeadlineRunner {
     boolean worked = readGrownSlots();
     worked |= handleOutcomes();
     worked |= fireDue();
-    worked |= far.values().stream().anyMatch(FarSlot::move); // At most one slot moves a page.
+    worked |= moveOneFarPage();
     worked |= loadNextRing();
+    truncateNearSlots();
+    return worked;
+  }
+
+  /** Moves a page of the first far slot whose deadlines come close. Returns false if none do. */
+  private boolean moveOneFarPage() {
+    for (FarSlot slot : far.values()) {
+      if (slot.move()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void truncateNearSlots() {
     for (NearSlot slot : near.values()) {
       // The slot forgets its first entries if they are done, and tells the version after them.
       slot.trim().ifPresent(before -> await(wheel.store().truncateStream(slot.streamId, before)));
     }
-    return worked;
   }
 
+  /** Finds the streams of one more ring. They count as grown, so that the next turn reads them. */
   private boolean loadNextRing() {
     if (ringsLoaded == TimingWheel.RINGS.size()) {
       return false;
@@ -174,6 +190,10 @@ final class DeadlineRunner {
     return page.readTo() < page.stream().version();
   }
 
+  /**
+   * A slot hands out each entry once: when it is due, or when a jump of the clock has put it beyond
+   * the near ring. The entry stays stored until it is marked as done.
+   */
   private boolean fireDue() {
     boolean worked = false;
     List<NearSlot> oldestFirst = new ArrayList<>(near.values());
@@ -199,7 +219,7 @@ final class DeadlineRunner {
       } else if (entry.deadline().attemptMillis() > wheel.nowMillis()) {
         notDue.add(entry); // A clock has jumped, so the entry goes back into the wheel.
       } else {
-        startDelivery(slot, entry);
+        startFiring(slot, entry);
       }
     }
     await(wheel.add(notDue.stream().map(Entry::deadline).toList()));
@@ -207,7 +227,7 @@ final class DeadlineRunner {
   }
 
   /** Does not wait. A later turn finds the result in {@link #outcomes}. */
-  private void startDelivery(NearSlot slot, Entry entry) {
+  private void startFiring(NearSlot slot, Entry entry) {
     inFlight++;
     var unused =
         StageFailures.caught(() -> fire.apply(entry.deadline()))
@@ -250,21 +270,19 @@ final class DeadlineRunner {
     return ranges;
   }
 
-  /** A deadline that has failed goes back into the wheel, and so holds up no other. */
+  /**
+   * Marks the entries whose firing has ended as done. A deadline that has failed first goes back
+   * into the wheel as a new entry, and so holds up no other.
+   */
   private boolean handleOutcomes() {
     List<Outcome> ended = new ArrayList<>();
     List<DeadlineQueued> retries = new ArrayList<>();
     for (Outcome outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
       ended.add(outcome);
       if (outcome.failure() != null) {
-        DeadlineQueued retry = retry(outcome.entry().deadline());
+        DeadlineQueued retry = nextAttemptOf(outcome.entry().deadline());
         if (retries.isEmpty()) { // Logs only the first failure of a turn.
-          LOG.warn(
-              "A deadline of process '{}' in {} has failed {} times, and will be retried",
-              retry.processId(),
-              outcome.slot().streamId,
-              retry.failures(),
-              StageFailures.unwrap(outcome.failure()));
+          logFailure(outcome.slot(), retry, outcome.failure());
         }
         retries.add(retry);
       }
@@ -275,7 +293,16 @@ final class DeadlineRunner {
     return !ended.isEmpty();
   }
 
-  private DeadlineQueued retry(DeadlineQueued failed) {
+  private static void logFailure(NearSlot slot, DeadlineQueued retry, Throwable failure) {
+    LOG.warn(
+        "A deadline of process '{}' in {} has failed {} times, and will be retried",
+        retry.processId(),
+        slot.streamId,
+        retry.failures(),
+        StageFailures.unwrap(failure));
+  }
+
+  private DeadlineQueued nextAttemptOf(DeadlineQueued failed) {
     long backoff =
         Math.min(
             MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(failed.failures(), MAX_DOUBLINGS));
@@ -283,7 +310,7 @@ final class DeadlineRunner {
         failed.processId(),
         failed.version(),
         failed.dueMillis(),
-        Math.max(failed.dueMillis(), wheel.nowMillis() + backoff),
+        /* attemptMillis= */ Math.max(failed.dueMillis(), wheel.nowMillis() + backoff),
         failed.failures() + 1);
   }
 }

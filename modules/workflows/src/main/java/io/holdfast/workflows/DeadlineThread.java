@@ -47,11 +47,6 @@ final class DeadlineThread {
   private static final long CLOCK_POLL_MILLIS = 50;
 
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 2_000;
-
-  /**
-   * Without Cassandra, the feed waits and does not fail. So a regular check must notice the outage,
-   * and make this node leave the deadlines to another.
-   */
   private static final long READY_CHECK_MILLIS = 10_000;
 
   final TimingWheel wheel;
@@ -104,7 +99,8 @@ final class DeadlineThread {
 
   DeadlineStatus status() {
     DeadlineRunner present = runner;
-    DeadlineStatus own = new DeadlineStatus(0, 0, interruptions.get());
+    DeadlineStatus own =
+        new DeadlineStatus(/* overdue= */ 0, /* failing= */ 0, interruptions.get());
     return present == null ? own : own.plus(present.status());
   }
 
@@ -132,7 +128,10 @@ final class DeadlineThread {
       election.stand();
       while (!isStopped) {
         if (election.isWon()) {
-          runUntilFailure();
+          boolean hasFailed = runAndCleanUp();
+          if (hasFailed) {
+            giveWay();
+          }
         } else {
           signals.acquire();
         }
@@ -144,23 +143,28 @@ final class DeadlineThread {
     }
   }
 
-  private void runUntilFailure() throws InterruptedException {
+  /** Returns whether a failure has ended the work. In any case, the runner is dropped. */
+  private boolean runAndCleanUp() throws InterruptedException {
     SharedKillSwitch feedEnd = KillSwitches.shared(name);
     try {
       runWhileElected(feedEnd);
-      return; // Stopped, or no longer elected.
+      return false; // Stopped, or no longer elected.
     } catch (RuntimeException | Error failure) {
       if (isStopped) {
-        return;
+        return false;
       }
       interruptions.incrementAndGet();
       LOG.warn(
           "The deadlines of '{}' are interrupted; this node or another will go on", name, failure);
+      return true;
     } finally {
       runner = null;
       feedEnd.shutdown();
     }
-    // Only a failure leads here. The runner is dropped by now, so another node can take over.
+  }
+
+  /** Lets another node take over, and becomes a candidate again after a pause. */
+  private void giveWay() throws InterruptedException {
     election.withdraw();
     TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
     election.stand();
@@ -172,21 +176,37 @@ final class DeadlineThread {
     runner = own;
     FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
     CompletableFuture<Done> feed = followSlots(own, now, feedEnd);
-    CompletableFuture<?> readyCheck = completedFuture(now); // That answer was the first check.
-    long checkedAtMillis = wheel.nowMillis();
+    ReadyCheck readyCheck = new ReadyCheck();
     while (!isStopped && election.isWon()) {
-      if (readyCheck.isDone()) {
-        await(readyCheck); // Throws if the check has failed.
-        if (Math.abs(wheel.nowMillis() - checkedAtMillis) >= READY_CHECK_MILLIS) {
-          checkedAtMillis = wheel.nowMillis();
-          readyCheck = wheel.store().ready().toCompletableFuture();
-        }
-      }
+      readyCheck.poll();
       if (feed.isDone()) {
-        await(feed);
+        await(feed); // Throws if the feed has failed.
         throw new IllegalStateException("the feed has ended");
       }
       workOrSleep(own);
+    }
+  }
+
+  /**
+   * Without Cassandra, the feed waits and does not fail. So this regular check must notice the
+   * outage, and make this node leave the deadlines to another. It begins as passed, because the
+   * store has just answered.
+   */
+  private final class ReadyCheck {
+    private CompletableFuture<?> latest = completedFuture(true);
+    private long beganMillis = wheel.nowMillis();
+
+    /** Throws if the latest check has failed, and begins the next if it is due. Never waits. */
+    void poll() {
+      if (!latest.isDone()) {
+        return;
+      }
+      await(latest);
+      long ageMillis = Math.abs(wheel.nowMillis() - beganMillis); // The clock may jump back.
+      if (ageMillis >= READY_CHECK_MILLIS) {
+        beganMillis = wheel.nowMillis();
+        latest = wheel.store().ready().toCompletableFuture();
+      }
     }
   }
 

@@ -31,9 +31,11 @@ import java.util.function.Consumer;
  * minutes, and then to the near ring. Slots are truncated and used again, so their number never
  * grows.
  *
- * <p>There is no cursor, and a slot stands for no time: each deadline has its own time, and is
- * right in any slot. So a wrong clock only costs moves. One invariant keeps deadlines: <b>a slot is
- * truncated only behind deadlines that have fired, or are stored again at a later place.</b>
+ * <p>Unlike the original, this wheel has no hand that fires one slot after the other. Each deadline
+ * stores its own <em>attempt time</em> (its due time, or a later one after a failure), and the
+ * {@link DeadlineRunner} goes by that, in whichever slot it finds the deadline. So a wrong clock
+ * only costs moves. One invariant keeps deadlines: <b>a slot is truncated only behind deadlines
+ * that have fired, or are stored again as new entries.</b>
  */
 final class TimingWheel {
   /** A deadline in a slot. */
@@ -69,7 +71,7 @@ final class TimingWheel {
   static final int PAGE = 1_000;
   private static final int MAX_BATCH = 500;
   private static final long MINUTE = 60_000;
-  static final Ring NEAR = new Ring(0, 32, MINUTE);
+  static final Ring NEAR = new Ring(/* number= */ 0, /* slots= */ 32, /* widthMillis= */ MINUTE);
   static final List<Ring> RINGS =
       List.of(
           NEAR,
@@ -113,19 +115,27 @@ final class TimingWheel {
     Map<String, List<NewEvent<?>>> bySlot = new TreeMap<>();
     for (DeadlineQueued given : deadlines) {
       DeadlineQueued deadline = withoutStaleBackoff(given, now);
-      long time = deadline.attemptMillis();
-      Ring ring =
-          RINGS.stream()
-              .filter(each -> each.reaches(time, now))
-              .findFirst()
-              .orElse(RINGS.get(RINGS.size() - 1));
-      String slot = streamId(ring, Math.floorMod(time / ring.widthMillis(), ring.slots()));
+      String slot = slotFor(deadline.attemptMillis(), now);
       bySlot.computeIfAbsent(slot, id -> new ArrayList<>()).add(NewEvent.of(deadline));
     }
     return CompletableFuture.allOf(
         bySlot.entrySet().stream()
             .map(slot -> append(slot.getKey(), slot.getValue()).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /**
+   * The slot in the nearest ring that reaches a time. A time beyond all rings wraps around in the
+   * farthest one.
+   */
+  private String slotFor(long timeMillis, long nowMillis) {
+    Ring farthest = RINGS.get(RINGS.size() - 1);
+    Ring ring =
+        RINGS.stream()
+            .filter(each -> each.reaches(timeMillis, nowMillis))
+            .findFirst()
+            .orElse(farthest);
+    return streamId(ring, Math.floorMod(timeMillis / ring.widthMillis(), ring.slots()));
   }
 
   /** The limits of a batch depend on settings, so one that is rejected goes in two halves. */
@@ -151,14 +161,18 @@ final class TimingWheel {
 
   /**
    * Resets a retry to its due time if it lies beyond the near ring. No backoff is that long, so the
-   * clock that set it was ahead.
+   * clock that set it was ahead. A deadline that has never failed has its due time already.
    */
   private static DeadlineQueued withoutStaleBackoff(DeadlineQueued deadline, long nowMillis) {
     long due = deadline.dueMillis();
     return NEAR.reaches(deadline.attemptMillis(), nowMillis)
         ? deadline
         : new DeadlineQueued(
-            deadline.processId(), deadline.version(), due, due, deadline.failures());
+            deadline.processId(),
+            deadline.version(),
+            due,
+            /* attemptMillis= */ due,
+            deadline.failures());
   }
 
   /** Reads the beginning of a range of versions. */
@@ -166,12 +180,14 @@ final class TimingWheel {
     return store()
         .readStream(slot, ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(PAGE))
         .thenApply(
-            page ->
-                new Page(
-                    page.events().stream()
-                        .map(event -> new Entry(event.version(), slots.typed(event).payload()))
-                        .toList(),
-                    page.continueFrom().orElse(Math.min(to, page.currentVersion()) + 1) - 1,
-                    page.stream()));
+            page -> {
+              List<Entry> entries =
+                  page.events().stream()
+                      .map(event -> new Entry(event.version(), slots.typed(event).payload()))
+                      .toList();
+              long lastOfRange = Math.min(to, page.currentVersion());
+              long firstUnread = page.continueFrom().orElse(lastOfRange + 1);
+              return new Page(entries, /* readTo= */ firstUnread - 1, page.stream());
+            });
   }
 }

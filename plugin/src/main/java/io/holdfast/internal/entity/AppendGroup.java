@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * second is a conflict, but only if that write succeeds; otherwise it is told to try again.
  *
  * <p>A part of a transaction shares its write with nobody. The write ends when the transaction is
- * decided, so everything else that the stream does waits until then.
+ * decided, so everything else that the stream does waits until then. A trial also has a {@code
+ * part()}, but is not {@code isInTransaction()}: it writes nothing, and may join a group.
+ *
+ * <p>The stream's actor calls {@link #take} and {@link #send}, and then reports the outcome.
  */
 final class AppendGroup implements InFlight {
   /** Answers a possible duplicate: reads stored events, and compares them with the append's. */
@@ -42,8 +45,8 @@ final class AppendGroup implements InFlight {
           && !append.isTrial();
     }
 
-    /** Whether it can be decided anew. A part cannot, once it is prepared or has its decision. */
-    boolean isWithoutEffect(boolean nothingStored) {
+    /** Only if it had no effect, and is no part that has said "prepared" or heard its outcome. */
+    boolean canBeDecidedAnew(boolean nothingStored) {
       TransactionPart ownPart = append.part();
       if (ownPart != null && append.isInTransaction()) {
         return nothingStored && !ownPart.hasBegun();
@@ -53,10 +56,10 @@ final class AppendGroup implements InFlight {
 
     /** Outside a transaction, an append with no events in the write is only told to try again. */
     void fail(StreamReply.ToWrite reply) {
-      send(isInTheWrite() || append.isInTransaction() ? reply : InFlight.NOT_CONFIRMED);
+      deliver(isInTheWrite() || append.isInTransaction() ? reply : InFlight.NOT_CONFIRMED);
     }
 
-    void send(StreamReply.ToAppend reply) {
+    void deliver(StreamReply.ToAppend reply) {
       if (append.part() == null) {
         append.replyTo().tell(reply);
       } else {
@@ -72,7 +75,7 @@ final class AppendGroup implements InFlight {
   private final List<RecordedEvent> events = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
   private long bytes;
-  private long nameBytes; // Of the types and tags.
+  private long nameBytes; // Of the types and tags, which have a limit of their own.
   private @Nullable EventSearch search;
   private boolean needsRecentIds;
 
@@ -152,7 +155,7 @@ final class AppendGroup implements InFlight {
       return STALE;
     }
     Optional<StreamState.Decision> byEarlierAttempts = earlier.find();
-    EventSearch.Result found = append.searched();
+    EventSearch.Result found = append.searched(); // Set if an earlier group asked for a search.
     return byEarlierAttempts.orElseGet(
         () -> state.decide(append.events(), append.expectedVersion(), append.freshIds(), found));
   }
@@ -174,6 +177,7 @@ final class AppendGroup implements InFlight {
     return Optional.ofNullable(search);
   }
 
+  /** Whether the next append waits until the ids of the latest events are loaded. */
   boolean needsRecentIds() {
     return needsRecentIds;
   }
@@ -192,7 +196,7 @@ final class AppendGroup implements InFlight {
     return part != null && part.hasBegun();
   }
 
-  /** Hears the decision about a transaction. Returns false if this write is no part of it. */
+  /** Hears that a transaction is committed or aborted. False if this write is no part of it. */
   boolean decide(StreamCommand.EndTransaction decision) {
     return part != null && part.decide(decision);
   }
@@ -215,14 +219,14 @@ final class AppendGroup implements InFlight {
       if (answer.decision() instanceof StreamState.Compare compare) {
         comparison.start(append, compare, answer.version());
       } else if (answer.decision() instanceof StreamState.Refuse refuse) {
-        answer.send(refuse.reply());
+        answer.deliver(refuse.reply());
       } else if (answer.decision() instanceof StreamState.Untraceable untraceable) {
         // A retry, of which the stream cannot tell whether an earlier attempt has stored it.
         append.answer(new AttemptReply.Untraceable(untraceable.reason()));
       } else if (append.part() != null && append.isTrial()) {
-        append.part().fits(); // A trial has a part, but no transaction.
+        append.part().fits(); // Answers that the part could be appended.
       } else {
-        answer.send(new StreamReply.Appended(answer.version(), timestampMillis));
+        answer.deliver(new StreamReply.Appended(answer.version(), timestampMillis));
       }
     }
   }
@@ -237,7 +241,7 @@ final class AppendGroup implements InFlight {
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();
     for (Answer answer : answers) {
-      if (answer.isWithoutEffect(nothingStored)) {
+      if (answer.canBeDecidedAnew(nothingStored)) {
         withdrawn.add(answer.append().withSearched(EventSearch.Result.NONE));
       } else {
         answer.fail(reply);

@@ -49,14 +49,12 @@ final class EventIndex {
   private final LinkedHashMap<Name, Long> lastVersions = new LinkedHashMap<>();
 
   /** Names that are not in the map do not occur above this version. */
-  private long namesAbove;
+  private long namesKnownAbove;
 
   /** The recent events; the one at version n has the index n modulo the length. */
   private final @Nullable Entry[] recent;
 
-  /** The version at which the index began. */
-  private final long begin;
-
+  private final long versionAtStart;
   private long version;
 
   /** Whether names outlive the recent events. Set once a condition has needed older events. */
@@ -66,8 +64,8 @@ final class EventIndex {
   EventIndex(Limits limits, long version) {
     this.maxNames = limits.names();
     this.recent = new Entry[limits.events()];
-    this.begin = version;
-    this.namesAbove = version;
+    this.versionAtStart = version;
+    this.namesKnownAbove = version;
     this.version = version;
   }
 
@@ -81,44 +79,49 @@ final class EventIndex {
     return (int) (eventVersion % recent.length);
   }
 
-  /** Also evicts the oldest names, and raises {@link #namesAbove}. Call it in version order. */
+  private boolean isRecent(long eventVersion) {
+    return eventVersion > version - recent.length;
+  }
+
+  /** Call it in version order. Evicts the oldest names if they are too many or too old. */
   private void noteLastVersion(Name name, long lastVersion) {
-    lastVersions.remove(name);
+    lastVersions.remove(name); // So that put moves it to the end.
     lastVersions.put(name, lastVersion);
     for (Iterator<Long> oldest = lastVersions.values().iterator(); oldest.hasNext(); ) {
       long seenAt = oldest.next();
-      boolean isWanted = keepsOldNames || seenAt > version - recent.length;
-      if (lastVersions.size() <= maxNames && isWanted) {
+      boolean mayStay = keepsOldNames || isRecent(seenAt);
+      if (lastVersions.size() <= maxNames && mayStay) {
         return;
       }
-      namesAbove = seenAt;
+      namesKnownAbove = seenAt;
       oldest.remove();
     }
   }
 
-  /** Notes that a condition concerns all events above this version. */
+  /** A condition concerns the events above this version. If that is old, names are kept longer. */
   void askedAbove(long above) {
-    keepsOldNames |= above <= version - recent.length;
+    keepsOldNames |= !isRecent(above);
   }
 
-  /** Adds the names that a search has seen in events below those that are known. */
+  /** Adds the names of a search, which knows those above its {@code namesAbove} up to its end. */
   void addOlder(EventSearch search) {
-    // Ignore a search that leaves a gap to the known events, or reaches no further back.
-    if (search.to() < namesAbove || search.namesAbove() >= namesAbove) {
+    boolean leavesGap = search.to() < namesKnownAbove;
+    boolean reachesFurtherBack = search.namesAbove() < namesKnownAbove;
+    if (leavesGap || !reachesFurtherBack) {
       return;
     }
     Map<Name, Long> newer = new LinkedHashMap<>(lastVersions);
     List<Name> older = new ArrayList<>(search.names().keySet());
     Collections.reverse(older); // A search lists the highest version first.
     lastVersions.clear();
-    namesAbove = search.namesAbove();
+    namesKnownAbove = search.namesAbove();
     older.forEach(name -> noteLastVersion(name, search.names().getOrDefault(name, 0L)));
     newer.forEach(this::noteLastVersion);
   }
 
-  /** All events above this version are known. */
+  /** {@link #find} sees all events above this version. */
   long eventsAbove() {
-    return Math.max(begin, version - recent.length);
+    return Math.max(versionAtStart, version - recent.length);
   }
 
   /** A version above which no event matches. */
@@ -144,7 +147,7 @@ final class EventIndex {
   }
 
   private long lastPossible(Name name) {
-    return lastVersions.getOrDefault(name, namesAbove);
+    return lastVersions.getOrDefault(name, namesKnownAbove);
   }
 
   /** The last recent event that matches, with {@code above < version <= to}. */

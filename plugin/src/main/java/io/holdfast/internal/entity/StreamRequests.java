@@ -12,6 +12,7 @@ import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.AttemptSender;
+import io.holdfast.internal.attempt.AttemptSender.Wanted;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.Stamp;
@@ -51,6 +52,9 @@ import scala.util.Try;
  * {@link Ticket}. An unanswered attempt is <em>in doubt</em>: it may still be stored. If a read
  * then missed its event, the caller would append it twice. So {@link #query} first sends {@link
  * #endDoubt}.
+ *
+ * <p>An attempt has an <em>entry</em> in the {@link AttemptSender}, which sends it when it has a
+ * ticket. Its {@link Request} awaits the reply, and fails early if the stream moves.
  */
 final class StreamRequests {
   /**
@@ -67,17 +71,12 @@ final class StreamRequests {
       Call call,
       int events,
       boolean writes,
-      AttemptSender.Wanted ticket,
+      Wanted ticket,
       Consumer<Ticket> mayAct,
       @Nullable Duration maxSilence,
       Consumer<Object> late) {
-    Write(
-        Call call,
-        int events,
-        boolean writes,
-        AttemptSender.Wanted ticket,
-        Consumer<Ticket> mayAct) {
-      this(call, events, writes, ticket, mayAct, null, reply -> {});
+    Write(Call call, int events, boolean writes, Wanted ticket, Consumer<Ticket> mayAct) {
+      this(call, events, writes, ticket, mayAct, /* maxSilence= */ null, /* late= */ reply -> {});
     }
   }
 
@@ -197,7 +196,6 @@ final class StreamRequests {
                 .orElseGet(() -> completedFuture(type.cast(Call.ENDED))));
   }
 
-  /** The {@code request} awaits the reply; the {@code entry} is its place in the sender's queue. */
   private <R extends StreamReply> CompletableFuture<R> begin(
       String streamId,
       Class<R> type,
@@ -205,7 +203,7 @@ final class StreamRequests {
       Write write,
       Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    boolean mayReachEarlierRelease = failover.hasStrangers(); // members without failover
+    boolean hasOldNodes = failover.hasStrangers(); // Members that may run an earlier release.
     Request request = failover.requests().open(streamId, failover.routeOf(streamId));
     BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
         (sent, stamp) -> {
@@ -229,18 +227,20 @@ final class StreamRequests {
     return request
         .reply()
         .thenApply(type::cast)
-        .whenComplete(
-            (reply, failure) -> {
-              // Closing records a doubt if needed, and lets the stream's next attempts go.
-              Optional<Ticket> usedTicket = entry.close(reply, write.events());
-              boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
-              if (isUnanswered || reply instanceof StreamReply.Prepared) {
-                usedTicket.ifPresent(write.mayAct());
-              }
-              if (isUnanswered && mayReachEarlierRelease) {
-                write.call().addEarlierRelease(); // Such a node may store it without a ticket.
-              }
-            });
+        .whenComplete((reply, failure) -> noteOutcome(entry, write, reply, hasOldNodes));
+  }
+
+  private static void noteOutcome(
+      AttemptSender.Entry entry, Write write, @Nullable StreamReply reply, boolean hasOldNodes) {
+    // Closing records a doubt if needed, and lets the stream's next attempts go.
+    Optional<Ticket> usedTicket = entry.close(reply, write.events());
+    boolean isUnanswered = reply == null || reply instanceof StreamReply.Unknown;
+    if (isUnanswered || reply instanceof StreamReply.Prepared) {
+      usedTicket.ifPresent(write.mayAct());
+    }
+    if (isUnanswered && hasOldNodes) {
+      write.call().addEarlierRelease(); // Such a node may store it without a ticket.
+    }
   }
 
   /** The caller has its answer. An attempt that was sent goes on; any other is dropped. */
@@ -262,16 +262,14 @@ final class StreamRequests {
         replyTo ->
             new StreamCommand.AppendBatch(
                 List.of(), ExpectedVersion.any(), /* idsDrawnAt= */ OptionalLong.of(0), replyTo),
-        new Write(
-            new Call(),
-            /* events= */ 0,
-            /* writes= */ false,
-            AttemptSender.Wanted.ANY,
-            /* mayAct= */ ticket -> {}),
+        new Write(new Call(), /* events= */ 0, /* writes= */ false, Wanted.ANY, ticket -> {}),
         timeout);
   }
 
-  /** Ends a doubt in the background if there are many. Returns why there is no room now. */
+  /**
+   * The node remembers a limited number of doubts. If there are many, this ends one in the
+   * background. At the limit, it returns the reason for refusing the write.
+   */
   private Optional<String> makeRoom(String streamId, Duration timeout) {
     Optional<String> streamToEnd = doubts.surplus(streamId);
     if (streamToEnd.isPresent() && endings.tryAcquire()) {
@@ -312,6 +310,7 @@ final class StreamRequests {
                         : completedFuture(type.cast(new StreamReply.Unavailable(access.reason()))));
   }
 
+  /** Asks through Cluster Sharding, watched by {@link Handoffs}, or else asks a stand-in. */
   private Future<Object> askOnRoute(
       Request request,
       Function<ActorRef<Object>, Object> message,
@@ -337,7 +336,7 @@ final class StreamRequests {
         .<Object>ask(message::apply, Timeout.create(timeout), scheduler);
   }
 
-  /** Runs no callback on the caller's thread. */
+  /** Starts an ask, and passes its reply on: in its stream's order, off the caller's thread. */
   private void send(Request request, Supplier<Future<Object>> question, Consumer<Object> onReply) {
     Future<Object> asked;
     try {
@@ -356,7 +355,7 @@ final class StreamRequests {
                 if (result.isSuccess()) {
                   onReply.accept(result.get());
                 } else {
-                  handoffs.fail(request, result.failed().get());
+                  handoffs.fail(request, result.failed().get()); // May mark it as rerouted.
                 }
               });
           return null;

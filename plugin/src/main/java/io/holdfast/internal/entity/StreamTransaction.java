@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * One try to append to several streams, all or none. It runs on the caller's node.
  *
  * <ol>
- *   <li>It asks all streams at once whether their parts fit. So most conflicts are found before
- *       anything is written, and one answer names all of them.
+ *   <li>In a <em>trial</em>, it asks all streams at once whether their parts fit. So most conflicts
+ *       are found before anything is written, and one answer names all of them.
  *   <li>It prepares the streams one after the other, in the order of their ids. A prepared stream
  *       waits for the decision. Because all transactions have the same order, two of them never
  *       wait for each other.
@@ -45,14 +45,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamTransaction {
   interface Access {
-    /** The reply names the waiting actor. Without a transaction, only asks if the part fits. */
+    /** Writes a part; the reply names the waiting actor. Without a transaction, it is a trial. */
     CompletionStage<StreamReply.ToPrepare> prepare(
         Part part, Optional<UUID> transaction, Duration timeout);
 
-    /**
-     * Stores a decision unless there is one. Completes with the stored one: whether the transaction
-     * is committed.
-     */
+    /** Stores a decision unless there is one. Tells whether the stored one is a commit. */
     CompletionStage<Boolean> decide(UUID transaction, boolean commit);
 
     CompletionStage<StreamReply.ToAppend> tell(
@@ -82,17 +79,16 @@ final class StreamTransaction {
     this.parts.sort(Comparator.comparing(Part::streamId));
   }
 
-  /** The answers by stream: of all streams with events, or else of those that have refused. */
+  /** By stream: after a success, the answer of each part with events; otherwise the refusals. */
   CompletionStage<Map<String, StreamReply.ToAppend>> run() {
-    return askAll()
-        .thenCompose(answers -> mayBeOutdated(answers) ? askAll() : completedFuture(answers))
+    return runTrial()
+        .thenCompose(answers -> needsSecondTrial(answers) ? runTrial() : completedFuture(answers))
         // There is a result at once if a part is refused, or is stored already.
         .thenApply(answers -> PartAnswers.result(parts, answers))
         .thenCompose(result -> result.isPresent() ? completedFuture(result.get()) : prepareFrom(0));
   }
 
-  /** Whether each part fits now. */
-  private CompletionStage<Map<String, StreamReply.ToPrepare>> askAll() {
+  private CompletionStage<Map<String, StreamReply.ToPrepare>> runTrial() {
     Map<String, CompletionStage<StreamReply.ToPrepare>> asked = new LinkedHashMap<>();
     for (Part part : parts) {
       asked.put(part.streamId(), prepare(part, Optional.empty(), prepareTimeout));
@@ -101,11 +97,10 @@ final class StreamTransaction {
   }
 
   /**
-   * Whether another transaction with the same events may have been committed between two answers,
-   * so that only some streams report them. It had prepared all its streams before its commit, so
-   * they all report the events when they are asked again.
+   * A transaction with the same events may be committed during a trial, so that only some streams
+   * report them. It had prepared all its streams before its commit, so all report them next time.
    */
-  private boolean mayBeOutdated(Map<String, StreamReply.ToPrepare> answers) {
+  private boolean needsSecondTrial(Map<String, StreamReply.ToPrepare> answers) {
     boolean mayBeDuplicate = false;
     boolean allStored = true;
     for (Part part : parts) {
@@ -134,14 +129,14 @@ final class StreamTransaction {
     return prepare(part, Optional.of(id), timeLeft())
         .thenCompose(
             reply -> {
-              if (reply instanceof StreamReply.Prepared waits && waits.stream() != null) {
-                if (prepared.isEmpty()) {
-                  firstPreparedNanos = System.nanoTime();
-                }
-                prepared.put(part, waits.stream());
-                return prepareFrom(next + 1);
+              if (!(reply instanceof StreamReply.Prepared waits) || waits.stream() == null) {
+                return abort().thenCompose(aborted -> resultAfterAbort(part, reply));
               }
-              return abort().thenCompose(aborted -> resultAfterAbort(part, reply));
+              if (prepared.isEmpty()) {
+                firstPreparedNanos = System.nanoTime();
+              }
+              prepared.put(part, waits.stream()); // Only the reply to a trial lacks the actor.
+              return prepareFrom(next + 1);
             });
   }
 
@@ -153,12 +148,12 @@ final class StreamTransaction {
     return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
   }
 
-  /** The result if a stream could not be prepared, after the transaction was aborted. */
+  /** The refusal of one part. If it suggests a duplicate, a trial may find all events stored. */
   private CompletionStage<Map<String, StreamReply.ToAppend>> resultAfterAbort(
       Part part, StreamReply.ToPrepare reply) {
     Map<String, StreamReply.ToAppend> refused = Map.of(part.streamId(), refusal(reply));
     return suggestsDuplicate(part, reply)
-        ? askAll().thenApply(answers -> PartAnswers.result(parts, answers).orElse(refused))
+        ? runTrial().thenApply(answers -> PartAnswers.result(parts, answers).orElse(refused))
         : completedFuture(refused);
   }
 
@@ -191,10 +186,7 @@ final class StreamTransaction {
     return new StreamReply.Unknown("another append has just stored the same events");
   }
 
-  /**
-   * Aborts the transaction, so that the prepared streams need not wait. If this fails they wait in
-   * vain, and abort it themselves.
-   */
+  /** Frees the prepared streams. If this fails, they abort the transaction after their timeout. */
   private CompletionStage<Void> abort() {
     return prepared.isEmpty()
         ? completedFuture(null)
@@ -238,14 +230,14 @@ final class StreamTransaction {
   private CompletionStage<Map<String, StreamReply.ToAppend>> end(
       boolean committed, Supplier<String> whyAborted) {
     CompletionStage<Map<String, StreamReply.ToAppend>> told = tellAll(committed);
-    return committed
-        ? told
-        : completedFuture(
-            Map.of(
-                parts.get(0).streamId(),
-                new StreamReply.Unavailable(
-                    "the append to several streams was aborted, because %s; try again"
-                        .formatted(whyAborted.get()))));
+    if (committed) {
+      return told;
+    }
+    String reason =
+        "the append to several streams was aborted, because %s; try again"
+            .formatted(whyAborted.get());
+    String anyStream = parts.get(0).streamId(); // A refusal must name one.
+    return completedFuture(Map.of(anyStream, new StreamReply.Unavailable(reason)));
   }
 
   private static String cause(Throwable failure) {
@@ -270,9 +262,9 @@ final class StreamTransaction {
   }
 
   private static StreamReply.ToAppend appendedOrUnknown(
-      StreamReply.ToAppend reply, @Nullable Throwable failure) {
-    return reply instanceof StreamReply.Appended
-        ? reply
+      StreamReply.@Nullable ToAppend reply, @Nullable Throwable failure) {
+    return reply instanceof StreamReply.Appended appended
+        ? appended
         : new StreamReply.Unknown(
             "the stream has not confirmed that it has its new events: "
                 + (failure == null ? reply : cause(failure)));

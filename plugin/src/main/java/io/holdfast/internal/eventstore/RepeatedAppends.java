@@ -3,7 +3,6 @@ package io.holdfast.internal.eventstore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamReply;
@@ -14,17 +13,9 @@ import io.holdfast.internal.entity.Reason;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.query.StreamReader;
-import io.holdfast.internal.serialization.EncryptedForms;
-import io.holdfast.internal.serialization.ErrorsAsExceptions;
-import io.holdfast.internal.serialization.GzipPayloads;
-import io.holdfast.internal.serialization.SameValues;
-import io.holdfast.internal.serialization.ScalaValues;
-import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
-import io.holdfast.serialization.TypedPayload;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +23,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +60,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             reply instanceof StreamReply.Conflict
                 ? afterComparison(
                     withStoredBytes(streamId, events, reply),
-                    next -> next.equals(events) ? sent : append(streamId, next, expected, false),
+                    next -> next.equals(events) ? sent : append(streamId, next, expected, freshIds),
                     RepeatedAppends::notCompared)
                 : sent);
   }
@@ -90,7 +80,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             tried.replies().values().stream().anyMatch(StreamReply.Conflict.class::isInstance)
                 ? afterComparison(
                     withStoredBytes(parts, tried.replies()),
-                    next -> next.equals(parts) ? sent : appendAll(next, /* freshIds= */ false),
+                    next -> next.equals(parts) ? sent : appendAll(next, freshIds),
                     failure -> new Try(transaction, partsNotCompared(parts, failure)))
                 : sent);
   }
@@ -138,6 +128,7 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
         && Reason.decode(conflict.reason()) instanceof Reason.Differs differs)) {
       return completedFuture(events);
     }
+    // The conflict names the first event that differs. The others may be stored after it.
     long to = Math.min(conflict.actualVersion(), differs.version() + events.size() - 1);
     StreamReader.Range range = StreamReader.Range.of(differs.version(), to, /* reverse= */ false);
     return streams
@@ -169,69 +160,5 @@ record RepeatedAppends(Streams streams, EventCodec codec, Call call) {
             && PayloadMeaning.isSame(serializer, sent.type(), stored.payload(), sent.payload())
         ? new EventData(sent.id(), sent.type(), stored.payload(), sent.metadata(), sent.tags())
         : sent;
-  }
-
-  /** Decides whether two payloads of one type mean the same, whatever their bytes are. */
-  private static final class PayloadMeaning {
-    private PayloadMeaning() {}
-
-    /** A payload that cannot be read is the same as no other. */
-    static boolean isSame(
-        EventSerializer serializer, String type, SerializedPayload one, SerializedPayload other) {
-      try {
-        return one.equals(other)
-            || ErrorsAsExceptions.call(
-                () -> {
-                  SerializedPayload plain = serializer.unwrap(type, one);
-                  SerializedPayload otherPlain = serializer.unwrap(type, other);
-                  // Only the classes know whether an order matters, as in a list, or not, as in a
-                  // set. But they cannot decide alone, because reading may drop a difference.
-                  return plain.means(otherPlain)
-                      || (mayDifferInOrderOnly(plain, otherPlain)
-                          && areSame(
-                              serializer.deserialize(type, one),
-                              serializer.deserialize(type, other)));
-                });
-      } catch (Exception unreadable) { // a serializer may throw any exception
-        return false;
-      }
-    }
-
-    private static boolean mayDifferInOrderOnly(SerializedPayload one, SerializedPayload other) {
-      if (isEncryptedOrZipped(one) || isEncryptedOrZipped(other)) {
-        return true; // The application's serializer has not unwrapped it, so bytes tell nothing.
-      } else if (!one.contentType().equals(other.contentType())) {
-        return false;
-      }
-      return one.isJson()
-          ? StoredJson.sameMeaning(
-              StoredJson.ordered(StoredJson.tree(one.bytes())),
-              StoredJson.ordered(StoredJson.tree(other.bytes())))
-          : Arrays.equals(sortedBytes(one), sortedBytes(other)); // Reordering only moves bytes.
-    }
-
-    private static boolean isEncryptedOrZipped(SerializedPayload payload) {
-      return EncryptedForms.isEncrypted(payload)
-          || payload.mediaType().equals(GzipPayloads.MEDIA_TYPE);
-    }
-
-    private static byte[] sortedBytes(SerializedPayload payload) {
-      byte[] bytes = payload.bytes().toArrayUnsafe().clone();
-      Arrays.sort(bytes);
-      return bytes;
-    }
-
-    private static boolean areSame(List<TypedPayload> parts, List<TypedPayload> others) {
-      return !parts.isEmpty()
-          && parts.size() == others.size()
-          && IntStream.range(0, parts.size()).allMatch(i -> isSame(parts.get(i), others.get(i)));
-    }
-
-    private static boolean isSame(TypedPayload one, TypedPayload other) {
-      return one.type().equals(other.type())
-          && !(one.payload() instanceof ErasedPayload)
-          && ((ScalaValues.isCaseClass(one.payload()) && one.payload().equals(other.payload()))
-              || SameValues.certainly(one.payload(), other.payload())); // equals may see only ids
-    }
   }
 }

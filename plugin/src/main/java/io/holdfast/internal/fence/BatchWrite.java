@@ -35,15 +35,15 @@ import org.jspecify.annotations.Nullable;
  * numbers were deleted.
  */
 final class BatchWrite<R> {
-  /** Acknowledges a batch whose rows are in flight. */
+  /** Logs a batch whose rows are in flight, and passes the fence. Transactions differ in this. */
   @FunctionalInterface
   private interface Acknowledgement {
-    /** Calls {@code fence}, which begins the fence read, only after {@code stored}. */
+    /** Calls {@code passFence}, which begins the fence read, only after {@code stored}. */
     CompletionStage<Void> begin(
         LogEntry entry,
         @Nullable BatchCopy copy,
         CompletionStage<?> stored,
-        Supplier<CompletionStage<Void>> fence);
+        Supplier<CompletionStage<Void>> passFence);
   }
 
   /** The most sequence numbers that are filled before a batch. Each takes a row. */
@@ -75,13 +75,12 @@ final class BatchWrite<R> {
   }
 
   CompletionStage<Void> run(CachedStream stream, Batch<R> batch) {
-    return placeAndWrite(
-        stream,
-        batch,
+    Acknowledgement logAndFence =
         (entry, copy, stored, passFence) ->
             storage.logsEarly(entry.lastSequenceNr() - entry.firstSequenceNr() + 1)
                 ? log.appendEarly(entry, copy, stored, passFence)
-                : stored.thenCompose(rows -> log.append(entry, copy, passFence.get())));
+                : stored.thenCompose(rows -> log.append(entry, copy, passFence.get()));
+    return placeAndWrite(stream, batch, logAndFence);
   }
 
   /**
@@ -91,9 +90,7 @@ final class BatchWrite<R> {
    */
   CompletionStage<Void> prepare(
       CachedStream stream, Batch<R> part, Supplier<CompletionStage<Decision>> decision) {
-    return placeAndWrite(
-        stream,
-        part,
+    Acknowledgement logAfterCommit =
         (entry, copy, stored, passFence) ->
             stored
                 .thenCompose(rows -> passFence.get())
@@ -102,7 +99,8 @@ final class BatchWrite<R> {
                     decided ->
                         decided == Decision.COMMIT
                             ? log.append(entry, copy, /* fenced= */ completedFuture(null))
-                            : failedFuture(aborted(part))));
+                            : failedFuture(aborted(part)));
+    return placeAndWrite(stream, part, logAfterCommit);
   }
 
   private static StorageException aborted(Batch<?> part) {
@@ -112,6 +110,7 @@ final class BatchWrite<R> {
         Effect.NONE);
   }
 
+  /** Refuses a batch that overlaps the stream or is too far ahead. An empty stream skips ahead. */
   private CompletionStage<Void> placeAndWrite(
       CachedStream stream, Batch<R> batch, Acknowledgement acknowledgement) {
     long next = stream.highestSequenceNr() + 1;
@@ -124,7 +123,7 @@ final class BatchWrite<R> {
       CompletionStage<Void> deletedRowsRemoved = change.purge(stream);
       return StorageException.withoutEffect(
               deletedRowsRemoved.thenCompose(done -> change.skipTo(stream, next + gap - 1)))
-          .thenCompose(skipped -> placeAndWrite(skipped, batch, acknowledgement));
+          .thenCompose(advanced -> placeAndWrite(advanced, batch, acknowledgement));
     }
     if (gap > MAX_GAP) {
       String why =
@@ -143,7 +142,7 @@ final class BatchWrite<R> {
     SizeBound sizes = stream.sizes().then(storage.sizesOf(batch)); // lets readers reserve less
     return StorageException.withoutEffect(bidding.createIfNew(stream))
         .thenCompose(
-            tenure -> {
+            tenure -> { // This writer's ownership of the stream, with its epoch.
               stream.beginBatch(tenure.epoch()); // The inbox keeps revocations until endBatch.
               return insert(stream, batch.with(sizes), next, tenure.epoch(), acknowledgement)
                   .whenComplete(
@@ -158,13 +157,11 @@ final class BatchWrite<R> {
             });
   }
 
-  /** The feed's copy of the batch; null without a feed, or once the stream has a deletion. */
+  /** The feed's copy; null without a feed, or after a deletion: only the first removes copies. */
   private @Nullable BatchCopy copy(
       CachedStream stream, Batch<R> batch, LogEntry entry, long position) {
-    ByteBuffer bytes =
-        stream.deletedTo() > 0 || position == StoredBatch.UNLOGGED
-            ? null
-            : storage.copyOf(batch, entry);
+    boolean mayCopy = stream.deletedTo() == 0 && position != StoredBatch.UNLOGGED;
+    ByteBuffer bytes = mayCopy ? storage.copyOf(batch, entry) : null;
     return bytes == null
         ? null
         : new BatchCopy(entry.copiedAt(new CopyPlace(writer, position)), bytes);
@@ -182,9 +179,10 @@ final class BatchWrite<R> {
   /** Writes from {@code next}, the first number without a row: any fillers, and then the batch. */
   private CompletionStage<Void> insert(
       CachedStream stream, Batch<R> batch, long next, long epoch, Acknowledgement acknowledgement) {
-    Moment issued = fence.now();
+    Moment issued = fence.now(); // The fence fails a request that is too old.
     boolean hasEvents = !batch.rows().isEmpty(); // A batch may consist of fillers.
-    if (hasEvents && batch.lastSequenceNr() - next < maxBatchSize) {
+    boolean hasRoomForFillers = batch.lastSequenceNr() - next < maxBatchSize;
+    if (hasEvents && hasRoomForFillers) {
       LogEntry entry = batch.entry(next, epoch);
       // The log supplies its next position, which the rows store, and learns the outcome.
       return log.issue(
@@ -193,8 +191,8 @@ final class BatchWrite<R> {
               acknowledgement.begin(
                   entry,
                   copy(stream, batch, entry, position),
-                  storage.insert(batch, next, epoch, writer, position),
-                  () -> fence.pass(stream, epoch, issued)));
+                  /* stored= */ storage.insert(batch, next, epoch, writer, position),
+                  /* passFence= */ () -> fence.pass(stream, epoch, issued)));
     }
     long lastFiller = hasEvents ? batch.firstSequenceNr() - 1 : batch.lastSequenceNr();
     long fillTo = Math.min(lastFiller, next + maxBatchSize - 1);

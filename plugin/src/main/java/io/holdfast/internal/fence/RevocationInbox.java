@@ -31,7 +31,7 @@ final class RevocationInbox {
 
   /** By revocation, the streams whose claims may be incomplete, with their revoked epochs. */
   @GuardedBy("this")
-  private final Map<UUID, Map<CachedStream, Long>> open = new HashMap<>();
+  private final Map<UUID, Map<CachedStream, Long>> unclaimed = new HashMap<>();
 
   @GuardedBy("this")
   private int received;
@@ -63,19 +63,16 @@ final class RevocationInbox {
       logClosed = true;
       return;
     }
-    if (open.containsKey(revocation.id())) {
+    if (unclaimed.containsKey(revocation.id())) {
       return;
     }
     Map<CachedStream, Long> streams = new HashMap<>();
-    revocation
-        .streams()
-        .forEach(
-            (persistenceId, epoch) -> {
-              CachedStream stream = cache.acquire(persistenceId); // Stays cached until release.
-              stream.lose(epoch);
-              streams.put(stream, epoch);
-            });
-    open.put(revocation.id(), streams);
+    for (Map.Entry<String, Long> revoked : revocation.streams().entrySet()) {
+      CachedStream stream = cache.acquire(revoked.getKey()); // Stays cached until release.
+      stream.lose(/* epoch= */ revoked.getValue());
+      streams.put(stream, revoked.getValue());
+    }
+    unclaimed.put(revocation.id(), streams);
     received++;
   }
 
@@ -97,7 +94,7 @@ final class RevocationInbox {
   CompletionStage<Void> cleanUp() {
     List<UUID> revocations;
     synchronized (this) {
-      revocations = isFull() ? List.of() : List.copyOf(open.keySet());
+      revocations = isFull() ? List.of() : List.copyOf(unclaimed.keySet());
     }
     return Stages.oneByOne(
         revocations, one -> removeIfObsolete(one).exceptionally(failure -> null));
@@ -105,11 +102,11 @@ final class RevocationInbox {
 
   private CompletionStage<Void> removeIfObsolete(UUID revocation) {
     return Stages.oneByOne(
-            streams(revocation).entrySet(),
+            unclaimedOf(revocation).entrySet(),
             lost -> releaseIfClaimed(revocation, lost.getKey(), lost.getValue()))
         .thenCompose(
             done ->
-                streams(revocation).isEmpty()
+                unclaimedOf(revocation).isEmpty()
                     ? storage
                         .deleteRevocation(writer, revocation)
                         .thenAccept(deleted -> forget(revocation))
@@ -118,30 +115,29 @@ final class RevocationInbox {
 
   /** A claim is complete when its conditional write has stored an epoch above the revoked one. */
   private CompletionStage<Void> releaseIfClaimed(UUID revocation, CachedStream stream, long epoch) {
-    if (stream.hasBatchUpTo(epoch)) { // A batch of a revoked epoch is in flight.
-      // It may still be acknowledged. A LogClosing finds it through the revocation.
+    if (stream.hasBatchUpTo(epoch)) {
+      // A batch of a revoked epoch is in flight, and may still be acknowledged. If others close
+      // this writer's log meanwhile, the revocation leads them to that batch's stream.
       return completedFuture(null);
     }
     return storage
         .readOwnership(stream.persistenceId)
-        .thenAccept(
-            row -> {
-              if (row.isPresent() && row.get().claimedEpoch() > epoch) {
-                if (!row.get().names(writer)) { // Its new owner settles any write in doubt.
-                  stream.takenByOther(row.get().claimedEpoch());
-                }
-                release(revocation, stream);
-              }
-            });
+        .thenApply(found -> found.filter(row -> row.claimedEpoch() > epoch))
+        .thenAccept(claimed -> claimed.ifPresent(row -> release(revocation, stream, row)));
   }
 
-  private synchronized Map<CachedStream, Long> streams(UUID revocation) {
-    return new HashMap<>(open.getOrDefault(revocation, Map.of()));
+  private synchronized Map<CachedStream, Long> unclaimedOf(UUID revocation) {
+    return new HashMap<>(unclaimed.getOrDefault(revocation, Map.of()));
   }
 
-  private void release(UUID revocation, CachedStream stream) {
+  /** Strikes a claimed stream off a revocation, and lets the cache evict it. */
+  private void release(UUID revocation, CachedStream stream, StreamOwnership claimed) {
+    boolean mayBeOwnAgain = claimed.names(writer);
+    if (!mayBeOwnAgain) {
+      stream.takenByOther(claimed.claimedEpoch()); // Its new owner settles any write in doubt.
+    }
     synchronized (this) {
-      Map<CachedStream, Long> streams = open.get(revocation);
+      Map<CachedStream, Long> streams = unclaimed.get(revocation);
       if (streams == null || streams.remove(stream) == null) {
         return;
       }
@@ -150,11 +146,11 @@ final class RevocationInbox {
   }
 
   private synchronized void forget(UUID revocation) {
-    open.remove(revocation);
+    unclaimed.remove(revocation);
   }
 
   /** The revocations that were read but not removed yet. */
   synchronized List<UUID> openRevocations() {
-    return new ArrayList<>(open.keySet());
+    return new ArrayList<>(unclaimed.keySet());
   }
 }

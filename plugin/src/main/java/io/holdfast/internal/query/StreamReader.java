@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the events of event store streams, or else those of persistent actors, page by page, from
  * any node and without any load on the stream's actor. It also reads their feed. Thread-safe.
  *
- * <p>The caller limits a range to a version that the stream's owner has acknowledged. All events up
- * to there are settled and cannot vanish. Events above that version are never read.
+ * <p>It delivers only settled events. A caller must end its {@link Range} at an acknowledged
+ * version. For reads without one, {@link SettledEvents} or the {@link Feed} finds the end.
  */
 public final class StreamReader implements StoredStreams {
   /**
@@ -71,7 +71,6 @@ public final class StreamReader implements StoredStreams {
       return new Range(fromVersion, toVersion, reverse, Long.MIN_VALUE, null, SizeBound.NONE);
     }
 
-    /** This range, with a limit for the size of its rows. */
     public Range with(SizeBound known) {
       return new Range(fromVersion, toVersion, reverse, oldestMillis, filter, known);
     }
@@ -87,8 +86,8 @@ public final class StreamReader implements StoredStreams {
         return this;
       }
       return reverse
-          ? of(toVersion - events + 1, toVersion, true).with(sizes)
-          : of(fromVersion, fromVersion + events - 1, false).with(sizes);
+          ? of(toVersion - events + 1, toVersion, reverse).with(sizes)
+          : of(fromVersion, fromVersion + events - 1, reverse).with(sizes);
     }
 
     /** Whether the range includes an event at one of its versions. */
@@ -127,8 +126,8 @@ public final class StreamReader implements StoredStreams {
   private final End end;
   private final Feed feed;
   private final SettledEvents settled;
-  private final RowEvents decoder;
-  private final BlindSpots blindSpots;
+  private final RowEvents decoder; // Takes one kind of rows: an event store's, or actors'.
+  private final BlindSpots blindSpots; // Notices filters that match only the other kind of rows.
   private final int pageSize;
   private final Executor executor;
 
@@ -173,7 +172,7 @@ public final class StreamReader implements StoredStreams {
   public CompletionStage<Range> storedRange(String streamId) {
     return end.guard(
         Stages.on(executor, settled.whole(streamId))
-            .thenApply(found -> Range.of(found.deletedTo() + 1, found.sequenceNr(), false))
+            .thenApply(all -> Range.of(all.deletedTo() + 1, all.sequenceNr(), /* reverse= */ false))
             .toCompletableFuture());
   }
 
@@ -201,15 +200,16 @@ public final class StreamReader implements StoredStreams {
     return collect(streamId, range, limit, maxBytes, EventData::sizeInBytes);
   }
 
+  /** Fills one page within the node's memory for reads. If that runs out, it begins again. */
   private CompletionStage<Page> collect(
       String streamId, Range range, int limit, long maxBytes, ToLongFunction<EventData> sizeOf) {
-    long roomOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
+    long memoryOfFullPage = PageSize.held(/* rows= */ 1, Math.min(maxBytes, Integer.MAX_VALUE));
     return new CollectedRead(
             storage.readBudget(),
-            () -> storage.eventPages(streamId, rowRange(range, limit)),
+            /* open= */ () -> storage.eventPages(streamId, rowRange(range, limit)),
             decoder,
-            () -> new PageBuilder(range, limit, maxBytes, sizeOf),
-            roomOfFullPage,
+            /* builders= */ () -> new PageBuilder(range, limit, maxBytes, sizeOf),
+            memoryOfFullPage,
             executor)
         .read();
   }
@@ -227,13 +227,13 @@ public final class StreamReader implements StoredStreams {
         .thenCompose(unvisitedTo -> visitWhole(streamId, fromVersion, unvisitedTo, visitor));
   }
 
-  /** Reads whole rows, also those of earlier builds. Fails if events are missing. */
+  /** Goes on where outlines were unusable, as in rows of earlier builds. Fails at a gap. */
   private CompletionStage<Void> visitWhole(
       String streamId, long from, long to, EventOutlines.Visitor visitor) {
-    if (to < from) {
+    if (to < from) { // A finished visit passes 0.
       return CompletableFuture.completedFuture(null);
     }
-    return readStored(streamId, Range.of(from, to, true), pageSize, PageSize.BYTES)
+    return readStored(streamId, Range.of(from, to, /* reverse= */ true), pageSize, PageSize.BYTES)
         .thenCompose(
             page -> {
               for (VersionedEvent event : page.events()) {
@@ -298,7 +298,7 @@ public final class StreamReader implements StoredStreams {
   }
 
   private Source<FeedItem, NotUsed> items(FeedFilter filter, Source<FeedRow, NotUsed> rows) {
-    // The feed has the rows of both actors and event stores. The test also notes which it meets.
+    // The feed has the rows of both actors and event stores. blindSpots notes which it meets.
     Predicate<FeedRow> isOfOwnKind = blindSpots.taking(filter);
     return rows.via(
         new MapConcat<FeedRow, FeedItem>(
@@ -313,7 +313,7 @@ public final class StreamReader implements StoredStreams {
     return new EventPages.Range(
         range.fromVersion(),
         range.toVersion(),
-        range.isUnfiltered() ? limit : Long.MAX_VALUE,
+        range.isUnfiltered() ? limit : Long.MAX_VALUE, // A filter may skip any number of rows.
         pageSize(),
         range.reverse(),
         row -> range.includes(row.timestampMillis(), row.type(), row.tags()),

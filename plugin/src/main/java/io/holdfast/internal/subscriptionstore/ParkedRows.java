@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscriptionstore;
 
+import static io.holdfast.internal.feed.offset.InstanceSlices.instanceOf;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -27,13 +28,14 @@ import java.util.stream.IntStream;
  * The parked events of one subscription, as rows of its store. An event gets a row each time that
  * it is parked; a listing has only the latest. Thread-safe.
  *
- * <p>A row stays in the partition of the instance that had its stream at the first start: after a
- * change from 2 to 4 instances, instance 3 finds its events in partition 1. So {@code instance}
+ * <p>There is a partition for each instance of the first start, and rows never move: after a change
+ * from 2 to 4 instances, instance 3 finds its events in partition 1. So an event's {@code instance}
  * means the partition in a stored row, and the present instance in a listing.
  *
- * <p>A row with positive attempts waits for an operator. With 0, its event has not failed, and
- * waits for another event, a build or a replay. With -n, it has failed n times, and is still
- * retried. Users see neither such a row nor the rows behind it as parked.
+ * <p>The sign of {@code attempts} tells a row's state. If positive, the row waits for an operator.
+ * With 0, its event has not failed, and waits for another event, a build or a replay. With -n, it
+ * has failed n times, and is still <em>retried</em> (set aside). Users see neither such a row nor
+ * the rows behind it as parked.
  *
  * @param definition the present one, or an earlier one. Listings use its number of instances
  * @param confirmName fails if the subscription is deleted or renamed. It follows each read and each
@@ -44,12 +46,11 @@ public record ParkedRows(
     String name,
     Subscription definition,
     Supplier<CompletionStage<?>> confirmName) {
-  /** For callers that pass no event to a handler. */
+  /** Confirms no name. Only for callers that pass no event to a handler. */
   public ParkedRows(SubscriptionStore store, String name, Subscription definition) {
     this(store, name, definition, () -> completedFuture(null));
   }
 
-  /** The identity of a parked event. */
   private record Key(String streamId, long version, OptionalInt part) {
     static Key of(ParkedEvent event) {
       return new Key(event.streamId(), event.version(), event.part());
@@ -79,10 +80,7 @@ public record ParkedRows(
         .toList();
   }
 
-  /**
-   * The parked and retried events of an instance; empty if too many were removed recently to read
-   * the others.
-   */
+  /** An instance's parked and retried events; empty if too many tombstones prevent the read. */
   public CompletionStage<Optional<List<ParkedEvent>>> ofInstance(int instance) {
     SliceRange slices = InstanceSlices.slicesOf(instance, definition.instances());
     int slicesPerPartition = FeedFilter.NUMBER_OF_SLICES / definition.partitions();
@@ -118,14 +116,14 @@ public record ParkedRows(
 
   private CompletionStage<List<ParkedEvent>> storedRows(
       String streamId, long fromVersion, long toVersion) {
-    int partition = InstanceSlices.instanceOf(streamId, definition.partitions());
+    int partition = instanceOf(streamId, definition.partitions());
     return store
         .parked(name, partition, streamId, fromVersion, toVersion)
         .thenCompose(this::confirmed);
   }
 
   private <T> CompletionStage<T> confirmed(T result) {
-    return confirmName.get().thenApply(inService -> result);
+    return confirmName.get().thenApply(nameIsValid -> result);
   }
 
   private List<ParkedEvent> latestOfEach(List<ParkedEvent> rows) {
@@ -135,7 +133,7 @@ public record ParkedRows(
           Key.of(row), row, (one, other) -> one.parkedAt().isAfter(other.parkedAt()) ? one : other);
     }
     return latest.values().stream()
-        .map(row -> assignedAmong(definition.instances(), row))
+        .map(row -> withInstance(row, instanceOf(row.streamId(), definition.instances())))
         .sorted(
             Comparator.comparing(ParkedEvent::instance)
                 .thenComparing(ParkedEvent::streamId)
@@ -144,9 +142,9 @@ public record ParkedRows(
         .toList();
   }
 
-  private static ParkedEvent assignedAmong(int instancesOrPartitions, ParkedEvent event) {
+  private static ParkedEvent withInstance(ParkedEvent event, int instance) {
     return new ParkedEvent(
-        InstanceSlices.instanceOf(event.streamId(), instancesOrPartitions),
+        instance,
         event.streamId(),
         event.version(),
         event.offset(),
@@ -156,11 +154,10 @@ public record ParkedRows(
         event.generation());
   }
 
-  /** Adds a row. May be retried. */
+  /** Adds a row. Idempotent. */
   public CompletionStage<Void> park(ParkedEvent event) {
-    return store
-        .park(name, assignedAmong(definition.partitions(), event))
-        .thenCompose(this::confirmed);
+    int partition = instanceOf(event.streamId(), definition.partitions());
+    return store.park(name, withInstance(event, partition)).thenCompose(this::confirmed);
   }
 
   /** The rows that an event has now; none if it is not parked. */

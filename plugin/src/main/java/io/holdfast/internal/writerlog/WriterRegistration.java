@@ -39,14 +39,14 @@ final class WriterRegistration {
   /** Chosen so that every second call of {@link #maintain} sends a heartbeat. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(9);
 
-  private static final Duration RETIRE_DEAD_INTERVAL = Duration.ofHours(1);
+  private static final Duration DEAD_CHECK_INTERVAL = Duration.ofHours(1);
 
   private final WriterStorage storage;
   private final UUID writer;
   private final Clocks clocks;
 
   @GuardedBy("this")
-  private @Nullable CompletableFuture<Long> number;
+  private @Nullable CompletableFuture<Long> registration; // Gives the entry's number in the list.
 
   /** When the latest successful heartbeat began. Others cannot have seen it earlier. */
   @GuardedBy("this")
@@ -56,17 +56,17 @@ final class WriterRegistration {
   private Moment lastTried; // When maintain last began a heartbeat.
 
   @GuardedBy("this")
-  private Moment lastRetireDead;
+  private Moment lastDeadCheck;
 
   /** The latest time that this writer has put into its entry. */
   @GuardedBy("this")
   private Instant timeInEntry = Instant.MIN;
 
-  /** An earlier report must not overtake a later one. */
+  /** Keeps their order: a late "idle" must not replace its withdrawal. */
   private final OneByOne heartbeats = new OneByOne();
 
   /** This writer has no entry below this number; 0 before its first attempt to register. */
-  private volatile long lowestNumber;
+  private volatile long searchStart;
 
   /** The position after the last stored row. */
   @GuardedBy("this")
@@ -84,7 +84,7 @@ final class WriterRegistration {
     this.clocks = clocks;
     this.lastSuccess = clocks.now();
     this.lastTried = lastSuccess;
-    this.lastRetireDead = lastSuccess;
+    this.lastDeadCheck = lastSuccess;
   }
 
   /**
@@ -94,31 +94,32 @@ final class WriterRegistration {
   CompletionStage<Long> number() {
     CompletableFuture<Long> registered;
     synchronized (this) {
-      if (number == null) {
+      if (registration == null) {
         lastSuccess = clocks.now(); // The silence counts from the first attempt to register.
-      } else if (!number.isCompletedExceptionally()) {
-        return number;
+      } else if (!registration.isCompletedExceptionally()) {
+        return registration;
       }
       registered = new CompletableFuture<>();
-      number = registered;
+      registration = registered;
     }
     // The candidacy finds the entry of an earlier attempt, or adds one at the end of the list.
-    lowestNumber()
+    findSearchStart()
         .thenCompose(new Candidacy(storage, clocks, writer, nextHeartbeatTime())::run)
         .whenComplete((own, failure) -> Stages.complete(registered, own, failure));
     return registered;
   }
 
-  private CompletionStage<Long> lowestNumber() {
-    return lowestNumber > 0
-        ? completedFuture(lowestNumber)
-        : storage.readSummary().thenApply(this::noteLowestNumber); // Skips most of a long list.
+  /** A stored summary names earlier writers. Beginning at its last skips most of a long list. */
+  private CompletionStage<Long> findSearchStart() {
+    return searchStart > 0
+        ? completedFuture(searchStart)
+        : storage.readSummary().thenApply(this::noteSearchStart);
   }
 
-  private long noteLowestNumber(List<RegisteredWriter> earlier) {
+  private long noteSearchStart(List<RegisteredWriter> earlier) {
     int last = earlier.size() - 1;
-    lowestNumber = earlier.isEmpty() ? RegisteredWriter.FIRST_NUMBER : earlier.get(last).number();
-    return lowestNumber;
+    searchStart = earlier.isEmpty() ? RegisteredWriter.FIRST_NUMBER : earlier.get(last).number();
+    return searchStart;
   }
 
   /** Notes a stored row. If readers take the log for idle, they are told at once. */
@@ -126,7 +127,7 @@ final class WriterRegistration {
     CompletableFuture<Long> numberIfIdle;
     synchronized (this) {
       storedTo = Math.max(storedTo, position + 1);
-      numberIfIdle = idleAt > 0 ? number : null;
+      numberIfIdle = idleAt > 0 ? registration : null;
       idleAt = 0;
     }
     if (numberIfIdle != null) {
@@ -139,7 +140,7 @@ final class WriterRegistration {
    * not log anything any more.
    */
   synchronized boolean isExpired() {
-    return number != null && clocks.hasPassed(MAX_OWN_SILENCE, lastSuccess);
+    return registration != null && clocks.hasPassed(MAX_OWN_SILENCE, lastSuccess);
   }
 
   /** Grows even if the clock stands still, because {@link SilentWriters} looks for a change. */
@@ -162,21 +163,21 @@ final class WriterRegistration {
     boolean sendsHeartbeat;
     boolean retiresDead;
     synchronized (this) {
-      registered = number;
+      registered = registration;
       if (registered == null || !registered.isDone()) {
         return completedFuture(null);
       }
       boolean isHeartbeatDue = markIfNewlyIdle() || clocks.hasPassed(HEARTBEAT_INTERVAL, lastTried);
       sendsHeartbeat = isHeartbeatDue && !isExpired();
-      retiresDead = clocks.hasPassed(RETIRE_DEAD_INTERVAL, lastRetireDead);
+      retiresDead = clocks.hasPassed(DEAD_CHECK_INTERVAL, lastDeadCheck);
       lastTried = sendsHeartbeat ? clocks.now() : lastTried;
-      lastRetireDead = retiresDead ? clocks.now() : lastRetireDead;
+      lastDeadCheck = retiresDead ? clocks.now() : lastDeadCheck;
     }
     if (registered.isCompletedExceptionally()) {
       return number().thenAccept(own -> {}); // Retries the registration.
     }
     CompletionStage<Void> recorded = sendsHeartbeat ? heartbeat(registered) : completedFuture(null);
-    return retiresDead ? recorded.thenCompose(done -> retireDead()) : recorded;
+    return retiresDead ? recorded.thenCompose(done -> retireDeadWriters()) : recorded;
   }
 
   private synchronized boolean markIfNewlyIdle() {
@@ -207,15 +208,15 @@ final class WriterRegistration {
   /** Replaces a deleted entry, because readers find the log only through an entry. */
   private CompletionStage<Long> registerAgain(CompletableFuture<Long> former) {
     synchronized (this) {
-      if (number == former) {
-        number = null;
-        lowestNumber = RegisteredWriter.FIRST_NUMBER;
+      if (registration == former) {
+        registration = null;
+        searchStart = RegisteredWriter.FIRST_NUMBER;
       }
     }
     return number();
   }
 
-  private CompletionStage<Void> retireDead() {
+  private CompletionStage<Void> retireDeadWriters() {
     WriterListReader list = new WriterListReader(storage);
     return list.read()
         .thenApply(read -> list.known().living().stream().filter(this::isDead).toList())
@@ -234,12 +235,11 @@ final class WriterRegistration {
   CompletionStage<Void> retire(long end) {
     CompletableFuture<Long> registered;
     synchronized (this) {
-      registered = number;
+      registered = registration;
     }
-    return registered == null ? completedFuture(null) : retire(registered, end);
-  }
-
-  private CompletionStage<Void> retire(CompletableFuture<Long> registered, long end) {
+    if (registered == null) {
+      return completedFuture(null);
+    }
     return registered
         .thenCompose(own -> storage.retire(writer, own, end, clocks.wall().instant()))
         .thenCompose(

@@ -55,16 +55,20 @@ import java.util.stream.Collectors;
  *       unlogged.
  *   <li>Run 2 calls {@link #own}, which logs the batch.
  * </ol>
+ *
+ * <p><b>May the next run pass over an id?</b> After a comparison, a run stores the id's {@linkplain
+ * Fingerprints fingerprint}, which includes a hash of the stream's owner. The next run passes over
+ * the id only if {@link #ownerHash} still gives that hash.
  */
 final class Target implements AutoCloseable {
   /** The mark replaces the last 48 bits of a time UUID, its field "node". */
   private static final long MARK_BITS = (1L << 48) - 1;
 
   /**
-   * A log that ends this soon after a heartbeat, and was not closed, was ended by its writer.
-   * Without a closing, other nodes retire a silent writer only after days.
+   * Tells who has ended a log. Other nodes either mark it as closed, or wait for days of silence.
+   * So if it is not closed, and has ended this soon after a heartbeat, its writer has ended it.
    */
-  private static final Duration OWN_END = Duration.ofHours(1);
+  private static final Duration MAX_DELAY_OF_OWN_END = Duration.ofHours(1);
 
   private final WritingNode node;
   private final Reads reads;
@@ -74,7 +78,9 @@ final class Target implements AutoCloseable {
   /** The writers that were finished at the start. All their batches are settled and logged. */
   private final Set<UUID> finished;
 
+  /** Records the batches that this run logs again, so that the application does not do so, too. */
   private final Adoptions adoptions;
+
   private final Fingerprints fingerprints;
 
   private Target(
@@ -93,7 +99,7 @@ final class Target implements AutoCloseable {
   }
 
   static Target start(Reads reads, String source, Mode mode) {
-    Fingerprints fingerprints = new Fingerprints(reads, mode == Mode.IMPORT);
+    Fingerprints fingerprints = new Fingerprints(reads, /* createTable= */ mode == Mode.IMPORT);
     long mark =
         UUID.nameUUIDFromBytes(source.getBytes(UTF_8)).getLeastSignificantBits() & MARK_BITS;
     Set<UUID> finished =
@@ -119,7 +125,7 @@ final class Target implements AutoCloseable {
     Instant ended = writer.endedAt();
     return ended != null
         && !writer.entry().closing().isClosed()
-        && ended.isBefore(writer.entry().lastHeartbeat().plus(OWN_END));
+        && ended.isBefore(writer.entry().lastHeartbeat().plus(MAX_DELAY_OF_OWN_END));
   }
 
   WritingNode node() {
@@ -145,9 +151,9 @@ final class Target implements AutoCloseable {
   }
 
   /**
-   * The {@link Copy#owner}: a hash of the stream's owners. Run 1 stores {@link #self} in an id's
-   * fingerprint, and run 2 passes over the id only if this hash equals the stored one. If run 1 was
-   * killed, the two must differ although the owner is the same. So the hash is inverted then.
+   * The {@link Copy#owner}: a hash of the stream's possible owners, of which there are several
+   * after competing bids. It is inverted if the feed may lack the last batch. So it does not match
+   * the fingerprints of a killed run, although that run still owns its streams.
    */
   private long ownerHash(StreamOwnership row) {
     long writers = 0;
@@ -159,10 +165,7 @@ final class Target implements AutoCloseable {
     return mayBeUnlogged ? ~writers : writers;
   }
 
-  /**
-   * The {@link Copy#owner} that this run's streams will have if it ends in good order. After a
-   * kill, the feed may lack their last batches, and their fingerprints do not match.
-   */
+  /** The hash for this run's fingerprints: its {@link #ownerHash}, once it is finished. */
   long self() {
     return Hashes.of(node.writer().id());
   }
@@ -178,6 +181,7 @@ final class Target implements AutoCloseable {
     listSnapshots(range, listing);
   }
 
+  /** Lists the last sequence number in each partition of an id's events. */
   private void listPartitionEnds(TokenRange range, IdListing listing) {
     reads.forEachPage(
         reads.keyspace().scanPartitionEnds(range).inLongPages(),
@@ -265,6 +269,7 @@ final class Target implements AutoCloseable {
   private Copy readSettled(String id, StreamOwnership row, NavigableMap<Long, Long> snapshots) {
     boolean imported = isImported(row);
     SettledStream settled = node.node().settled(id);
+    // An actor's deletion may only hide events, for the feed's sake. The properties record that.
     return new Copy(
         imported ? Holder.IMPORT : Holder.OTHER,
         ownerHash(row),
@@ -276,6 +281,7 @@ final class Target implements AutoCloseable {
         snapshots);
   }
 
+  /** The timestamps of an id's snapshots in milliseconds, by sequence number. */
   NavigableMap<Long, Long> snapshotTimes(String id) {
     return reads.get(keyspace -> keyspace.readSnapshotTimes(id));
   }
@@ -286,13 +292,10 @@ final class Target implements AutoCloseable {
   }
 
   Optional<SnapshotRow> snapshot(String id, long sequenceNr) {
-    reads.count(1);
+    reads.count(1); // This read bypasses Reads, but counts toward its limit of rows a second.
+    SnapshotCriteria exactly = SnapshotCriteria.between(sequenceNr, sequenceNr);
     return Answers.get(
-        node.snapshots()
-            .load(
-                id,
-                SnapshotCriteria.between(sequenceNr, sequenceNr),
-                CompletableFuture::completedFuture));
+        node.snapshots().load(id, exactly, /* use= */ CompletableFuture::completedFuture));
   }
 
   /**

@@ -10,7 +10,6 @@ import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.cli.verify.LoggedBatch;
 import io.holdfast.cli.verify.Report;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
-import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.fence.StreamOwnership;
@@ -25,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -77,7 +75,7 @@ final class Planner {
   private final Consent consent;
   private final ShownOwner.Writers writers;
 
-  /** The kinds of damage, by stream, writer and so on. */
+  /** The kinds of damage, by the findings' <em>subject</em>: a stream, writer or subscription. */
   private final Map<String, Set<FindingKind>> damage = new HashMap<>();
 
   private final boolean logsAreDamaged;
@@ -88,7 +86,10 @@ final class Planner {
   /** Whether the writer logs may have more such batches than the report. */
   private final boolean hasMoreLost;
 
-  /** Streams that go on after missing events, or that {@code --give-up-events} names. */
+  /**
+   * The streams whose lost batches {@link #planVoiding} leaves alone: those with a gap between
+   * their events, and those that {@code --give-up-events} names.
+   */
   private final Set<String> notToVoid = new HashSet<>();
 
   // The findings by their remedy. The maps group them by stream.
@@ -130,7 +131,10 @@ final class Planner {
     this.hasMoreLost = report.lost().size() >= Report.MOST_LOST;
   }
 
-  /** The ids of durable states are independent of those of streams. Copies are only a cache. */
+  /**
+   * Two kinds of damage say nothing about the stream with their id: a durable state is independent
+   * of it, and copies of its events are only a cache.
+   */
   private static boolean mayForbidMends(FindingKind kind) {
     return kind.isDamage() && kind != FindingKind.CHANGED_STATE && kind != FindingKind.STALE_COPIES;
   }
@@ -154,18 +158,18 @@ final class Planner {
     if (!staleCopies.isEmpty()) {
       mends.add(new RemoveCopies(staleCopies));
     }
-    givenUp.forEach(this::giveUp);
-    badSnapshots.forEach(this::deleteSnapshots);
-    leftovers.forEach(this::takeOver);
-    listWriter(writerListFaults);
+    givenUp.forEach(this::planGivingUp);
+    badSnapshots.forEach(this::planSnapshotDeletion);
+    leftovers.forEach(this::planTakeover);
+    planWriterEntry(writerListFaults);
     if (restored) {
       logGaps.forEach(gap -> mends.add(new FillLog(List.of(gap))));
-      unfit.forEach(this::fitStream);
-      // After giveUp and fitStream, which fill notToVoid.
-      voidLostBatches();
-      endAllLogs();
+      unfit.forEach(this::planFitting);
+      // After planGivingUp and planFitting, which fill notToVoid.
+      planVoiding();
+      planEndOfAllLogs();
     } else {
-      silentWriters.forEach(this::endSilentLog);
+      silentWriters.forEach(this::planEndOfSilentLog);
     }
     return new Plan(mends, left);
   }
@@ -185,7 +189,7 @@ final class Planner {
       case ORPHANED_CHUNKS -> mends.add(new DeleteChunks(List.of(finding)));
       case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
           addByStream(badSnapshots, finding);
-      case EPOCHS_OUT_OF_ORDER -> clearEvents(finding);
+      case EPOCHS_OUT_OF_ORDER -> planClearing(finding);
       case MISSING_EVENTS, PARTIAL_BATCH, FOREIGN_EPOCH, UNKNOWN_STREAM -> {
         if (restored) {
           addByStream(unfit, finding);
@@ -220,7 +224,8 @@ final class Planner {
     return !except.containsAll(damage.getOrDefault(subject, Set.of()));
   }
 
-  private void giveUp(String persistenceId, List<Finding> findings) {
+  /** Accepts the loss of a stream's events, as the operator has asked with an option. */
+  private void planGivingUp(String persistenceId, List<Finding> findings) {
     notToVoid.add(persistenceId);
     Optional<StreamOwnership> row = reads.owner(persistenceId);
     Set<FindingKind> expected = EnumSet.copyOf(UNUSABLE_SNAPSHOTS);
@@ -236,7 +241,7 @@ final class Planner {
   }
 
   /** Leaves damaged streams alone: a take-over could fail, or reuse the versions of lost events. */
-  private void takeOver(String persistenceId, List<Finding> findings) {
+  private void planTakeover(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     // In a backup, a log may end earlier than the events, and so lack their batches.
     Set<FindingKind> expected = restored ? Set.of(FindingKind.UNLOGGED_BATCH) : Set.of();
@@ -264,11 +269,17 @@ final class Planner {
   }
 
   /**
-   * Plans a {@link FitStream}, unless it is enough to void the lost batches in the logs, which
-   * {@link #voidLostBatches} does. The report lists a limited number of those. If it is full and
-   * lacks this stream, only the next repair can tell whether voiding is enough.
+   * Decides whether the row of a stream in a backup must change.
+   *
+   * <ul>
+   *   <li>If events are missing in the middle, the stream is left.
+   *   <li>If the row contradicts the events, a {@link FitStream} corrects it.
+   *   <li>Otherwise, if a log lists the missing events, {@link #planVoiding} is enough.
+   *   <li>If no log lists them, the row is corrected after all. But the report has only a limited
+   *       number of lost batches. If it is full, only the next repair can tell.
+   * </ul>
    */
-  private void fitStream(String persistenceId, List<Finding> findings) {
+  private void planFitting(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> found = reads.owner(persistenceId);
     long deletedTo = found.map(StreamOwnership::deletedTo).orElse(0L);
     if (findings.stream().anyMatch(one -> goesOnAfter(one, deletedTo))) {
@@ -276,19 +287,25 @@ final class Planner {
       leave(findings, "not mended, since the stream goes on after missing events");
       return;
     }
-    // The row promises the events up to its head, and the first one after its deletion. If only
-    // later events are missing, the row fits, and only the logs have to change.
-    long promisedTo = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
-    boolean rowFits =
-        findings.stream()
-            .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > promisedTo);
-    boolean isInLogs = lostStreams.contains(persistenceId);
-    boolean isSurelyInNoLog = !isInLogs && !hasMoreLost;
-    if (!rowFits || (found.isPresent() && isSurelyInNoLog)) {
+    if (!fitsEvents(found, findings)) {
       mends.add(new FitStream(findings, found));
-    } else if (!isInLogs) {
-      leave(findings, "left for the next repair, since so many events are missing");
+    } else if (!lostStreams.contains(persistenceId)) {
+      if (found.isPresent() && !hasMoreLost) {
+        mends.add(new FitStream(findings, found));
+      } else {
+        leave(findings, "left for the next repair, since so many events are missing");
+      }
     }
+  }
+
+  /**
+   * A row promises the events up to its head, and the first one after its deletion. It fits if only
+   * later events are missing.
+   */
+  private static boolean fitsEvents(Optional<StreamOwnership> found, List<Finding> findings) {
+    long promisedTo = found.map(row -> Math.max(row.head(), row.deletedTo() + 1)).orElse(0L);
+    return findings.stream()
+        .allMatch(one -> one.kind() == FindingKind.MISSING_EVENTS && one.first() > promisedTo);
   }
 
   /** Whether the missing events are neither the first nor the last ones. */
@@ -305,7 +322,7 @@ final class Planner {
     return reads.get(keyspace -> keyspace.scanEvents(id, partitionNr, first, first).all());
   }
 
-  private void voidLostBatches() {
+  private void planVoiding() {
     List<Finding> lost =
         ofKind(FindingKind.MISSING_EVENTS, report.findings()).stream()
             .filter(finding -> lostStreams.contains(finding.subject()))
@@ -327,19 +344,21 @@ final class Planner {
    * Ends the logs of all writers. Otherwise, readers would wait for days for rows that the backup
    * does not have.
    */
-  private void endAllLogs() {
+  private void planEndOfAllLogs() {
     for (WriterRow row : writers.byId().values()) {
       if (row.entry().end().isEmpty()) {
         String id = row.entry().id().toString();
-        mends.add(
-            new EndLog(List.of(new Finding(FindingKind.SILENT_WRITER, id, 0, 0, "")), row.entry()));
+        Finding silent =
+            new Finding(
+                FindingKind.SILENT_WRITER, id, /* first= */ 0, /* last= */ 0, /* detail= */ "");
+        mends.add(new EndLog(List.of(silent), row.entry()));
       }
     }
   }
 
-  private void endSilentLog(Finding finding) {
+  private void planEndOfSilentLog(Finding finding) {
     WriterRow row = writers.byId().get(UUID.fromString(finding.subject()));
-    if (hasDamageBesides(finding.subject(), Set.of())) {
+    if (damage.containsKey(finding.subject())) {
       leave(finding, "not mended, since its log lacks rows");
     } else if (row == null || row.entry().end().isPresent()) {
       leave(finding, "not mended, since a node has just done it");
@@ -348,8 +367,11 @@ final class Planner {
     }
   }
 
-  /** With one gap and one writer, it is certain which number the writer had. */
-  private void listWriter(List<Finding> findings) {
+  /**
+   * Puts a writer back on the numbered list of writers. Its number is certain only if exactly one
+   * number and one writer are missing.
+   */
+  private void planWriterEntry(List<Finding> findings) {
     List<Finding> gaps = ofKind(FindingKind.MISSING_WRITER, findings);
     List<Finding> unlisted = ofKind(FindingKind.UNLISTED_WRITER, findings);
     if (gaps.size() == 1 && gaps.get(0).first() == gaps.get(0).last() && unlisted.size() == 1) {
@@ -365,28 +387,29 @@ final class Planner {
     return findings.stream().filter(finding -> finding.kind() == kind).toList();
   }
 
-  private void deleteSnapshots(String persistenceId, List<Finding> findings) {
+  private void planSnapshotDeletion(String persistenceId, List<Finding> findings) {
     Optional<StreamOwnership> row = reads.owner(persistenceId);
     if (!stopped) {
       left.addAll(findings);
     } else if (row.isEmpty() || hasDamageBesides(persistenceId, UNUSABLE_SNAPSHOTS)) {
       leave(findings, "not mended, since the actor's events are damaged or in another journal");
     } else {
-      deleteUnlessStateIsLost(persistenceId, findings, row.get());
+      planUnlessStateIsLost(persistenceId, findings, row.get());
     }
   }
 
   /** Keeps the latest usable snapshot. A loss of state needs the operator's consent. */
-  private void deleteUnlessStateIsLost(String id, List<Finding> findings, StreamOwnership row) {
+  private void planUnlessStateIsLost(String id, List<Finding> findings, StreamOwnership row) {
     // The row's properties record deletions whose events the feed still keeps. For the actor,
     // these events are deleted and their numbers are used, even if their rows are lost.
     long highestStored = reads.get(keyspace -> keyspace.readHighestSequenceNr(id, row));
     long highest = KeptDeletions.usedTo(highestStored, row.properties());
     List<StoredSnapshot> snapshots = reads.get(keyspace -> keyspace.readSnapshots(id));
-    Optional<StoredSnapshot> kept = latestUsable(snapshots, highest);
+    SnapshotFallback fallback = new SnapshotFallback(reads, snapshots, highest);
+    Optional<StoredSnapshot> kept = fallback.latestUsable();
     if (!consent.snapshots().contains(id)) {
       long deletedTo = KeptDeletions.deletedTo(row.deletedTo(), row.properties());
-      Optional<String> loss = lossOfState(snapshots, kept, deletedTo, highest);
+      Optional<String> loss = fallback.lossOfState(kept, deletedTo);
       if (loss.isPresent()) {
         leave(
             findings,
@@ -398,71 +421,8 @@ final class Planner {
     mends.add(new DeleteSnapshots(findings, snapshots, kept));
   }
 
-  /**
-   * Why events cannot rebuild the snapshots after the kept one; empty if they can. A filler (a row
-   * without an event) may stand for imported state, and so may a snapshot before the first event.
-   *
-   * @param snapshots the latest first
-   */
-  private Optional<String> lossOfState(
-      List<StoredSnapshot> snapshots, Optional<StoredSnapshot> kept, long deletedTo, long highest) {
-    long from = kept.map(StoredSnapshot::sequenceNr).orElse(0L);
-    if (from < deletedTo) {
-      return Optional.of(
-          "the events up to %s are deleted and no other snapshot has them".formatted(deletedTo));
-    }
-    if (snapshots.isEmpty()) {
-      return Optional.empty();
-    }
-    StoredSnapshot latest = snapshots.get(0);
-    boolean precedesEvents =
-        kept.isEmpty() && snapshots.get(snapshots.size() - 1).sequenceNr() == 0;
-    boolean lacksEvents =
-        precedesEvents
-            || latest.sequenceNr() > highest
-            || countEvents(latest.persistenceId(), from + 1, latest.sequenceNr())
-                < latest.sequenceNr() - from;
-    return lacksEvents
-        ? Optional.of(
-            "the snapshot at %s may hold state that no event has".formatted(latest.sequenceNr()))
-        : Optional.empty();
-  }
-
-  private long countEvents(String persistenceId, long first, long last) {
-    Partitions partitions = reads.keyspace().partitions();
-    AtomicLong events = new AtomicLong();
-    for (long p = partitions.lowestOf(first);
-        first <= last && p <= partitions.highestOf(last);
-        p++) {
-      reads.forEachPage(
-          reads.keyspace().scanEvents(persistenceId, p, first, last),
-          rows -> events.addAndGet(rows.stream().filter(row -> !row.isFiller()).count()));
-    }
-    return events.get();
-  }
-
-  /** The list has the latest first. Of several snapshots of one event, only the latest counts. */
-  private Optional<StoredSnapshot> latestUsable(List<StoredSnapshot> snapshots, long highest) {
-    long previousNr = -1;
-    for (StoredSnapshot snapshot : snapshots) {
-      if (snapshot.sequenceNr() != previousNr
-          && snapshot.sequenceNr() <= highest
-          && isWhole(snapshot)
-          && !reads.get(keyspace -> keyspace.isChanged(snapshot))) {
-        return Optional.of(snapshot);
-      }
-      previousNr = snapshot.sequenceNr();
-    }
-    return Optional.empty();
-  }
-
-  private boolean isWhole(StoredSnapshot snapshot) {
-    return snapshot.chunks() == 0
-        || reads.get(keyspace -> keyspace.countChunks(snapshot.id())) == snapshot.chunks();
-  }
-
   /** Clears an earlier owner's event after the head, where only the present owner may write. */
-  private void clearEvents(Finding finding) {
+  private void planClearing(Finding finding) {
     Optional<StreamOwnership> row = reads.owner(finding.subject());
     if (!stopped) {
       left.add(finding);

@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A row that is stored <em>by lane</em> has only {@code lane_header} and {@code lane_entries},
- * with a cell for each lane. A row is <em>complete</em> if it lacks nothing of the selected lanes,
- * and <em>whole</em> if that holds for all lanes.
+ * with a cell for each lane. A read repair may leave a part of a row. A row is <em>complete</em> if
+ * it lacks nothing of the selected lanes, and <em>whole</em> if that holds for all lanes.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class CommitLogTable {
@@ -156,7 +156,7 @@ public final class CommitLogTable {
     return insert(writer, row, ROW_WRITE_TIME);
   }
 
-  /** Stores the row by {@linkplain Lanes lane}. Attempts for one row may differ in this. */
+  /** Stores the row by {@linkplain Lanes lane}. A retry may use {@link #insert} instead. */
   public CompletionStage<Void> insertByLane(UUID writer, LogRow row) {
     LaneEntries lanes = LaneEntries.encode(row);
     BoundStatementBuilder bound =
@@ -236,8 +236,8 @@ public final class CommitLogTable {
               if (found == null || (found.isEmpty() && page.hasMorePages())) {
                 return readAllColumns(writer, from, maxRows, lanes);
               }
-              long storedTo = 0; // Only rows after a gap give a value.
-              return completedFuture(pageOf(found, page.hasMorePages(), from, maxRows, storedTo));
+              return completedFuture(
+                  pageOf(found, page.hasMorePages(), from, maxRows, /* storedTo= */ 0)); // No gap.
             });
   }
 
@@ -254,12 +254,8 @@ public final class CommitLogTable {
 
   private CompletionStage<AsyncResultSet> select(
       LaneQuery query, UUID writer, long from, int maxRows, Lanes lanes) {
-    return requests.readPage(
-        query
-            .bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + maxRows)
-            .setPageSize(maxRows),
-        "read the log of writer %s",
-        writer);
+    var select = query.bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + maxRows);
+    return requests.readPage(select.setPageSize(maxRows), "read the log of writer %s", writer);
   }
 
   /** Null if a row is missing, damaged or not stored by lane. The caller then reads all columns. */
@@ -308,19 +304,14 @@ public final class CommitLogTable {
             });
   }
 
-  /**
-   * Records that a part of all streams was searched for unlogged batches of a silent writer, in an
-   * empty row at a position that no log has.
-   *
-   * @param part 0–99
-   */
+  /** Records that a part (0–99) of all streams was searched for a silent writer's batches. */
   public CompletionStage<Void> recordSwept(Silence silence, int part) {
-    LogRow swept = fact(sweptPosition(silence, part), /* value= */ 0, silence.heartbeat());
+    LogRow swept = fact(sweptPosition(silence, part), /* settledTo= */ 0, silence.heartbeat());
     return insert(silence.writer(), swept);
   }
 
-  private static LogRow fact(long position, long value, Instant loggedAt) {
-    return new LogRow(position, List.of(), value, Map.of(), Map.of(), List.of(), 0, loggedAt);
+  private static LogRow fact(long position, long settledTo, Instant loggedAt) {
+    return new LogRow(position, List.of(), settledTo, Map.of(), Map.of(), List.of(), 0, loggedAt);
   }
 
   /** Whether any node has called {@link #recordSwept}. */
@@ -328,7 +319,7 @@ public final class CommitLogTable {
     return contains(silence.writer(), sweptPosition(silence, part));
   }
 
-  /** The write time falls as the limit rises, so that the lowest one remains. */
+  /** Stores the log's LIMIT. The write time falls as it rises, so that the lowest one remains. */
   public CompletionStage<Void> limit(UUID writer, long position) {
     return insert(writer, fact(LIMIT, position, Instant.EPOCH), MAX_LIMIT_WRITE_TIME - position);
   }
@@ -356,27 +347,28 @@ public final class CommitLogTable {
         .map(doubts -> new Seal(row.settledTo(), row.after(), doubts));
   }
 
-  /** Each silence has a negative bucket of its own, with 100 positions for each of its stages. */
+  /**
+   * A silence is known by the last heartbeat before it, whose time gives it a negative bucket of
+   * its own. It is swept again at each of its <em>stages</em>, with 100 positions for the parts.
+   */
   private static long sweptPosition(Silence silence, int part) {
     long bucket = Math.abs(silence.heartbeat().toEpochMilli()) + 1;
     return -(bucket * BUCKET_SIZE + silence.stage() * 100L + part);
   }
 
-  /** Whether there is a complete row at that position. */
+  /** Whether there is a whole row at that position. */
   public CompletionStage<Boolean> contains(UUID writer, long position) {
     return readOne(writer, position).thenApply(Optional::isPresent);
   }
 
   /**
-   * The first position from that one on that has a complete row, in the same bucket. Only for
-   * {@code KeyspaceReader}, since it may pass over all deleted rows of the bucket.
+   * The first position from that one on that has a whole row, in the same bucket. Only for {@code
+   * KeyspaceReader}, since it may pass over all deleted rows of the bucket.
    */
   public CompletionStage<OptionalLong> find(UUID writer, long from) {
+    var scan = statements.get(SCAN).bind(writer, from / BUCKET_SIZE, from).setPageSize(1);
     return requests
-        .send(
-            statements.get(SCAN).bind(writer, from / BUCKET_SIZE, from).setPageSize(1),
-            "search the log of writer %s",
-            writer)
+        .send(scan, "search the log of writer %s", writer)
         .thenCompose(
             page -> {
               Row row = page.one();
@@ -390,12 +382,15 @@ public final class CommitLogTable {
             });
   }
 
-  /** The rows before a gap or an incomplete row. Notes their size and form for later reads. */
+  /**
+   * The rows before a gap or an incomplete row. Notes their size and form for later reads. Later
+   * rows only give {@code storedTo}, their highest {@code settled_to}: all below it were stored.
+   */
   private LogPage decode(
       UUID writer, Iterable<Row> page, boolean hasMore, long from, int maxRows, Lanes lanes) {
     List<LogRow> rows = new ArrayList<>();
     int largest = 0;
-    long storedTo = 0; // The rows after a gap prove that all below this position were stored.
+    long storedTo = 0;
     Row last = null;
     for (Row row : page) {
       last = row;
@@ -425,24 +420,16 @@ public final class CommitLogTable {
 
   public CompletionStage<LogBegin> readBegin(UUID writer) {
     return readOne(writer, BEGIN)
-        .thenApply(
-            row ->
-                row.map(begin -> new LogBegin(begin.settledTo(), begin.loggedAt()))
-                    .orElse(LogBegin.FIRST));
+        .thenApply(row -> row.map(begin -> new LogBegin(begin.settledTo(), begin.loggedAt())))
+        .thenApply(begin -> begin.orElse(LogBegin.FIRST));
   }
 
   private CompletionStage<Optional<LogRow>> readOne(UUID writer, long position) {
+    var select = statements.get(SELECT_ONE).bind(writer, position / BUCKET_SIZE, position);
     return requests
-        .send(
-            statements.get(SELECT_ONE).bind(writer, position / BUCKET_SIZE, position),
-            "read row %d of the log of writer %s",
-            position,
-            writer)
-        .thenApply(
-            page ->
-                Optional.ofNullable(page.one())
-                    .filter(row -> isWhole(writer, row))
-                    .map(row -> columns.row(writer, row)));
+        .send(select, "read row %d of the log of writer %s", position, writer)
+        .thenApply(page -> Optional.ofNullable(page.one()).filter(row -> isWhole(writer, row)))
+        .thenApply(whole -> whole.map(row -> columns.row(writer, row)));
   }
 
   /**
@@ -455,12 +442,13 @@ public final class CommitLogTable {
             last ->
                 last.isEmpty()
                     ? completedFuture(null)
-                    : insert(writer, begin(position, last.get().loggedAt()), position));
+                    : insert(writer, beginRow(position, last.get().loggedAt()), position));
   }
 
-  private static LogRow begin(long position, Instant loggedAt) {
+  private static LogRow beginRow(long position, Instant loggedAt) {
+    long deletableTo = position;
     return new LogRow(
-        BEGIN, List.of(), position, Map.of(), Map.of(), List.of(), position, loggedAt);
+        BEGIN, List.of(), position, Map.of(), Map.of(), List.of(), deletableTo, loggedAt);
   }
 
   /**
@@ -471,15 +459,14 @@ public final class CommitLogTable {
     if (to <= LogRow.FIRST_POSITION) {
       return completedFuture(null);
     }
-    return readOne(writer, to - 1)
-        .thenCompose(
-            last ->
-                last.isEmpty()
-                    ? completedFuture(null)
-                    : firstBucket(writer, 0, (to - 1) / BUCKET_SIZE)
-                        // The deletion of the bucket before may have reached too few replicas.
-                        .thenCompose(
-                            bucket -> deleteFrom(writer, Math.max(0, bucket - 1), to, copies)));
+    return contains(writer, to - 1)
+        .thenCompose(remains -> remains ? deleteRest(writer, to, copies) : completedFuture(null));
+  }
+
+  private CompletionStage<Void> deleteRest(UUID writer, long to, EventCopiesTable copies) {
+    return firstBucket(writer, 0, (to - 1) / BUCKET_SIZE)
+        // The deletion of the bucket before may have reached too few replicas.
+        .thenCompose(bucket -> deleteFrom(writer, Math.max(0, bucket - 1), to, copies));
   }
 
   private CompletionStage<Void> deleteFrom(
@@ -538,13 +525,10 @@ public final class CommitLogTable {
         .thenCompose(
             page -> {
               Row last = page.one();
-              long position = last == null ? BEGIN : last.getLong(POSITION);
-              if (last == null
-                  || position <= BEGIN
-                  || position % BUCKET_SIZE >= ALMOST_FULL
-                  || !isWhole(writer, last)) {
-                return readEnd(writer); // This row does not show where the log ends.
+              if (last == null || !isLastOfLog(writer, last)) {
+                return readEnd(writer);
               }
+              long position = last.getLong(POSITION);
               long settledTo = settledTo(writer, last);
               return settledTo == position // Then no gap is before it.
                   ? completedFuture(position + 1)
@@ -554,11 +538,15 @@ public final class CommitLogTable {
             });
   }
 
+  private static boolean isLastOfLog(UUID writer, Row lastOfBucket) {
+    long position = lastOfBucket.getLong(POSITION);
+    boolean nextBucketIsEmpty = position % BUCKET_SIZE < ALMOST_FULL;
+    return position > BEGIN && nextBucketIsEmpty && isWhole(writer, lastOfBucket);
+  }
+
   private CompletionStage<AsyncResultSet> selectLast(UUID writer, long bucket, long before) {
-    return requests.send(
-        statements.get(SELECT_LAST).bind(writer, bucket, before),
-        "read the end of the log of writer %s",
-        writer);
+    var select = statements.get(SELECT_LAST).bind(writer, bucket, before);
+    return requests.send(select, "read the end of the log of writer %s", writer);
   }
 
   private CompletionStage<Long> readToEnd(UUID writer, long from) {
@@ -588,7 +576,7 @@ public final class CommitLogTable {
             });
   }
 
-  /** The {@code settled_to} of a bucket's last complete row; 0 if it has none. */
+  /** The {@code settled_to} of a bucket's last whole row; 0 if it has none. */
   private CompletionStage<Long> readSettledTo(UUID writer, long bucket, long before) {
     return selectLast(writer, bucket, before)
         .thenCompose(

@@ -29,15 +29,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key and the bytes of a batch's copy in the {@link EventCopiesTable}, as {@code
  * docs/internals/storage-format.md} describes them. A copy is read as the same events as the
- * batch's rows. The encodings are those of {@link EventHeader}: a "length" is any unsigned varint.
+ * batch's rows. It has a form byte, the batch's stream, range, epoch and transaction, the events,
+ * and a checksum. The helpers are those of {@link EventHeader}: {@code text} reads what {@code put}
+ * writes, and a "length" is any unsigned varint. A flag precedes each optional value.
  */
 public final class CopyFormat {
   /** Larger batches get no copy: a read of their stream is cheap beside their bytes. */
   static final int MAX_BYTES = 8 << 10;
 
   /**
-   * Later events of a stream get no copy, which bounds the work of its first deletion. Part of the
-   * storage format.
+   * Later events of a stream get no copy. This bounds the work of the stream's first deletion,
+   * which must remove all its copies. Part of the storage format.
    */
   static final long MAX_SEQUENCE_NR = 100_000;
 
@@ -138,6 +140,10 @@ public final class CopyFormat {
     bytes.put((byte) (flag ? 1 : 0));
   }
 
+  private static boolean readFlag(ByteBuffer bytes) {
+    return bytes.get() != 0;
+  }
+
   private static void putBytes(ByteBuffer bytes, ByteString value) {
     putLength(bytes, value.size());
     bytes.put(value.asByteBuffer());
@@ -145,17 +151,17 @@ public final class CopyFormat {
 
   /** The batch of a copy, without types and tags; null if the copy is removed or damaged. */
   static @Nullable LogEntry batchOf(ByteBuffer copy) {
-    ByteBuffer bytes = checked(copy);
+    ByteBuffer bytes = verifiedContent(copy);
     return bytes == null ? null : readBatch(bytes);
   }
 
   /** The events; null if the copy is removed, damaged or of another batch. */
   public static @Nullable List<EventRow> decode(ByteBuffer copy, LogEntry wanted) {
-    ByteBuffer bytes = checked(copy);
+    ByteBuffer bytes = verifiedContent(copy);
     if (bytes == null || !readBatch(bytes).isSame(wanted)) {
       return null;
     }
-    UUID transaction = bytes.get() == 0 ? null : new UUID(bytes.getLong(), bytes.getLong());
+    UUID transaction = readFlag(bytes) ? new UUID(bytes.getLong(), bytes.getLong()) : null;
     int count = length(bytes);
     List<EventRow> rows = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -165,14 +171,14 @@ public final class CopyFormat {
   }
 
   /** The bytes after the form, if that is known and the checksum matches. */
-  private static @Nullable ByteBuffer checked(ByteBuffer copy) {
+  private static @Nullable ByteBuffer verifiedContent(ByteBuffer copy) {
     int end = copy.remaining() - Integer.BYTES;
     if (end <= 0) {
       return null;
     }
     ByteBuffer bytes = copy.slice().position(end);
-    int ofContent = EventHeader.checksumFrom(0, bytes); // up to the position
-    return ofContent == bytes.getInt() && bytes.get(0) == FORM ? bytes.position(1) : null;
+    int checksum = EventHeader.checksumFrom(0, bytes); // up to the position
+    return checksum == bytes.getInt() && bytes.get(0) == FORM ? bytes.position(1) : null;
   }
 
   private static LogEntry readBatch(ByteBuffer bytes) {
@@ -190,12 +196,11 @@ public final class CopyFormat {
     String writerUuid = text(bytes);
     String manifest = text(bytes);
     Set<String> tags = Set.copyOf(EventHeader.tags(bytes));
-    // An actor's event is encoded like metadata. If it is absent, an event store's event follows.
-    SerializedObject object = EventHeader.metadata(bytes);
+    SerializedObject actorEvent = EventHeader.metadata(bytes); // Reads anything from putObject.
     Content content =
-        object == null
+        actorEvent == null
             ? new StreamEvent(readData(bytes, tags), transaction)
-            : new ActorEvent(object);
+            : new ActorEvent(actorEvent);
     SerializedObject metadata = EventHeader.metadata(bytes);
     return new EventRow(
         persistenceId, sequenceNr, timestampMillis, writerUuid, manifest, tags, content, metadata);
@@ -206,7 +211,7 @@ public final class CopyFormat {
     String type = text(bytes);
     String contentType = text(bytes);
     ByteString payload = ByteString.fromArrayUnsafe(array(bytes));
-    String metadata = bytes.get() == 0 ? null : text(bytes);
+    String metadata = readFlag(bytes) ? text(bytes) : null;
     return new EventData(id, type, new SerializedPayload(contentType, payload), metadata, tags);
   }
 }

@@ -33,10 +33,12 @@ import java.util.function.ToLongFunction;
  * The table {@code event_copies}: copies of small batches, in the order of their writers' logs. The
  * feed gets the events of many streams from here with one request. A copy may be missing: the feed
  * then reads the stream. From schema version 9 on ({@code writesLanes}), copies go to the map
- * {@code lane_copies}, whose keys begin with their lane. Readers also use the former map.
+ * {@code lane_copies}, whose keys begin with their lane. Readers also use the former map, {@code
+ * copies}.
  *
- * <p>A removal replaces a copy by an empty value. Unlike a tombstone, that value hides a late copy
- * for ever, and reads do not count it. Thread-safe.
+ * <p>When a stream deletes events, a <em>removal</em> replaces its copies by empty values. Unlike a
+ * tombstone, such a value hides a late copy for ever, and reads do not count it. Only the retention
+ * of logs <em>deletes</em> whole rows. Thread-safe.
  */
 @SuppressWarnings("CheckReturnValue") // the driver's builders change in place
 public final class EventCopiesTable {
@@ -98,6 +100,9 @@ public final class EventCopiesTable {
     }
   }
 
+  /** The rows of one request: no more than Cassandra allows in an {@code IN}. */
+  private record Read(Partition partition, List<Long> positions) {}
+
   /** The cells of one request, which goes to one partition. */
   private static final class Write {
     final Partition partition;
@@ -140,7 +145,7 @@ public final class EventCopiesTable {
         continue;
       }
       bytesInFlight.addAndGet(write.bytes);
-      send(write, COPY_TIME, "store copies of events")
+      send(write, /* isRemoval= */ false)
           .whenComplete(
               (stored, failure) -> {
                 bytesInFlight.addAndGet(-write.bytes);
@@ -155,8 +160,7 @@ public final class EventCopiesTable {
   public CompletionStage<Void> remove(List<LogEntry> batches) {
     List<BatchCopy> empty =
         batches.stream().map(batch -> new BatchCopy(batch, ByteBuffer.allocate(0))).toList();
-    return Stages.atATime(
-        PARALLELISM, writes(empty), write -> send(write, REMOVAL_TIME, "remove copies of events"));
+    return Stages.atATime(PARALLELISM, writes(empty), write -> send(write, /* isRemoval= */ true));
   }
 
   private static List<Write> writes(List<BatchCopy> copies) {
@@ -178,29 +182,29 @@ public final class EventCopiesTable {
     return writes;
   }
 
-  private CompletionStage<?> send(Write write, long writeTime, String operation) {
+  private CompletionStage<?> send(Write write, boolean isRemoval) {
     List<BoundStatement> updates = new ArrayList<>();
+    write.byPosition.forEach(
+        (position, copies) -> updates.add(update(write.partition, position, copies, isRemoval)));
+    String operation = isRemoval ? "remove copies of events" : "store copies of events";
+    return requests.write(updates, /* partitions= */ false, () -> operation); // Only one partition.
+  }
+
+  private BoundStatement update(
+      Partition partition, long position, List<BatchCopy> copies, boolean isRemoval) {
     // A removal sets both maps, because other nodes may have written the copy to either.
-    boolean isRemoval = writeTime == REMOVAL_TIME;
     boolean setsFormer = isRemoval || !writesLanes;
     boolean setsLaneCopies = isRemoval || writesLanes;
-    write.byPosition.forEach(
-        (position, copies) ->
-            updates.add(
-                statements
-                    .get(UPDATE)
-                    .boundStatementBuilder()
-                    .setLong(0, writeTime)
-                    .set(1, setsFormer ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
-                    .set(
-                        2,
-                        setsLaneCopies ? cells(copies, CopyFormat::laneKey) : Map.of(),
-                        copiesType)
-                    .setUuid(3, write.partition.writer())
-                    .setLong(4, write.partition.bucket())
-                    .setLong(5, position)
-                    .build()));
-    return requests.write(updates, /* partitions= */ false, () -> operation);
+    return statements
+        .get(UPDATE)
+        .boundStatementBuilder()
+        .setLong(0, isRemoval ? REMOVAL_TIME : COPY_TIME)
+        .set(1, setsFormer ? cells(copies, CopyFormat::key) : Map.of(), copiesType)
+        .set(2, setsLaneCopies ? cells(copies, CopyFormat::laneKey) : Map.of(), copiesType)
+        .setUuid(3, partition.writer())
+        .setLong(4, partition.bucket())
+        .setLong(5, position)
+        .build();
   }
 
   private static Map<Long, ByteBuffer> cells(List<BatchCopy> copies, ToLongFunction<LogEntry> key) {
@@ -214,36 +218,37 @@ public final class EventCopiesTable {
     return read(places, Lanes.ALL);
   }
 
-  /** The same with at least the copies of some lanes. */
+  /** The same, but of {@code lane_copies} it selects only the key ranges of some lanes. */
   public CompletionStage<Map<CopyPlace, StoredCopies>> read(
       Collection<CopyPlace> places, Lanes lanes) {
     Map<Partition, List<Long>> wanted = new HashMap<>();
     for (CopyPlace place : places) {
       wanted.computeIfAbsent(Partition.of(place), first -> new ArrayList<>()).add(place.position());
     }
-    List<Map.Entry<Partition, List<Long>>> parts = new ArrayList<>();
+    List<Read> reads = new ArrayList<>();
     for (var ofPartition : wanted.entrySet()) {
       for (List<Long> positions : requests.inLimits().splitRows(ofPartition.getValue())) {
-        parts.add(Map.entry(ofPartition.getKey(), positions));
+        reads.add(new Read(ofPartition.getKey(), positions));
       }
     }
     Map<CopyPlace, StoredCopies> found = new ConcurrentHashMap<>();
-    return Stages.atATime(
-            PARALLELISM, parts, part -> readInto(found, part.getKey(), part.getValue(), lanes))
+    return Stages.atATime(PARALLELISM, reads, read -> readInto(found, read, lanes))
         .thenApply(done -> found);
   }
 
   private CompletionStage<Void> readInto(
-      Map<CopyPlace, StoredCopies> found, Partition partition, List<Long> positions, Lanes lanes) {
-    UUID writer = partition.writer();
-    BoundStatement select = SELECT.bind(statements, lanes, writer, partition.bucket(), positions);
-    int onePage = positions.size() + 1; // A full page would cause a request for the next.
+      Map<CopyPlace, StoredCopies> found, Read read, Lanes lanes) {
+    UUID writer = read.partition().writer();
+    BoundStatement select =
+        SELECT.bind(statements, lanes, writer, read.partition().bucket(), read.positions());
+    int onePage = read.positions().size() + 1; // A full page would cause a request for the next.
     return requests
         .readAll(select.setPageSize(onePage), () -> "read copies of events")
         .thenApply(rows -> rows.stream().map(row -> decode(writer, row)).toList())
         .thenAccept(all -> all.forEach(atPlace -> found.put(atPlace.place(), atPlace)));
   }
 
+  /** Decodes a row of {@link #SCAN}. */
   public StoredCopies copies(Row row) {
     return decode(requireNonNull(row.getUuid("writer_id")), row);
   }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class LogEntries {
   private LogEntries() {}
 
-  /** Encodes the list. Behind its limit, the buffer has a spare byte for each entry. */
+  /** Encodes only the list. The buffer has spare room for {@link #encode(List, long)}. */
   static ByteBuffer encode(List<LogEntry> entries) {
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + maxSize(entries) + entries.size());
     bytes.putInt(entries.size());
@@ -47,8 +47,8 @@ final class LogEntries {
   }
 
   /**
-   * Encodes the entries of the row at a position. If any has a copy, a byte for each entry follows:
-   * 1 + the distance from the copy's position to the row's, or 0 if readers shall not look for one.
+   * Encodes the list of the row at a position. If any entry has a copy, a <em>copy code</em> byte
+   * follows for each: 0 for no copy, 1 for one at this position, 2 at the one before, etc.
    */
   static ByteBuffer encode(List<LogEntry> entries, long position) {
     ByteBuffer bytes = encode(entries);
@@ -66,7 +66,7 @@ final class LogEntries {
 
   /** Reads what {@link #encode(List, long)} wrote. */
   static List<LogEntry> decode(@Nullable ByteBuffer column, UUID writer, long position) {
-    List<LogEntry> entries = decode(column); // leaves only the bytes about copies, if any
+    List<LogEntry> entries = decode(column); // leaves only the copy codes, if any
     if (column != null && column.remaining() >= entries.size()) {
       for (int i = 0; i < entries.size(); i++) {
         int copyCode = column.get() & 0xff;
@@ -82,14 +82,15 @@ final class LogEntries {
   private static int maxSize(List<LogEntry> entries) {
     int size = 0;
     for (LogEntry entry : entries) {
-      size += 7 * Integer.BYTES + 3 * Long.BYTES; // lengths of the tuple and its fields; numbers
-      size += maxSize(List.of(entry.persistenceId()));
-      size += maxSize(entry.eventTypes()) + maxSize(entry.tags());
+      size += (1 + 6) * Integer.BYTES; // the lengths of the tuple and of its six fields
+      size += 3 * Long.BYTES; // two sequence numbers and the epoch
+      size += maxSizeOfTexts(List.of(entry.persistenceId()));
+      size += maxSizeOfTexts(entry.eventTypes()) + maxSizeOfTexts(entry.tags());
     }
     return size;
   }
 
-  private static int maxSize(Collection<String> texts) {
+  private static int maxSizeOfTexts(Collection<String> texts) {
     int size = Integer.BYTES;
     for (String text : texts) {
       size += Integer.BYTES + 3 * text.length();
@@ -132,14 +133,13 @@ final class LogEntries {
     List<LogEntry> entries = new ArrayList<>(size);
     for (int i = 0; i < size; i++) {
       column.getInt(); // skips the tuple's length, because all of it is read
-      entries.add(
-          new LogEntry(
-              text(column),
-              number(column),
-              number(column),
-              number(column),
-              texts(column),
-              texts(column)));
+      String persistenceId = text(column);
+      long first = number(column);
+      long last = number(column);
+      long epoch = number(column);
+      Set<String> types = texts(column);
+      Set<String> tags = texts(column);
+      entries.add(new LogEntry(persistenceId, first, last, epoch, types, tags));
     }
     return entries;
   }
@@ -163,7 +163,7 @@ final class LogEntries {
   }
 
   private static Set<String> texts(ByteBuffer bytes) {
-    if (bytes.getInt() < 0) {
+    if (bytes.getInt() < 0) { // The set is null.
       return Set.of();
     }
     int size = readSize(bytes);

@@ -42,11 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class DurableStateWrite {
   /** The log of this node's writes. */
   public interface WriteLog {
-    /**
-     * Logs a write, and then makes it.
-     *
-     * @return the result of {@code write}; fails if the write cannot be logged
-     */
+    /** Logs a write, then makes it, and returns its result. Fails if it cannot be logged. */
     CompletionStage<OptionalLong> log(
         LogEntry entry, Supplier<CompletionStage<OptionalLong>> write);
   }
@@ -60,7 +56,7 @@ public final class DurableStateWrite {
   private final Moment began;
 
   /**
-   * @param storeOnce tries to store the row once, with the given id
+   * @param storeOnce tries to store the row once, with the given id; tells what is stored then
    * @param ended whether no attempt can succeed any more
    * @param timeout after which the write is not retried
    */
@@ -70,7 +66,7 @@ public final class DurableStateWrite {
       BooleanSupplier ended,
       Clocks clocks,
       Duration timeout) {
-    this.id = ChecksumIds.writeId(row.checksum());
+    this.id = ChecksumIds.writeId(row.checksum()); // Random, but reads find the checksum in it.
     this.row = row;
     this.storeOnce = storeOnce;
     this.ended = ended;
@@ -83,8 +79,8 @@ public final class DurableStateWrite {
     return LogEntry.ofState(
         row.persistenceId(),
         row.revision(),
-        DurableStatesTable.numberOf(id),
-        row.state() == null ? Set.of() : Set.of(row.tag()));
+        DurableStatesTable.numberOf(id), // A reader refuses the write by this number.
+        /* tags= */ row.state() == null ? Set.of() : Set.of(row.tag()));
   }
 
   /** Empty if stored; otherwise the latest revision, with which it conflicts. Call it once. */
@@ -96,12 +92,12 @@ public final class DurableStateWrite {
     // The start of the write or the failure of the log sets this flag, whichever comes first. So
     // a write never begins after its caller was told that nothing is stored.
     AtomicBoolean isBegunOrGivenUp = new AtomicBoolean();
-    return log.log(
-            logEntry(),
-            () ->
-                isBegunOrGivenUp.compareAndSet(false, true)
-                    ? store(/* inDoubt= */ false, /* attempts= */ 1)
-                    : failedFuture(new StorageException("the write was given up", Effect.NONE)))
+    Supplier<CompletionStage<OptionalLong>> storeUnlessGivenUp =
+        () ->
+            isBegunOrGivenUp.compareAndSet(false, true)
+                ? store(/* inDoubt= */ false, /* attempts= */ 1)
+                : failedFuture(new StorageException("the write was given up", Effect.NONE));
+    return log.log(logEntry(), storeUnlessGivenUp)
         .exceptionallyCompose(
             failure ->
                 isBegunOrGivenUp.compareAndSet(false, true)
@@ -112,18 +108,18 @@ public final class DurableStateWrite {
   /** Nothing is stored yet. If Cassandra gave no answer to the log, it is asked again. */
   private CompletionStage<OptionalLong> logAgain(WriteLog log, Throwable failure, int attempts) {
     Duration backoff = Backoff.OF_WRITES.jittered(attempts);
-    return isPointlessToRetry(failure) || mustGiveUpBefore(backoff)
+    return !isLostAnswer(failure) || mustGiveUpBefore(backoff)
         ? failedFuture(StorageException.withoutEffect(failure))
         : clocks.pause(backoff).thenCompose(passed -> logAndStore(log, attempts + 1));
   }
 
-  /** The log reports each failure as without effect. Only the root cause shows a lost answer. */
-  private static boolean isPointlessToRetry(Throwable failure) {
+  /** Asks the innermost cause, because the log wraps each failure in "nothing is stored". */
+  private static boolean isLostAnswer(Throwable failure) {
     Throwable root = failure;
     while (root.getCause() instanceof StorageException cause) {
       root = cause;
     }
-    return !(root instanceof StorageException known) || known.effect() == Effect.NONE;
+    return root instanceof StorageException known && known.effect() != Effect.NONE;
   }
 
   private boolean mustGiveUpBefore(Duration backoff) {
@@ -138,7 +134,7 @@ public final class DurableStateWrite {
             (stored, failure) ->
                 failure == null
                     ? outcome(stored, inDoubt || stored.wasRepeated())
-                    : retry(Stages.unwrap(failure), inDoubt, attempts))
+                    : retryIfInDoubt(Stages.unwrap(failure), inDoubt, attempts))
         .thenCompose(outcome -> outcome);
   }
 
@@ -153,18 +149,17 @@ public final class DurableStateWrite {
                   .formatted(row.revision(), row.persistenceId()),
               Effect.NONE));
     } else if (inDoubt && stored.revision() != row.revision()) {
-      return failedFuture(
-          unknown(
-              "an attempt got no answer, and now revision %s is stored"
-                  .formatted(stored.revision()),
-              null));
+      String reason =
+          "an attempt got no answer, and now revision %s is stored".formatted(stored.revision());
+      return failedFuture(unknown(reason, /* cause= */ null));
     }
     return completedFuture(OptionalLong.of(stored.revision()));
   }
 
-  private CompletionStage<OptionalLong> retry(Throwable failure, boolean inDoubt, int attempts) {
+  private CompletionStage<OptionalLong> retryIfInDoubt(
+      Throwable failure, boolean wasInDoubt, int attempts) {
     if (!(failure instanceof StorageException known)
-        || (known.effect() == Effect.NONE && !inDoubt)) {
+        || (known.effect() == Effect.NONE && !wasInDoubt)) {
       return failedFuture(failure);
     }
     Duration backoff = Backoff.OF_WRITES.jittered(attempts);

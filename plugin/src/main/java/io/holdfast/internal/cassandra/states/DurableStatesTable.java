@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * statements write it. A deletion is a revision, too. So revisions only grow, and no tombstone is
  * needed.
  *
- * <p>Each write is logged before it is made. A reader of the log that does not find the write's
- * revision cannot know whether the write is still on its way. So it refuses the write ({@link
- * #decide}): a write whose number is in {@code refused_writes} is not stored any more.
+ * <p>Each write is logged with a random number before it is made. A reader of the log that does not
+ * find the write's revision cannot know whether the write is still on its way. So it refuses the
+ * write ({@link #decide}): a write whose number is in {@code refused_writes} is never stored.
  */
 public final class DurableStatesTable {
   public static final TableDefinition DEFINITION =
@@ -77,7 +77,7 @@ public final class DurableStatesTable {
   private static final TableStatement SELECT_IDS =
       DEFINITION.statement(
           "SELECT DISTINCT persistence_id, token(persistence_id) FROM %s.durable_states"
-              + " WHERE token(persistence_id) > -9223372036854775808");
+              + " WHERE token(persistence_id) > -9223372036854775808"); // the lowest token
 
   private static final TableStatement SELECT_IDS_FROM =
       DEFINITION.statement(
@@ -115,7 +115,7 @@ public final class DurableStatesTable {
   private final Requests requests;
   private final Statements statements;
   private final ConsistencyLevel serial;
-  private final ReadBudget budget;
+  private final ReadBudget budget; // The node's memory for reads; a Use says who waits for it.
   private final LargestLately largest = new LargestLately();
 
   public DurableStatesTable(
@@ -126,7 +126,7 @@ public final class DurableStatesTable {
     this.budget = budget;
   }
 
-  /** The number by which the log names a write. The variant bits of a UUID make it negative. */
+  /** A write's number, which a log entry has as its epoch. The UUID's variant makes it negative. */
   static long numberOf(UUID writeId) {
     return writeId.getLeastSignificantBits();
   }
@@ -136,11 +136,8 @@ public final class DurableStatesTable {
    * accepted before it was cut off. After a plain read, such a write could appear later.
    */
   public CompletionStage<DurableStateRow> recover(String persistenceId, Use use) {
-    return read(
-            persistenceId,
-            use,
-            statements.get(SELECT).bind(persistenceId).setConsistencyLevel(serial))
-        .thenApply(StoredState::latest);
+    BoundStatement select = statements.get(SELECT).bind(persistenceId).setConsistencyLevel(serial);
+    return read(persistenceId, use, select).thenApply(StoredState::latest);
   }
 
   /** Reads the latest revision. It has every write that was acknowledged before. */
@@ -157,17 +154,17 @@ public final class DurableStatesTable {
         room ->
             requests
                 .send(select, () -> operation)
-                .thenApply(result -> state(persistenceId, result.one())));
+                .thenApply(result -> checkedState(persistenceId, result.one())));
   }
 
-  private StoredState state(String persistenceId, @Nullable Row row) {
+  private StoredState checkedState(String persistenceId, @Nullable Row row) {
     if (row == null) {
-      return new StoredState(
-          new DurableStateRow(persistenceId, 0, Instant.EPOCH, "", null), Set.of());
+      DurableStateRow neverWritten = new DurableStateRow(persistenceId, 0, Instant.EPOCH, "", null);
+      return new StoredState(neverWritten, Set.of());
     }
     largest.saw(Columns.sizeOf(row));
-    DurableStateRow latest = latest(row);
-    if (isChanged(latest, row)) {
+    DurableStateRow latest = revisionIn(row);
+    if (isDamaged(latest, row)) {
       throw new DamageException(
           persistenceId,
           ("revision %s of the state of '%s' was changed after it was written: it does not match its checksum."
@@ -179,7 +176,7 @@ public final class DurableStatesTable {
     return new StoredState(latest, refused.keySet());
   }
 
-  private static DurableStateRow latest(Row row) {
+  private static DurableStateRow revisionIn(Row row) {
     return new DurableStateRow(
         requireNonNull(row.getString("persistence_id"), "persistence_id"),
         row.getLong("revision"),
@@ -193,15 +190,15 @@ public final class DurableStatesTable {
                 ObjectColumns.bytes(row.getBytesUnsafe("payload"))));
   }
 
-  /** Whether the row is damaged. A write's id contains the checksum of its revision. */
-  private static boolean isChanged(DurableStateRow latest, Row row) {
+  /** A write's id contains the checksum of its revision. */
+  private static boolean isDamaged(DurableStateRow latest, Row row) {
     UUID writeId = row.getUuid("write_id");
     return writeId != null && ChecksumIds.isStateChanged(writeId, latest.checksum());
   }
 
   /** The revision in a row of {@link #SCAN}, if it does not match its checksum. */
   public static Optional<DurableStateRow> changed(Row row) {
-    return Optional.of(latest(row)).filter(latest -> isChanged(latest, row));
+    return Optional.of(revisionIn(row)).filter(latest -> isDamaged(latest, row));
   }
 
   /**
@@ -221,13 +218,13 @@ public final class DurableStatesTable {
                 row.revision(),
                 writeId,
                 row.storedAt(),
-                row.state() == null,
+                row.state() == null, // deleted
                 row.tag(),
                 state.serializerId(),
                 state.manifest(),
                 state.bytes().asByteBuffer(),
                 row.persistenceId(),
-                asColumn(row.revision() - 1),
+                asColumn(row.revision() - 1), // From here on, the three conditions.
                 writeId,
                 numberOf(writeId));
     return requests
@@ -240,7 +237,7 @@ public final class DurableStatesTable {
             answer ->
                 answer.result().wasApplied()
                     ? new Stored(row.revision(), writeId, answer.mayFollowOwnAttempt())
-                    : stored(answer));
+                    : storedInstead(answer));
   }
 
   /** A revision as a condition must name it: the column is null before the first write. */
@@ -249,7 +246,7 @@ public final class DurableStatesTable {
   }
 
   /** If there is no row, the answer has none of its columns. */
-  private static Stored stored(Attempts.Answer answer) {
+  private static Stored storedInstead(Attempts.Answer answer) {
     Row row = requireNonNull(answer.result().one(), "the answer");
     return row.getColumnDefinitions().contains("revision")
         ? new Stored(row.getLong("revision"), row.getUuid("write_id"), answer.mayFollowOwnAttempt())
@@ -275,18 +272,14 @@ public final class DurableStatesTable {
 
   /** Returns false if another revision is stored now. */
   private CompletionStage<Boolean> refuse(LogEntry write, DurableStateRow latest) {
+    String id = write.persistenceId();
+    long writeNumber = write.epoch();
+    long revision = write.firstSequenceNr();
+    boolean deleted = latest.state() == null;
     return requests
         .sendUntilCertain(
-            statements
-                .get(REFUSE)
-                .bind(
-                    write.epoch(), // a state's entry has the write's number here
-                    latest.state() == null,
-                    write.persistenceId(),
-                    asColumn(latest.revision())),
-            () ->
-                "refuse revision %s of the state of '%s'"
-                    .formatted(write.firstSequenceNr(), write.persistenceId()))
+            statements.get(REFUSE).bind(writeNumber, deleted, id, asColumn(latest.revision())),
+            () -> "refuse revision %s of the state of '%s'".formatted(revision, id))
         .thenApply(answer -> answer.result().wasApplied());
   }
 

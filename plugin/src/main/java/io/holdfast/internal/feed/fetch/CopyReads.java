@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes batches from their {@linkplain io.holdfast.internal.writerlog.BatchCopy copies}. Writers
- * store small batches a second time, by their <em>place</em> in the log. So one read brings in a
- * <em>page</em> with the batches of many streams, wanted or not. The readers of an actor system
- * share what is read, and each decodes only the batches that it wants. Nothing fails here: a batch
- * that is not found is read from its stream. Thread-safe.
+ * store small batches a second time, at a <em>place</em>: a writer and a position in its log. A
+ * <em>page</em> has the copies at one place, of many streams, wanted or not. The readers of an
+ * actor system share what is read, and each decodes only the batches that it wants. Nothing fails
+ * here: a batch that is not found is read from its stream. Thread-safe.
  */
 public final class CopyReads {
   /** A read of a stream costs about as much as a read of this many copies. */
@@ -85,7 +85,7 @@ public final class CopyReads {
     return Math.min(MAX_COPIES, Math.min(PageSize.BYTES, storage.maxReadBytes() / 16) / copyBytes);
   }
 
-  /** The room for a read that brings in this many copies, of which some are decoded. */
+  /** The memory to reserve: for all copies, or for those decoded; at most 1/4 of all there is. */
   public Need need(long copies, int decoded) {
     long bytes = Math.max(copies * copyBytes, PageSize.held(decoded, decoded * copyBytes));
     return Need.of(Math.min(storage.maxReadBytes() / 4, bytes));
@@ -134,9 +134,8 @@ public final class CopyReads {
     private final Lanes lanes;
     final Moment began = clocks.now();
 
-    /** For each batch, its entry as long as a read may find its copy. */
+    // By batch: its entry while a read may still find its copy, and its events once they are found.
     private final List<@Nullable LogEntry> missing = new ArrayList<>();
-
     private final List<@Nullable List<EventRow>> found;
 
     private int wanted;
@@ -147,10 +146,11 @@ public final class CopyReads {
     Lookup(List<WantedBatch> batches, Lanes lanes) {
       this.lanes = lanes;
       for (WantedBatch batch : batches) {
-        missing.add(batch.copies() > 0 ? batch.part().entry() : null);
-        wanted += batch.copies() > 0 ? 1 : 0;
+        boolean isCopyCheaper = batch.copies() > 0; // As copiesOf has judged its row.
+        missing.add(isCopyCheaper ? batch.part().entry() : null);
+        wanted += isCopyCheaper ? 1 : 0;
       }
-      found = new ArrayList<>(Collections.nCopies(missing.size(), null));
+      found = new ArrayList<>(Collections.nCopies(batches.size(), null));
     }
 
     /**
@@ -168,6 +168,7 @@ public final class CopyReads {
       if (places.isEmpty()) {
         return completedFuture(null);
       }
+      // Takes the pages that any reader has requested, and reads the other places together.
       Map<Key, Page<StoredCopies>> neededPages =
           pages.shareAll(places, since, unread -> readPlaces(unread, lanes));
       return Stages.all(neededPages.values(), page -> page.content())
@@ -188,16 +189,19 @@ public final class CopyReads {
         ByteBuffer copy = page.content().toCompletableFuture().join().find(batch);
         boolean needsFreshPage = copy == null && !page.beganAfter(began);
         missing.set(i, needsFreshPage ? batch : null);
-        if (copy == null) {
-          continue;
+        if (copy != null) {
+          decode(i, batch, copy);
         }
-        List<EventRow> rows = CopyFormat.decode(copy, batch); // Null if removed or damaged.
-        if (rows != null) {
-          found.set(i, rows);
-          used++;
-          events += rows.size();
-          bytes += copy.remaining();
-        }
+      }
+    }
+
+    private void decode(int index, LogEntry batch, ByteBuffer copy) {
+      List<EventRow> rows = CopyFormat.decode(copy, batch); // Null if removed or damaged.
+      if (rows != null) {
+        found.set(index, rows);
+        used++;
+        events += rows.size();
+        bytes += copy.remaining();
       }
     }
 

@@ -36,13 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scans all stored streams once, for {@link StreamReads}. Consecutive streams form a group, whose
- * first events are read together. {@link ScannedStreams} says how far these are settled, with reads
- * that the group shares ({@link GroupChecks}). The caller reads any rest stream by stream.
+ * Scans all stored streams once, for {@link StreamReads}. To save requests, consecutive streams
+ * form a group. Their first events are read together, and so are the facts that tell how far these
+ * are settled ({@link GroupChecks}). The caller reads any rest stream by stream.
  *
- * <p>The table {@code streams} is read by ranges of tokens, Cassandra's hashes of its keys. The
- * table {@code events} is not: its tokens are in another order than the one that offsets name, and
- * a range would also have all streams that the filter excludes, and the tombstones of deleted ones.
+ * <p>The scan follows the tokens (hashes of keys) of the table {@code streams}, as offsets do.
+ * Events are read by key. A scan of {@code events} would have another order, all streams that the
+ * filter excludes, and the tombstones of deleted ones.
  */
 public final class StreamGroups {
   private static final Logger LOG = LoggerFactory.getLogger(StreamGroups.class);
@@ -60,8 +60,8 @@ public final class StreamGroups {
    */
   public record Stream(String persistenceId, SettledStream settled, List<EventRow> events) {
     public static Stream unread(String persistenceId) {
-      SettledStream unknown = new SettledStream(0, 0, /* complete= */ false, null, null);
-      return new Stream(persistenceId, unknown, List.of());
+      SettledStream nothingYet = new SettledStream(0, 0, /* complete= */ false, null, null);
+      return new Stream(persistenceId, nothingYet, List.of());
     }
   }
 
@@ -101,13 +101,13 @@ public final class StreamGroups {
             page -> page.isEmpty() ? Optional.empty() : Optional.of(Pair.create(scan, page)));
   }
 
-  /** Divides the wanted streams of a page into groups of about equal size. */
+  /** Divides a page's wanted streams into even groups. Rows without an owner are no streams. */
   private List<Group> groups(List<StoredStream> page) {
     List<StoredStream> wanted =
         page.stream()
             .filter(row -> row.owner().isPresent() && filter.includesStream(row.persistenceId()))
             .toList();
-    int maxGroupSize = Math.min(maxPerGroup, firstRows.streamsAtOnce());
+    int maxGroupSize = Math.min(maxPerGroup, firstRows.streamsAtOnce()); // by their recent sizes
     int groupCount = (wanted.size() + maxGroupSize - 1) / maxGroupSize;
     List<Group> groups = new ArrayList<>();
     for (int i = 0; i < groupCount; i++) {
@@ -115,7 +115,7 @@ public final class StreamGroups {
       wanted
           .subList(i * wanted.size() / groupCount, (i + 1) * wanted.size() / groupCount)
           .forEach(row -> streams.put(row.persistenceId(), row.owner().orElseThrow()));
-      groups.add(new Group(streams, wanted.size() * RANGE_GAIN >= page.size()));
+      groups.add(new Group(streams, /* isDense= */ wanted.size() * RANGE_GAIN >= page.size()));
     }
     return groups;
   }
@@ -123,11 +123,11 @@ public final class StreamGroups {
   private CompletionStage<List<Stream>> readGroup(Group group) {
     List<String> ids = List.copyOf(group.streams().keySet());
     return firstRows
-        .read(group.streams())
+        .read(group.streams()) // May omit streams, for example if memory is short.
         .thenCompose(found -> findSettled(found, new GroupChecks(storage, ids, group.isDense())))
         .exceptionally(StreamGroups::leaveUnread)
         .thenApply(
-            byId -> ids.stream().map(id -> byId.computeIfAbsent(id, Stream::unread)).toList());
+            byId -> ids.stream().map(id -> byId.getOrDefault(id, Stream.unread(id))).toList());
   }
 
   /** After a failure, the streams are read one by one: Cassandra may limit the keys of a query. */
@@ -136,7 +136,7 @@ public final class StreamGroups {
       throw new CompletionException(Stages.unwrap(failure));
     }
     LOG.debug("Streams are read one by one: {}", cause.getMessage());
-    return new HashMap<>();
+    return Map.of();
   }
 
   private static CompletionStage<Map<String, Stream>> findSettled(

@@ -28,10 +28,13 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.pattern.Patterns;
 
 /**
- * The members of Pekko's cluster. A node shows that it has a build or an instance by running an
- * actor with an agreed name, and others ask by looking that name up. With a store in memory, or in
- * an actor system without Pekko Cluster, the node is alone. A further actor shows that a node is
- * one of the {@link OffsetWitnesses}. Thread-safe.
+ * The members of Pekko's cluster. With a store in memory, or without Pekko Cluster, the node is
+ * alone. Thread-safe.
+ *
+ * <p>A node shows a fact by running an actor with an agreed name, and others look that name up. The
+ * <em>caller</em> shows that it has the subscription, the <em>marker</em> its build, and the
+ * children of the <em>keeper</em> its instances. The <em>witness</em> shows that it has seen an
+ * offset in the read model's database: if that database is empty now, it is not new.
  */
 final class ClusterMembers implements Members, OffsetWitnesses {
   // Earlier releases ran instances as a Sharded Daemon Process, whose settings still apply.
@@ -42,11 +45,11 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   private final SubscriptionActors actors;
   private final String namePrefix;
   private final Optional<Cluster> cluster;
-  private final boolean isHost;
-  private final Duration keepAlive;
+  private final boolean isHost; // Whether this node has the role for instances.
+  private final Duration keepAlive; // How often instances that have ended are started again.
 
   /** The addresses of the nodes with this build's marker actor, as the receptionist lists them. */
-  private volatile Set<String> offering = Set.of();
+  private volatile Set<String> nodesWithOwnBuild = Set.of();
 
   ClusterMembers(
       ActorSystem<?> system,
@@ -67,17 +70,16 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     this.keepAlive = isAlone ? pollInterval : config.getDuration(SETTINGS + "keep-alive-interval");
   }
 
-  /** The name of the actor that each node of a build has, from before its start until it stops. */
+  /** The marker runs from before the subscription's start until its stop. */
   String markerName(Build build) {
     return actorName(build.id());
   }
 
-  /** The name of the parent of this node's instances. Each child is named by its number. */
   String keeperName() {
     return actorName("instances");
   }
 
-  /** The name of an actor that each node with the subscription has, in all releases. */
+  /** The same in all releases. */
   String callerName() {
     return namePrefix + ":calls";
   }
@@ -88,7 +90,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   }
 
   void offeredBy(Set<String> addresses) {
-    offering = addresses;
+    nodesWithOwnBuild = addresses;
   }
 
   @Override
@@ -104,7 +106,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
         others()
             .filter(ClusterMembers::isUp)
             .map(member -> member.address().toString())
-            .filter(offering::contains)
+            .filter(nodesWithOwnBuild::contains)
             .collect(Collectors.toSet());
     boolean isWhole =
         state.getUnreachable().isEmpty() && membersOf(state).noneMatch(ClusterMembers::isDown);
@@ -151,15 +153,13 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return anyHasActor(reachable(), List.of(callerName()));
   }
 
-  /** Nodes of earlier releases run instances as a Sharded Daemon Process. */
   @Override
   public CompletionStage<Boolean> anyRuns(int instance) {
-    return anyHasActor(
-        reachable(),
-        List.of(keeperName() + "/" + instance, PluginActors.pathOfDaemon(namePrefix, instance)));
+    String ofEarlierRelease = PluginActors.pathOfDaemon(namePrefix, instance);
+    return anyHasActor(reachable(), List.of(keeperName() + "/" + instance, ofEarlierRelease));
   }
 
-  /** Whether another node is a witness: it has seen an offset in the read model's database. */
+  /** Whether another node is a witness. {@link #join} makes this node one. */
   @Override
   public CompletionStage<Boolean> exist() {
     return view().isUp()

@@ -15,7 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * Decides who runs a subscription: which {@link Build} its row names, and which of that build's
- * nodes has each instance. Pure functions of the row, the members and this node's build.
+ * nodes has each instance. Pure functions of the row, the members and this node's build. A
+ * <em>host</em> is a node with the role for instances; a <em>service</em> is an application.
  *
  * <ul>
  *   <li>A start stores its build, unless the stored one <em>outranks</em> it (exceeds it, or came
@@ -48,7 +49,7 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
     SUBSCRIPTION_IN_CLUSTER
   }
 
-  /** The facts that were found out since the row was read. */
+  /** For each {@link Fact}, in order, its value if it was found out since the row was read. */
   record Evidence(
       Optional<Life> life, Optional<Boolean> hasBuild, Optional<Boolean> hasSubscription) {
     static final Evidence NONE = new Evidence(Optional.empty(), Optional.empty(), Optional.empty());
@@ -75,17 +76,17 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   record Refuse() implements Decision {}
 
   /**
-   * @param isRenewed whether a node has stored a build since this start began. A start stores even
-   *     an unchanged build, so that others' pending writes fail; one such write is enough
+   * A start stores even an unchanged build, because that fails other builds' pending conditional
+   * writes. One such write is enough: {@code isRenewed} says that one came since this start began.
    */
   Decision atStart(Optional<Stored> row, boolean isRenewed, Evidence evidence) {
     if (row.isEmpty() || isOwn(row.get())) {
       boolean isJustStored = isRenewed && row.isPresent() && row.get().phase() == phase();
-      return isJustStored ? new Keep() : store(phase());
+      return isJustStored ? new Keep() : storeIfHost(phase());
     }
     Stored other = row.get();
     return objection(other, evidence)
-        .orElseGet(() -> other.outranks(own) ? new GiveWay() : store(phase()));
+        .orElseGet(() -> other.outranks(own) ? new GiveWay() : storeIfHost(phase()));
   }
 
   /**
@@ -100,11 +101,11 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
     } else if (!hasSameName && !hasSameFilter) {
       return Optional.of(new Refuse());
     }
-    return objectionInDoubt(other, evidence);
+    return objectionIfRunElsewhere(other, evidence); // Only the name or only the filter agrees.
   }
 
   /** Objects unless the stored build is dead, or this cluster already has the subscription. */
-  private Optional<Decision> objectionInDoubt(Stored other, Evidence evidence) {
+  private Optional<Decision> objectionIfRunElsewhere(Stored other, Evidence evidence) {
     if (evidence.life().isEmpty()) {
       return Optional.of(new FindOut(Fact.LIFE));
     } else if (evidence.life().get() == Life.NONE) {
@@ -124,24 +125,24 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
             : new Postpone("%s may still run it at %s".formatted(other.build(), other.node())));
   }
 
-  /**
-   * @param isHeartbeatDue whether this node has not written the row for a heartbeat interval. Until
-   *     it is a member, these writes are its only sign of life
-   */
+  /** Keeps a row with the own build up to date, or replaces a lesser or a dead build. */
   Decision atPoll(Stored row, boolean isHeartbeatDue, Evidence evidence) {
-    if (isOwn(row)) { // Keep the phase up to date. The other cases may replace another build.
-      boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
-      boolean saysStopped = row.phase() == Build.Phase.STOPPED;
-      boolean isOutdated = members.isUp() ? saysStopped || saysJoining : isHeartbeatDue;
-      return isOutdated ? store(phase()) : new Keep();
+    if (isOwn(row)) {
+      return needsRenewal(row, isHeartbeatDue) ? storeIfHost(phase()) : new Keep();
     } else if (!members.isUp() || !members.isHost()) {
       return new Keep();
     } else if (own.exceeds(row.build()) && own.service().equals(row.build().service())) {
-      return store(Build.Phase.UP);
+      return storeIfHost(Build.Phase.UP);
     } else if (evidence.life().isEmpty()) {
       return new FindOut(Fact.LIFE);
     }
     return evidence.life().get() == Life.NONE ? storeIfGone(Build.Phase.UP, evidence) : new Keep();
+  }
+
+  /** A member corrects an outdated phase. For a joining node, writes are its only sign of life. */
+  private boolean needsRenewal(Stored row, boolean isHeartbeatDue) {
+    boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
+    return members.isUp() ? saysJoining || row.phase() == Build.Phase.STOPPED : isHeartbeatDue;
   }
 
   /** The last node of a build says so when it stops, which spares other builds the wait. */
@@ -155,12 +156,11 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   private Decision storeIfGone(Build.Phase phase, Evidence evidence) {
     return evidence
         .hasBuild()
-        .map(isThere -> isThere ? new Keep() : store(phase))
+        .map(isThere -> isThere ? new Keep() : storeIfHost(phase))
         .orElse(new FindOut(Fact.BUILD_IN_CLUSTER));
   }
 
-  /** Only a <em>host</em>, a node with the role for instances, stores its build. */
-  private Decision store(Build.Phase phase) {
+  private Decision storeIfHost(Build.Phase phase) {
     return members.isHost() ? new Store(phase) : new Keep();
   }
 
@@ -177,11 +177,11 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
   Set<Integer> share(String subscription, Subscription definition) {
     Set<Integer> share = new TreeSet<>();
     if (members.isHost() && members.isUp() && own.countsIn(definition)) {
-      Set<String> hosts = new HashSet<>(members.peers());
+      Set<String> hosts = new HashSet<>(members.peers()); // The others with this build.
       hosts.add(members.self());
-      List<String> placed = Placement.of(subscription, definition.instances(), hosts);
-      IntStream.range(0, placed.size())
-          .filter(i -> placed.get(i).equals(members.self()))
+      List<String> hostByInstance = Placement.of(subscription, definition.instances(), hosts);
+      IntStream.range(0, hostByInstance.size())
+          .filter(i -> hostByInstance.get(i).equals(members.self()))
           .forEach(share::add);
     }
     return share;
@@ -193,10 +193,9 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
    * instance handles no event before it has reported, so the last report tells.
    */
   static boolean isFree(Optional<Progress> report) {
-    return report.stream()
-        .allMatch(
-            last ->
-                last.state().equals(State.STOPPED.name())
-                    || last.state().equals(Progress.HANDED_OVER));
+    return report
+        .map(Progress::state)
+        .map(state -> state.equals(State.STOPPED.name()) || state.equals(Progress.HANDED_OVER))
+        .orElse(true);
   }
 }

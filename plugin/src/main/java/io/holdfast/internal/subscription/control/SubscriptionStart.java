@@ -68,10 +68,10 @@ final class SubscriptionStart {
 
   private final ActorSystem<?> system;
   private final SubscriptionActors actors;
-  private final CompletableFuture<String> stopAsked = new CompletableFuture<>();
+  private final CompletableFuture<String> stopAsked = new CompletableFuture<>(); // Says why.
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  /** Ends the work of the node, once there is any. */
+  /** Ends the handler's calls. It does nothing until {@link #prepareStop} has replaced it. */
   private volatile Supplier<CompletionStage<?>> endWork = () -> completedFuture(null);
 
   private final EventConsumer consumer;
@@ -138,6 +138,7 @@ final class SubscriptionStart {
             });
   }
 
+  /** Closing asks all work of the subscription on this node to stop, and waits for it. */
   private CompletionStage<?> closeThenInterrupt(LocalSubscription local) {
     return awaitOrGiveUp(local.close())
         .thenRun(() -> consumer.handling().calls().interruption("the subscription stops").run())
@@ -191,11 +192,11 @@ final class SubscriptionStart {
   private <T> CompletionStage<T> retried(Supplier<CompletionStage<T>> step) {
     SubscriptionSettings settings = registry.settings();
     return new Retrying(Clocks.system(), new Backoff(settings.minBackoff(), settings.maxBackoff()))
-        .run(step, (failures, failure) -> warnIfRetried(failure));
+        .run(step, (failures, failure) -> shouldRetry(failure));
   }
 
-  /** Returns whether to retry: only if the start is still wanted, and may succeed. */
-  private boolean warnIfRetried(Throwable failure) {
+  /** Only if the start is still wanted, and may succeed. Logs the failures that are retried. */
+  private boolean shouldRetry(Throwable failure) {
     if (started.isDone()
         || stopAsked.isDone()
         || failure instanceof RejectedException
@@ -230,21 +231,24 @@ final class SubscriptionStart {
     ClusterMembers members =
         new ClusterMembers(system, actors, prefix, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);
-    Optional<ActorRef<LoopActor.Message>> marker =
-        members.view().isHost()
-            ? Optional.of(
-                actors.start(
-                    Behaviors.<LoopActor.Message>empty(), members.markerName(local.build())))
-            : Optional.empty();
+    Optional<ActorRef<LoopActor.Message>> marker = startMarker(local, members);
     return retried(election::start)
         .thenApply(
             done -> {
               local.meters(); // Registers them, so that a node without instances shows zeros.
-              local.progress().meet(members); // A ledger asks them whether they have seen offsets.
+              local.progress().meet(members); // An empty ledger asks them if it has lost offsets.
               marker.ifPresent(actor -> publishMarker(local, members, election, actor));
               return new Started(
                   local, InstanceKeeper.start(actors, local, registry, members, election));
             });
+  }
+
+  private Optional<ActorRef<LoopActor.Message>> startMarker(
+      LocalSubscription local, ClusterMembers members) {
+    String name = members.markerName(local.build());
+    return members.view().isHost() // Other nodes lack the role for instances.
+        ? Optional.of(actors.start(Behaviors.<LoopActor.Message>empty(), name))
+        : Optional.empty();
   }
 
   private void prepareStop(LocalSubscription local, String taskName) {
@@ -257,8 +261,8 @@ final class SubscriptionStart {
   }
 
   /**
-   * Publishes the marker, so that other nodes leave a share of the instances to this one. {@link
-   * LocalSubscription#close} runs {@code leave}, which withdraws the marker, and waits for that.
+   * Publishes the marker, so that other nodes leave a share of the instances to this one. It counts
+   * as work from {@code begin} to {@code end}: {@code local.close()} runs {@code leave}, and waits.
    */
   private void publishMarker(
       LocalSubscription local,
@@ -266,7 +270,7 @@ final class SubscriptionStart {
       BuildElection election,
       ActorRef<LoopActor.Message> marker) {
     Runnable leave =
-        new Runnable() {
+        new Runnable() { // No lambda, because it passes itself to end().
           @Override
           public void run() {
             CompletableFuture<Boolean> leaving =
@@ -276,7 +280,7 @@ final class SubscriptionStart {
             left.whenComplete((done, failure) -> local.end(this)); // Lets close() complete.
           }
         };
-    if (local.begin(leave)) { // Registers it for close(); false if that has run already.
+    if (local.begin(leave)) { // False if it is closed already.
       var key = InstanceKeeper.keyOf(local, members);
       system.receptionist().tell(Receptionist.register(key, marker));
     }
@@ -299,10 +303,10 @@ final class SubscriptionStart {
 
   /** Checked only until the first rescale. After that, the stored number overrides the code's. */
   private void requireSameInstances(Subscription stored) {
-    boolean wasNeverRescaled = stored.firstInstances() == 0 && !stored.isRescaling();
+    boolean wasRescaled = stored.firstInstances() != 0; // Only a rescale stores the first number.
     int actual = stored.instances();
     int wanted = consumer.instances();
-    if (wasNeverRescaled && actual != wanted) {
+    if (!wasRescaled && !stored.isRescaling() && actual != wanted) {
       throw new RejectedException(
           SubscriptionFailures.ALL_STREAMS,
           ("subscription '%s' has %s instances, and cannot be started with %s. Start it with %s"

@@ -36,8 +36,9 @@ import java.util.function.Supplier;
  * event takes effect once. Callers see the offsets without receipts. Thread-safe.
  *
  * <p>A parked event has rows in Cassandra, which cannot change together with the handler's
- * database. So the transaction adds a {@link Receipt} to the offset, and nobody replaces such an
- * offset before the rows are removed. That also holds after a crash, and in this race:
+ * database. So the transaction adds a {@link Receipt} ("event 7 is applied") to the offset, and
+ * nobody replaces such an offset before the rows are removed. That also holds after a crash, and in
+ * this race:
  *
  * <ol>
  *   <li>Node A replays event 7, and changes the offset from X to "X with a receipt for 7".
@@ -68,7 +69,7 @@ final class HandlerTransactions {
     this.allowsOverlap = allowsOverlap;
   }
 
-  /** Makes a call wait for the instance's earlier ones, unless the handler allows an overlap. */
+  /** Orders single calls of the handler. {@link #queued} orders whole changes, with their reads. */
   private Turn turn(int instance) {
     return allowsOverlap ? Turn.NONE : new Turn(instance, /* awaitsReturn= */ true);
   }
@@ -84,7 +85,7 @@ final class HandlerTransactions {
     return stored;
   }
 
-  private CompletionStage<Void> call(
+  private CompletionStage<Void> handle(
       int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
     return calls
         .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
@@ -116,7 +117,7 @@ final class HandlerTransactions {
     }
     ParkedRows rows = local.parked(local.definition());
     List<ParkedEvent> applied = new ArrayList<>();
-    return collectRows(receipt, rows, applied)
+    return addRowsOfReceipt(receipt, rows, applied)
         .thenCompose(done -> applied.isEmpty() ? completedFuture(stored) : readStored(instance))
         .thenCompose(
             now ->
@@ -125,7 +126,7 @@ final class HandlerTransactions {
                     : removeAppliedRows(instance, now));
   }
 
-  private static CompletionStage<Void> collectRows(
+  private static CompletionStage<Void> addRowsOfReceipt(
       Receipt receipt, ParkedRows rows, List<ParkedEvent> into) {
     Predicate<ParkedEvent> isNamed =
         event -> receipt.part().isEmpty() || event.part().equals(receipt.part());
@@ -146,7 +147,7 @@ final class HandlerTransactions {
   /** Replaces an offset. If a receipt names a parked event, removes its rows after the commit. */
   CompletionStage<Void> commit(
       OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
-    return replace(change, made -> call(change.instance(), events, Optional.of(made)), receipt);
+    return replace(change, made -> handle(change.instance(), events, Optional.of(made)), receipt);
   }
 
   /** Replaces an offset in the transaction of the callback for an erasure. */
@@ -170,20 +171,21 @@ final class HandlerTransactions {
         receipt
             .map(note -> note.addTo(Optional.of(change.after()), local.definition().instances()))
             .orElse(change.after());
-    return queued(
-            instance,
-            () -> {
-              // The handler compares whole strings, so put back the receipt that the caller lacks.
-              Optional<String> last = seen.getOrDefault(instance, Optional.empty());
-              Optional<String> before =
-                  Receipt.without(last).equals(change.before()) ? last : change.before();
-              return tryCommit(change, transaction, before, after);
-            })
+    return queued(instance, () -> tryCommit(change, transaction, beforeWithReceipt(change), after))
         .thenCompose(done -> removeAppliedRows(instance, Optional.of(after)))
         .thenAccept(cleared -> {});
   }
 
-  /** Only {@code before} and {@code after} have receipts. Retries if a replay has left another. */
+  /** The handler compares whole strings, so this puts back the receipt that the caller lacks. */
+  private Optional<String> beforeWithReceipt(OffsetChange change) {
+    Optional<String> last = seen.getOrDefault(change.instance(), Optional.empty());
+    return Receipt.without(last).equals(change.before()) ? last : change.before();
+  }
+
+  /**
+   * Commits the caller's {@code change}, whose offsets with their receipts are {@code before} and
+   * {@code after}. Retries if a replay has changed only the receipt meanwhile (step 3 above).
+   */
   private CompletionStage<Void> tryCommit(
       OffsetChange change,
       Function<OffsetChange, CompletionStage<Void>> transaction,
@@ -206,7 +208,7 @@ final class HandlerTransactions {
     return committed.exceptionallyCompose(
         failure ->
             readStored(instance)
-                .exceptionally(unread -> before)
+                .exceptionally(unread -> before) // Counts as unchanged, so the failure stands.
                 .thenCompose(
                     now ->
                         hasOnlyAnotherReceipt.test(now)
@@ -229,7 +231,7 @@ final class HandlerTransactions {
     int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
     return withOffset
         ? queued(instance, () -> replayWithReceipt(definition, instance, event, parts, MAX_RACES))
-        : ifStillParked(instance, event, stored -> call(instance, parts, Optional.empty()));
+        : ifStillParked(instance, event, stored -> handle(instance, parts, Optional.empty()));
   }
 
   /** Applies the event and notes a receipt. Tries again if the offset has moved meanwhile. */
@@ -245,7 +247,7 @@ final class HandlerTransactions {
         instance,
         event,
         stored -> {
-          // A stored offset is empty for a definition with another number of instances.
+          // of() is empty after a rescale: the offset is for another number of instances.
           if (racesLeft == 0 || OffsetText.parse(stored).of(definition, instance).isEmpty()) {
             throw new OutageException(
                 "the offset of instance %s keeps changing; pause the subscription, and replay again"
@@ -258,7 +260,7 @@ final class HandlerTransactions {
           return local
               .handling()
               .requireUnerased(parts) // Fails if the callback for their erasure may have run.
-              .thenCompose(unerased -> call(instance, parts, Optional.of(change)))
+              .thenCompose(unerased -> handle(instance, parts, Optional.of(change)))
               .exceptionallyCompose(failure -> retryIfOffsetMoved(change, failure, retry));
         });
   }
