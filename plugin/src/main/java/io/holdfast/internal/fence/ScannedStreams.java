@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * complete}, and {@link SettledReads} must be asked for the rest.
  */
 public final class ScannedStreams {
+  private static final long UNKNOWN_END = -1;
+
   /** A row of {@code events} that has all of its columns. */
   public record Row(
       long sequenceNr,
@@ -59,10 +61,10 @@ public final class ScannedStreams {
   }
 
   /**
-   * The facts that the rows of a stream show by themselves.
+   * The facts that the rows of a stream show by themselves. The batches 1-2 and 3-5 are settled to 2 and end at 5. If the head is below 3, the second one is the tail, which needs evidence.
    *
    * @param settledTo the end of the last batch that another one follows
-   * @param end the last sequence number of the stream, if the rows show it
+   * @param end the last sequence number of the stream, or {@link #UNKNOWN_END}
    * @param tail the last batch, if the stream ends with it and it is of the present epoch
    */
   private record ScanFacts(Scan scan, long settledTo, long end, @Nullable LastBatch tail) {
@@ -84,6 +86,7 @@ public final class ScannedStreams {
         settledTo = Math.max(settledTo, row.batchFirstSequenceNr() - 1);
         last = isAfterHead ? row : null;
       }
+      // The rows must reach the head, or, if the owner has written, the end of its last batch.
       boolean isWhole = last == null ? end >= before.head() : end >= last.batchLastSequenceNr();
       if (!scan.isAll() || !isWhole) {
         return new ScanFacts(scan, settledTo, UNKNOWN_END, /* tail= */ null);
@@ -108,8 +111,6 @@ public final class ScannedStreams {
           before.deletedTo(), sequenceNr, complete, before.properties(), /* inDoubt= */ null);
     }
   }
-
-  private static final long UNKNOWN_END = -1;
 
   private ScannedStreams() {}
 

@@ -135,7 +135,8 @@ final class HandledQuestions {
       return;
     }
     addWaiter(events, waitTime, reply);
-    readAheadAfter(Collections.min(List.of(timeToDeliver(events), waitTime.dividedBy(2))));
+    // Gives the delivery its time, but leaves at least half of the wait for the read.
+readAheadAfter(Collections.min(List.of(timeToDeliver(events), waitTime.dividedBy(2))));
   }
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
