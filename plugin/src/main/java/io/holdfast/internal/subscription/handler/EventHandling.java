@@ -131,14 +131,13 @@ public record EventHandling(
     Executor threads = oneAtATime(HandlerCalls.threads());
     for (FeedEvent event : events) {
       Callable<CompletionStage<?>> call = () -> handler.handle(event);
-      String stream = event.event().streamId();
-      CompletableFuture<Object> earlier = lastCalls.get(stream);
-      if (earlier == null) {
-        lastCalls.put(stream, callHere(call));
-      } else {
-        Executor executor = earlier.isDone() ? Runnable::run : threads;
-        lastCalls.put(stream, earlier.thenComposeAsync(done -> callHere(call), executor));
-      }
+      lastCalls.compute(
+          event.event().streamId(),
+          (stream, earlier) ->
+              earlier == null
+                  ? callHere(call)
+                  : earlier.thenComposeAsync(
+                      done -> callHere(call), earlier.isDone() ? Runnable::run : threads));
     }
     return Stages.all(lastCalls.values());
   }

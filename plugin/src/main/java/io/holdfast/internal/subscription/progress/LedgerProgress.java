@@ -260,7 +260,7 @@ final class LedgerProgress implements ProgressStore {
   public CompletionStage<Optional<FeedOffset>> freeze(
       Subscription old, int instance, FeedOffset reported) {
     OffsetText frozenAtBeginning = new OffsetText(OffsetText.NONE, Optional.empty());
-    return offsets.freeze(old, instance, /* foreign= */ () -> frozenAtBeginning);
+    return offsets.freeze(old, instance, /* ifForeign= */ () -> frozenAtBeginning);
   }
 
   /** Keeps the old beginning, because a read model whose offsets are lost rebuilds from there. */
