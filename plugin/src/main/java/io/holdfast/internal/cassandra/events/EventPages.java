@@ -20,7 +20,6 @@ import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.PageSize;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
