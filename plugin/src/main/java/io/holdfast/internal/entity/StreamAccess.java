@@ -30,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells whether streams can be reached from this node, and fails the answers that are still missing
- * when the actor system ends. Thread-safe.
+ * Tells whether this node can reach streams; fails open answers when the system ends. Thread-safe.
  *
  * <p>Sharding buffers messages until the node has joined a cluster whose shard coordinator answers,
  * and drops them when the node leaves. Requests that wait here instead have certainly not been
@@ -146,7 +145,8 @@ final class StreamAccess {
   }
 
   private boolean hasHosts() {
-    return settings.role().isEmpty() || cluster.state().getAllRoles().contains(settings.role());
+    String role = settings.role();
+    return role.isEmpty() || cluster.state().members().exists(member -> member.hasRole(role));
   }
 
   private boolean hasTimedOut(long sinceNanos) {
