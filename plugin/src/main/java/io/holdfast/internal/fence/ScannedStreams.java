@@ -61,7 +61,8 @@ public final class ScannedStreams {
   }
 
   /**
-   * The facts that the rows of a stream show by themselves. The batches 1-2 and 3-5 are settled to 2 and end at 5. If the head is below 3, the second one is the tail, which needs evidence.
+   * The facts that the rows of a stream show by themselves. The batches 1-2 and 3-5 are settled to
+   * 2 and end at 5. If the head is below 3, the second one is the tail, which needs evidence.
    *
    * @param settledTo the end of the last batch that another one follows
    * @param end the last sequence number of the stream, or {@link #UNKNOWN_END}

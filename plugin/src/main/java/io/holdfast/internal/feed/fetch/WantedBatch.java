@@ -5,13 +5,18 @@ import io.holdfast.internal.feed.selection.EntryPart;
 import io.holdfast.internal.feed.selection.WantedRow;
 
 /**
- * A batch whose events a reader has yet to read. They come from its stream, or from a <em>copy</em>: a cache of small batches, which is read for a whole log row at once.
+ * A batch whose events a reader has yet to read. They come from its stream, or from a
+ * <em>copy</em>: a cache of small batches, which is read for a whole log row at once.
  *
  * @param part the batch's log entry, and the first event that is still wanted
- * @param copies how many copies it costs to fetch. If 4 batches of a row with 10 copies are wanted, each costs 2.5. It is 0 if the batch is read from its stream
+ * @param copies how many copies it costs to fetch. If 4 batches of a row with 10 copies are wanted,
+ *     each costs 2.5. It is 0 if the batch is read from its stream
  */
 public record WantedBatch(WantedRow row, EntryPart part, double copies) {
-  /** Its weight, in events, in the limit for reading ahead. Its share of the row's copies counts even if they are not fetched, so that readers with different filters keep the same pace. */
+  /**
+   * Its weight, in events, in the limit for reading ahead. Its share of the row's copies counts
+   * even if they are not fetched, so that readers with different filters keep the same pace.
+   */
   public long size() {
     return Math.max(part.events(), row.copies() / row.parts().size());
   }

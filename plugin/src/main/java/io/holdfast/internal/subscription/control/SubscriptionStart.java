@@ -269,8 +269,7 @@ final class SubscriptionStart {
       ClusterMembers members,
       BuildElection election,
       ActorRef<LoopActor.Message> marker) {
-    Runnable leave =
-        new Runnable() { // No lambda, because it passes itself to end().
+    Runnable leave = new Runnable() { // No lambda, because it passes itself to end().
           @Override
           public void run() {
             CompletableFuture<Boolean> leaving =

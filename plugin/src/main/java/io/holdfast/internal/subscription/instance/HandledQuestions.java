@@ -136,7 +136,7 @@ final class HandledQuestions {
     }
     addWaiter(events, waitTime, reply);
     // Gives the delivery its time, but leaves at least half of the wait for the read.
-readAheadAfter(Collections.min(List.of(timeToDeliver(events), waitTime.dividedBy(2))));
+    readAheadAfter(Collections.min(List.of(timeToDeliver(events), waitTime.dividedBy(2))));
   }
 
   private void addWaiter(AwaitedEvents events, Duration waitTime, Consumer<HandledAnswer> reply) {
