@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.NoCassandraException;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.json.JacksonVersions;
@@ -13,8 +14,6 @@ import io.holdfast.internal.settings.ReferenceFiles;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -179,11 +178,11 @@ public final class SingleNode implements AutoCloseable {
         Blocking.await(store.ready());
       } catch (UnavailableException e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-          if (cause instanceof ConnectException || cause instanceof UnknownHostException) {
+          if (cause instanceof NoCassandraException) {
             throw new UnavailableException(
                 e.streamId(),
                 "there is no Cassandra at %s (%s): start one, or correct the address"
-                    .formatted(contactPoints, cause.getMessage()));
+                    .formatted(contactPoints, requireNonNull(cause.getCause()).getMessage()));
           }
         }
         throw e;

@@ -14,6 +14,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.holdfast.cassandra.SessionSetup;
+import io.holdfast.internal.NoCassandraException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -41,6 +42,8 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -342,7 +345,10 @@ final class CassandraConnection {
                 advice,
                 settings.path("cassandra.connect.timeout"),
                 settings.connectTimeout().toSeconds());
-    StorageException notReady = new StorageException(message, Effect.NONE, failure);
+    StorageException notReady =
+        failure instanceof ConnectException || failure.getCause() instanceof UnknownHostException
+            ? new NoCassandraException(message, failure)
+            : new StorageException(message, Effect.NONE, failure);
     lastFailure = notReady;
     runningSetup = null;
     Failures.problem(failure).ifPresent(problem -> measurements.report(problem, message));

@@ -15,10 +15,13 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.MasterKey;
 import io.holdfast.test.FreePort;
 import io.holdfast.testkit.CassandraExtension;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,6 +79,32 @@ class SingleNodeTest {
             () -> SingleNode.builder("127.0.0.1", "shop").settings(TestConfig.PATIENT).start())
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("must be a host and a port");
+  }
+
+  @Test
+  @Tag("slow")
+  void doesNotBlameCassandraForAMissingKeyService() {
+    ConnectException refused = new ConnectException("the key service refuses");
+    MasterKey unreachable =
+        new MasterKey() {
+          @Override
+          public byte[] encrypt(byte[] key, byte[] subject) throws ConnectException {
+            throw refused;
+          }
+
+          @Override
+          public byte[] decrypt(byte[] encrypted, byte[] subject) throws ConnectException {
+            throw refused;
+          }
+        };
+    SingleNode.Builder node =
+        node(KEYSPACES.empty())
+            .store(store -> store.encryption(unreachable, (stream, event) -> Optional.of(stream)));
+
+    assertThatThrownBy(node::start)
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("master key")
+        .hasRootCause(refused);
   }
 
   @Test
