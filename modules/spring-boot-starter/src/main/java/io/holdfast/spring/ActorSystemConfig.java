@@ -12,10 +12,10 @@ import java.util.stream.Stream;
  * {@code application.conf}, the starter's {@code defaults.conf} and the {@code reference.conf} of
  * each library.
  *
- * <p>{@code defaults.conf} has a section for each situation: {@code always}; {@code alone}, for a
- * node that forms its own cluster; {@code patient}, the long timeouts of tests; and {@code memory}.
- * For a test, {@code alone} or {@code memory} overrides even the application's settings, so that
- * the node joins no real cluster.
+ * <p>{@code defaults.conf} has a section for each situation: {@code always}; {@code alone} and
+ * {@code quiet}, for a node that forms its own cluster; {@code patient}, the long timeouts of
+ * tests; and {@code memory}. For a test, {@code alone} or {@code memory} overrides even the
+ * application's settings, so that the node joins no real cluster.
  */
 final class ActorSystemConfig {
   /** An extension of Pekko Management that finds the other nodes, and starts by itself. */
@@ -34,21 +34,17 @@ final class ActorSystemConfig {
         given
             .withFallback(ConfigFactory.defaultOverrides(loader))
             .withFallback(applicationConf(loader));
-    Config withDefaults = explicit.withFallback(defaults.getConfig("always"));
-    Config resolved = withDefaults.withFallback(reference).resolve();
+    Config always = defaults.getConfig("always");
+    Config resolved = explicit.withFallback(always).withFallback(reference).resolve();
+    Config quiet = explicit.withFallback(defaults.getConfig("quiet")).withFallback(always);
     return switch (store) {
-      case CASSANDRA -> isAlone(resolved) ? forLoneNode(explicit, defaults, reference) : resolved;
+      case CASSANDRA ->
+          isAlone(resolved)
+              ? quiet.withFallback(defaults.getConfig("alone")).withFallback(reference).resolve()
+              : resolved;
       case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
-      case TEST_CASSANDRA -> forTestCassandra(withDefaults, defaults, reference, loader);
+      case TEST_CASSANDRA -> forTestCassandra(quiet, defaults, reference, loader);
     };
-  }
-
-  private static Config forLoneNode(Config explicit, Config defaults, Config reference) {
-    return explicit
-        .withFallback(defaults.getConfig("alone"))
-        .withFallback(defaults.getConfig("always"))
-        .withFallback(reference)
-        .resolve();
   }
 
   private static Config forTestCassandra(

@@ -36,6 +36,7 @@ final class DevelopmentCassandra implements BeanFactoryPostProcessor, Disposable
   private static final String DRIVER = "datastax-java-driver.basic.";
 
   private final CompletableFuture<Void> destroyed = new CompletableFuture<>();
+  private Runnable stop = () -> {};
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
@@ -58,7 +59,7 @@ final class DevelopmentCassandra implements BeanFactoryPostProcessor, Disposable
     }
 
     EmbeddedCassandra cassandra = EmbeddedCassandra.startForDevelopment(folder);
-    var unused = destroyed.thenRun(cassandra::close);
+    stop = cassandra::close;
     // At the JVM's end, all shutdown hooks run at once, and the application's stop still writes.
     if (properties.bind("spring.main.register-shutdown-hook", Boolean.class).orElse(true)) {
       EmbeddedCassandra.keepAllUntil(destroyed);
@@ -115,5 +116,6 @@ final class DevelopmentCassandra implements BeanFactoryPostProcessor, Disposable
   @Override
   public void destroy() {
     destroyed.complete(null);
+    stop.run();
   }
 }

@@ -9,8 +9,11 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ActorSystemConfigTest {
   private static final String PORT = "pekko.remote.artery.canonical.port";
@@ -43,6 +46,14 @@ class ActorSystemConfigTest {
   @Test
   void keepsTheAddressOfANodeThatIsAlone() {
     assertThat(create(StoreType.CASSANDRA, PORT + " = 2552").getInt(PORT)).isEqualTo(2552);
+  }
+
+  @ParameterizedTest
+  @EnumSource(StoreType.class)
+  @Tag("slow")
+  void keepsTheLoggingFilterOfTheApplication(StoreType store) {
+    assertThat(create(store, "pekko.logging-filter = own").getString("pekko.logging-filter"))
+        .isEqualTo("own");
   }
 
   @Test
