@@ -7,6 +7,8 @@ import io.holdfast.eventstore.SingleNode;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 
 /**
  * Starts a {@link SingleNode} on a Cassandra of its own, which keeps its data in a folder. For
@@ -60,6 +62,15 @@ public final class EmbeddedSingleNode {
             cassandra.close();
           };
       started.system().classicSystem().registerOnTermination(end);
+      // Pekko can be set to shut down without terminating the actor system.
+      CoordinatedShutdown.get(started.system())
+          .addTask(
+              CoordinatedShutdown.PhaseActorSystemTerminate(),
+              "release-embedded-cassandra",
+              () -> {
+                ended.complete(null);
+                return CompletableFuture.completedFuture(Done.getInstance());
+              });
       // At the JVM's end, all shutdown hooks run at once, and the node's orderly stop still writes.
       if (started.system().settings().config().getBoolean(STOPS_WITH_JVM)) {
         EmbeddedCassandra.keepAllUntil(ended);

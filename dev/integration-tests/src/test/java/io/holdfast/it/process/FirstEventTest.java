@@ -3,6 +3,7 @@ package io.holdfast.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.holdfast.embedded.EmbeddedSingleNode;
 import io.holdfast.it.fixtures.Page;
@@ -76,6 +77,23 @@ class FirstEventTest {
       assertThat(cassandra.isAlive()).isFalse();
     }
     assertThat(usersFile).exists();
+  }
+
+  @Test
+  void endsWithAJvmWhoseActorSystemDoesNotTerminate() throws IOException {
+    PageCompiler.compile(Page.ofDocs("../README.md"), folder, SERVICE);
+    Files.writeString(
+        folder.resolve("application.conf"),
+        "pekko.coordinated-shutdown { terminate-actor-system = off, run-by-actor-system-terminate = off }");
+
+    try (Program service = new Program(folder, "Service")) {
+      service.awaitLine("Order 17: []");
+      ProcessHandle cassandra =
+          ProcessHandle.of(service.jvm().pid()).orElseThrow().children().findAny().orElseThrow();
+      service.jvm().terminate();
+
+      await().until(() -> !cassandra.isAlive());
+    }
   }
 
   @Test
