@@ -500,7 +500,7 @@ class ErasedTextsTest {
 
     String generation = get(subscription.parked()).get(0).generation().toString();
     String statements =
-        Page.ofDocs("operations/early-builds.md")
+        Page.ofDocs("../CHANGELOG.md")
             .blocks("sql")
             .get(0)
             .code()
