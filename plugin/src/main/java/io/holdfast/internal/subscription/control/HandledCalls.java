@@ -131,8 +131,11 @@ final class HandledCalls {
       boolean isWanted,
       Supplier<CompletionStage<Long>> streamVersion) {
     if (isWanted && waiting.size() >= MAX_CALLS) {
-      String format = "%,d calls wait on this node already, the maximum; try again later";
-      String details = String.format(Locale.ROOT, format, MAX_CALLS);
+      String details =
+          String.format(
+              Locale.ROOT,
+              "%,d calls wait on this node already, the maximum; try again later",
+              MAX_CALLS);
       return CompletableFuture.failedFuture(failure(Reason.TOO_MANY_CALLS, events, details, null));
     }
     CompletableFuture<Void> result = new CompletableFuture<>();
