@@ -40,21 +40,16 @@ final class OperationSpan {
     CompletableFuture<T> result = new CompletableFuture<>();
     started.whenComplete(
         (value, failure) -> {
-          if (failure == null) {
-            try {
+          Throwable cause = failure == null ? null : Stages.unwrap(failure);
+          try {
+            if (cause == null) {
               describe.accept(value, span);
-              span.end();
-            } finally {
-              result.complete(value);
-            }
-          } else {
-            Throwable cause = Stages.unwrap(failure);
-            try {
+            } else {
               SpanOutcome.describeFailure(span, cause);
-              span.end();
-            } finally {
-              result.completeExceptionally(cause);
             }
+            span.end();
+          } finally {
+            Stages.complete(result, value, cause);
           }
         });
     return result;

@@ -60,8 +60,10 @@ record DecodedStreams(
         () -> {
           checkRead(streamId, options);
           if (pageBytes < 1) {
-            String message = "stream '%s': pageBytes is %s, and must be at least 1";
-            throw new RejectedException(streamId, message.formatted(streamId, pageBytes));
+            throw new RejectedException(
+                streamId,
+                "stream '%s': pageBytes is %s, and must be at least 1"
+                    .formatted(streamId, pageBytes));
           }
           TypeSelection types = new TypeSelection(typeChanges, options.query());
           return infos

@@ -218,10 +218,12 @@ final class StreamLoader {
   }
 
   private <T> CompletionStage<T> refuse(CachedStream stream) {
-    String text =
-        "an earlier request to stream '%s' has an unknown outcome; recover the stream first";
     return stream.isInDoubt()
-        ? failedFuture(new StorageException(text.formatted(stream.persistenceId), Effect.NONE))
+        ? failedFuture(
+            new StorageException(
+                "an earlier request to stream '%s' has an unknown outcome; recover the stream first"
+                    .formatted(stream.persistenceId),
+                Effect.NONE))
         : lost(stream, listener);
   }
 

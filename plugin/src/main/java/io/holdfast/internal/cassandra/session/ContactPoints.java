@@ -128,16 +128,14 @@ public final class ContactPoints {
   public String explain(Throwable failure) {
     List<String> unreachable = new ArrayList<>();
     if (failure instanceof AllNodesFailedException) {
-      points.stream().limit(MAX_PROBED_POINTS).forEach(point -> connect(point, unreachable));
+      for (String point : points.stream().limit(MAX_PROBED_POINTS).toList()) {
+        parse(point)
+            .map(name -> new InetSocketAddress(name.getHostString(), name.getPort()))
+            .flatMap(ContactPoints::whyUnreachable)
+            .ifPresent(reason -> unreachable.add(point + ": " + reason));
+      }
     }
     return unreachable.isEmpty() ? failure.toString() : unreachable + ", " + failure;
-  }
-
-  private static void connect(String point, List<String> unreachable) {
-    parse(point)
-        .flatMap(
-            name -> whyUnreachable(new InetSocketAddress(name.getHostString(), name.getPort())))
-        .ifPresent(reason -> unreachable.add(point + ": " + reason));
   }
 
   /** The unresolved address of a contact point; empty if it is malformed. */

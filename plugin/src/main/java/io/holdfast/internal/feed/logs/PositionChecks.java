@@ -53,8 +53,12 @@ final class PositionChecks {
         .thenCompose(
             known -> {
               if (lastNamedWriter > known.last()) {
-                String format = "names %,d writers, but this feed has had only %,d";
-                String problem = String.format(Locale.ROOT, format, lastNamedWriter, known.last());
+                String problem =
+                    String.format(
+                        Locale.ROOT,
+                        "names %,d writers, but this feed has had only %,d",
+                        lastNamedWriter,
+                        known.last());
                 throw new ForeignOffsetException(FeedPosition.of(positions), problem);
               }
               return addNeededWriters(known, positions)
@@ -107,8 +111,12 @@ final class PositionChecks {
         .thenCompose(
             begin -> {
               if (next > begin.position()) { // Retention has not come as far as the missing row.
-                String format = "goes on after row %,d of writer %d, but this feed has no such row";
-                String problem = String.format(Locale.ROOT, format, last, number);
+                String problem =
+                    String.format(
+                        Locale.ROOT,
+                        "goes on after row %,d of writer %d, but this feed has no such row",
+                        last,
+                        number);
                 throw new ForeignOffsetException(FeedPosition.of(positions), problem);
               }
               // A row before the log's recorded beginning is kept while a subscription needs it.
