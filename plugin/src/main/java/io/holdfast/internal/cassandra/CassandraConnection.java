@@ -102,7 +102,6 @@ final class CassandraConnection {
   /** The result that callers get now or wait for; null before the first call. */
   private volatile @Nullable CompletableFuture<Tables> tables;
 
-  /** See {@link #started}. */
   private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   /** Whether an attempt is in progress or will follow. */
