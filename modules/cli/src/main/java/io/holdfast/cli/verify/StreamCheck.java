@@ -275,7 +275,7 @@ final class StreamCheck {
    *
    * <ul>
    *   <li>If it is the same, it must begin right after the head.
-   *   <li>If it is later, {@code events} and streams do not fit together.
+   *   <li>If it is later, the events and the stream's row do not fit together.
    *   <li>If it is earlier, it must have no rows after the head.
    * </ul>
    */
