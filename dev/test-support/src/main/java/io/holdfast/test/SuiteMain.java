@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
@@ -30,6 +31,7 @@ import org.junit.platform.engine.discovery.ClassSelector;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -114,15 +116,21 @@ final class SuiteMain implements TestExecutionListener {
       Path results)
       throws IOException {
     SuiteMain main = new SuiteMain();
-    Launcher launcher = LauncherFactory.create();
-    launcher.execute(classes.get().filters(selection.ofThoseThatWaitInVain(false)).build(), main);
-    launcher.execute(
-        classes
-            .get()
-            .filters(selection.ofThoseThatWaitInVain(true))
-            .configurationParameter(TEST_TIMEOUT, vainWait.toMillis() + " ms")
-            .build(),
-        main);
+    try (LauncherSession session = LauncherFactory.openSession()) {
+      Launcher launcher = session.getLauncher();
+      launcher.execute(classes.get().filters(selection.ofThoseThatWaitInVain(false)).build(), main);
+      // Awaitility ignores the interrupt that ends other waits.
+      Awaitility.setDefaultTimeout(vainWait);
+      launcher.execute(
+          classes
+              .get()
+              .filters(selection.ofThoseThatWaitInVain(true))
+              .configurationParameter(TEST_TIMEOUT, vainWait.toMillis() + " ms")
+              .build(),
+          main);
+    } finally {
+      Awaitility.setDefaultTimeout(Patience.LIMIT);
+    }
     try (Writer writer = Files.newBufferedWriter(results)) {
       main.results.store(writer, null);
     }

@@ -3,6 +3,7 @@ package io.holdfast.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
@@ -50,6 +51,12 @@ class DifferencesTest {
     @Tag("exhaustive")
     void waits() throws InterruptedException {
       Patience.take(new LinkedBlockingQueue<String>());
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void polls() {
+      await().until(() -> false);
     }
 
     @ParameterizedTest
@@ -120,6 +127,15 @@ class DifferencesTest {
         .asString()
         .contains("Former#waits: ", "timed out");
     assertThat(surprisesWith("Former#passes: waits in vain in Patience.take")).hasSize(1);
+  }
+
+  @Test
+  void aTestThatPollsInVainHasTheSameShortLimit() throws IOException {
+    assertThat(surprisesWith("Former#polls: waits in vain in Former.polls")).isEmpty();
+    assertThat(SuiteMain.read(folder.resolve("results.properties")).get("Former#polls"))
+        .singleElement()
+        .asString()
+        .contains("not fulfilled within 200 milliseconds");
   }
 
   @Test
