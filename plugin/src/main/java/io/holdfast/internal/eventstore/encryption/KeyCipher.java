@@ -34,8 +34,12 @@ record KeyCipher(Streams streams, MasterKey masterKey) {
     return streams.blocking(() -> encrypted(subject, key));
   }
 
-  private ByteString encrypted(String subject, byte[] key) throws Exception {
-    return ByteString.fromArray(masterKey.encrypt(key, subject.getBytes(UTF_8)));
+  private ByteString encrypted(String subject, byte[] key) {
+    try {
+      return ByteString.fromArray(masterKey.encrypt(key, subject.getBytes(UTF_8)));
+    } catch (Exception e) {
+      throw new IllegalStateException("the master key cannot be used now: " + e.getMessage(), e);
+    }
   }
 
   private byte[] decrypted(StoredKey stored) {
