@@ -121,6 +121,7 @@ export function appendDialog({ streamId = "", version = 0, onAppended, onReload 
       h("p", { class: "hint" }, `${plural(actual - seen, "event")} came in between${actual - seen > events.length ? `, the first ${events.length}:` : ":"}`),
       h("div", { class: "events" }, events.map((event) => eventRow(event))),
     );
+    answer.scrollIntoView({ block: "end" });
   }
 }
 

@@ -203,6 +203,13 @@ class PageTest extends PageFixture {
     tab.untilText("dialog .note", "1 event came in between");
     assertThat(tab.text("dialog .note .counts").replaceAll("\\s+", " "))
         .isEqualTo("expected 1 actual 2");
+    assertThat(
+            tab.evaluate(
+                    "document.querySelector('dialog .note').getBoundingClientRect().bottom"
+                        + " - document.querySelector('dialog .actions').getBoundingClientRect().top")
+                .asInt())
+        .as("pixels of the note behind the buttons")
+        .isNotPositive();
     assertAccessible("conflict", 1280, "light");
     assertThat(get("/api/streams/note-1/version")).contains("2");
 
