@@ -246,7 +246,8 @@ class ProceduresTest {
       }
       assertThat(shop.events()).isEqualTo(wanted);
     }
-    Row key = datacenters.cql("SELECT encrypted_key FROM shop.subject_keys").get(0);
+    Row key =
+        datacenters.cql("SELECT encrypted_key FROM shop.subject_keys WHERE subject = 'ann'").get(0);
     assertThat(key.getByteBuffer(0)).as("the erased key").isEqualTo(ByteBuffer.allocate(0));
   }
 
