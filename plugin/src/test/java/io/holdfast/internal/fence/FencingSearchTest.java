@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.search.Search;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +47,7 @@ class FencingSearchTest {
 
   private static void assertNoViolation(Bounds bounds, int leastStates) {
     long start = System.nanoTime();
-    Search.Result result = Search.dive(bounds, Fault.NONE);
+    Search.Result result = Search.dive(() -> new World(bounds, Fault.NONE));
     long seconds = (System.nanoTime() - start) / 1_000_000_000;
     System.out.printf(Locale.ROOT, "%s: %,d states, %d s%n", bounds, result.states(), seconds);
     assertThat(result.violation()).isEmpty();
@@ -337,7 +338,8 @@ class FencingSearchTest {
   @Test
   void aClaimClearsTheLastCopyOfAnEventThatAReplicaHasForgotten() {
     Bounds bounds = Bounds.of(2, 1, 1).withQuietWriter().withReplicas().withAmnesia();
-    String trace = Search.run(bounds, Fault.NONE).violation().orElseThrow();
+    String trace =
+        Search.breadthFirst(() -> new World(bounds, Fault.NONE)).violation().orElseThrow();
     System.out.println(trace);
     assertThat(trace).containsSubsequence("a power loss", "W1 tail", "W1 clear after 0");
   }
@@ -579,7 +581,7 @@ class FencingSearchTest {
   @MethodSource("faults")
   @Tag("slow")
   void findsThePlantedBug(Fault fault, Bounds bounds) {
-    Search.Result result = Search.dive(bounds, fault);
+    Search.Result result = Search.dive(() -> new World(bounds, fault));
     System.out.printf(Locale.ROOT, "%s, after %,d states:%n", fault, result.states());
     System.out.println(result.violation().orElse("nothing found") + "\n");
     assertThat(result.violation()).isPresent();
@@ -618,7 +620,7 @@ class FencingSearchTest {
   @MethodSource("smallBounds")
   @Tag("slow")
   void statesThatAreTakenForOneGoOnAlike(Bounds bounds) {
-    assertThat(Search.findUnlikeTwins(bounds, Fault.NONE)).isEmpty();
+    assertThat(Search.findUnlikeTwins(() -> new World(bounds, Fault.NONE))).isEmpty();
   }
 
   /** Else whether a planted bug is found would depend on the order in which threads go on. */
@@ -626,7 +628,7 @@ class FencingSearchTest {
   @MethodSource("faults")
   @Tag("exhaustive")
   void statesThatAreTakenForOneGoOnAlikeWithPlantedBugs(Fault fault, Bounds bounds) {
-    assertThat(Search.findUnlikeTwins(bounds, fault)).isEmpty();
+    assertThat(Search.findUnlikeTwins(() -> new World(bounds, fault))).isEmpty();
   }
 
   static Stream<Bounds> notSoSmallBounds() {

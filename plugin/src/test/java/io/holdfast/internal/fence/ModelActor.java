@@ -9,6 +9,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.search.Model.Choice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +130,7 @@ final class ModelActor {
     return writer;
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     if (bounds.awaitsSeal(index) && !world.storage.hasSeal()) {
       return;
     }
@@ -205,12 +206,11 @@ final class ModelActor {
     }
   }
 
-  private World.Choice choice(String label, Runnable action) {
-    return new World.Choice(() -> "W" + index + " " + label, action);
+  private Choice choice(String label, Runnable action) {
+    return new Choice(() -> "W" + index + " " + label, action);
   }
 
-  private World.Choice question(
-      String label, Function<Writer<String>, CompletionStage<?>> question) {
+  private Choice question(String label, Function<Writer<String>, CompletionStage<?>> question) {
     return choice(label, () -> ask(label, question));
   }
 

@@ -4,6 +4,8 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.search.Model.Choice;
+import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,16 +76,15 @@ final class ModelCloser {
     return next;
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     if (closed == null) {
       world
           .storage
           .listed()
           .forEach(
-              writer ->
-                  choices.add(new World.Choice(() -> "C tells W" + writer, () -> close(writer))));
+              writer -> choices.add(new Choice(() -> "C tells W" + writer, () -> close(writer))));
     } else if (!next.isDone()) {
-      choices.add(new World.Choice(() -> "C " + step, this::goOn));
+      choices.add(new Choice(() -> "C " + step, this::goOn));
     }
   }
 
@@ -132,7 +133,7 @@ final class ModelCloser {
   /** A claim takes a batch before the beginning of a log for one that readers have got. */
   void check() {
     if (closed != null && world.storage.logBegin(closed) > world.storage.closedAt(closed)) {
-      throw new ModelStorage.Violation("the log of W" + closed + " begins after its end");
+      throw new Violation("the log of W" + closed + " begins after its end");
     }
   }
 

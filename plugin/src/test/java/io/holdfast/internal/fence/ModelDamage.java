@@ -4,7 +4,7 @@ package io.holdfast.internal.fence;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.fence.ModelEvents.Part;
 import io.holdfast.internal.fence.ModelEvents.Row;
-import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Duration;

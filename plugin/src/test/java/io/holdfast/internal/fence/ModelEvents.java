@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.Comparator;

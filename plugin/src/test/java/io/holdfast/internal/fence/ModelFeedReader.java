@@ -4,7 +4,8 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.fence.ModelEvents.Row;
-import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.search.Model.Choice;
+import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs;
@@ -120,10 +121,10 @@ final class ModelFeedReader {
     return newcomer == null ? needed : Math.min(needed, newcomer.needed(writer));
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     for (Owner owner : revocations) {
       choices.add(
-          new World.Choice(
+          new Choice(
               () -> "F revokes e" + owner.epoch(),
               () -> {
                 revocations.remove(owner);
@@ -146,7 +147,7 @@ final class ModelFeedReader {
       MergedLogs.Taken taken = step.next(reader, writer);
       if (taken != null) {
         choices.add(
-            new World.Choice(
+            new Choice(
                 () -> "F reads " + taken.row().position() + " of W" + writer,
                 () -> step.deliver(reader, taken)));
       }
@@ -162,19 +163,14 @@ final class ModelFeedReader {
     return eager.delivered.size();
   }
 
-  /**
-   * The eager reader reads on; to be called after each step of the others. Returns whether its
-   * state has changed.
-   */
-  boolean readOn() {
-    // Without clean-ups, a second revocation of an epoch changes nothing.
-    boolean dropped = !cleanUps && revocations.removeIf(storage::isRevoked);
-    int sent = revocations.size();
-    Map<UUID, Long> before = new TreeMap<>(eager.positions);
+  /** The eager reader reads on; to be called after each step of the others. */
+  void readOn() {
+    if (!cleanUps) { // Then a second revocation of an epoch changes nothing.
+      revocations.removeIf(storage::isRevoked);
+    }
     isReadingOn = true;
     new Step().readAll(eager);
     isReadingOn = false;
-    return dropped || revocations.size() > sent || !eager.positions.equals(before);
   }
 
   /**

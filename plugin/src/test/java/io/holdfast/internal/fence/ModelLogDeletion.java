@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.writerlog.LogDeletion;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class ModelLogDeletion {
     this.deletion = new LogDeletion(view);
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     if (running) {
       return;
     }
@@ -41,11 +42,11 @@ final class ModelLogDeletion {
       long begin = storage.logBegin(writer);
       if (moves > 0 && to > begin) {
         choices.add(
-            new World.Choice(() -> "D moves the beginning of W" + writer, () -> move(writer, to)));
+            new Choice(() -> "D moves the beginning of W" + writer, () -> move(writer, to)));
       }
       if (Math.min(begin, to) > storage.firstRow(writer)) {
         choices.add(
-            new World.Choice(
+            new Choice(
                 () -> "D deletes from W" + writer, () -> run(deletion.delete(writer, begin, to))));
       }
     }

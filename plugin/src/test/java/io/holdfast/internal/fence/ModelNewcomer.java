@@ -2,6 +2,7 @@
 package io.holdfast.internal.fence;
 
 import io.holdfast.internal.fence.ModelEvents.Row;
+import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
@@ -54,13 +55,13 @@ final class ModelNewcomer {
     this.reads = new SettledReads(view);
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     if (state == State.NEW
         && storage.ownership() != null
         && !(awaitsEarlyEntries && mayEventArrive())) {
-      choices.add(new World.Choice(() -> "N takes its positions", this::begin));
+      choices.add(new Choice(() -> "N takes its positions", this::begin));
     } else if (state == State.POSITIONED) {
-      choices.add(new World.Choice(() -> "N reads the stream", this::read));
+      choices.add(new Choice(() -> "N reads the stream", this::read));
     }
   }
 

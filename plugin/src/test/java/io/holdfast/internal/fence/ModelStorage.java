@@ -12,6 +12,7 @@ import io.holdfast.internal.fence.ModelEvents.Clearing;
 import io.holdfast.internal.fence.ModelEvents.Pair;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.fence.ModelEvents.Slice;
+import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -65,20 +66,24 @@ import org.jspecify.annotations.Nullable;
  * no effect any more, are dropped, so that states that differ in nothing else are one.
  */
 final class ModelStorage {
-  /** A violation of the protocol that storage sees by itself. */
-  static final class Violation extends RuntimeException {
-    private static final long serialVersionUID = 1L;
+  /** Becomes a string when the first state is described that has it. */
+  private static final class Answer {
+    private final String label;
+    private @Nullable Object result;
+    private @Nullable String text;
 
-    Violation(String message) {
-      super(message);
+    Answer(String label, @Nullable Object result) {
+      this.label = label;
+      this.result = result;
     }
-  }
 
-  /** Becomes a string only when a state is described, which most steps of a search skip. */
-  private record Answer(String label, @Nullable Object result) {
     @Override
     public String toString() {
-      return label + "=" + result;
+      if (text == null) {
+        text = label + "=" + result;
+        result = null;
+      }
+      return text;
     }
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.search.Model.Choice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -61,28 +62,28 @@ final class ModelTransactions {
     return part.told;
   }
 
-  void addChoices(List<World.Choice> choices) {
+  void addChoices(List<Choice> choices) {
     prepared.forEach((transaction, part) -> addChoices(choices, transaction, part));
   }
 
-  private void addChoices(List<World.Choice> choices, UUID transaction, Part part) {
+  private void addChoices(List<Choice> choices, UUID transaction, Part part) {
     Decision decision = world.storage.decision(transaction);
     if (decision == null) {
       choices.add(
-          new World.Choice(() -> "others commit " + part.name(), () -> commit(transaction, part)));
+          new Choice(() -> "others commit " + part.name(), () -> commit(transaction, part)));
       choices.add(
-          new World.Choice(
+          new Choice(
               () -> "others abort " + part.name(),
               () -> world.storage.decideAtOnce(transaction, Decision.ABORT)));
       if (!part.told.isDone()) {
         choices.add(
-            new World.Choice(
+            new Choice(
                 () -> "the owner waits no longer for " + part.name(),
                 () -> part.told.completeExceptionally(new IllegalStateException("late"))));
       }
     } else if (!part.told.isDone()) {
       choices.add(
-          new World.Choice(
+          new Choice(
               () -> "the owner hears " + decision + " of " + part.name(),
               () -> part.told.complete(decision)));
     }

@@ -3,7 +3,7 @@ package io.holdfast.internal.fence;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.fence.ModelStorage.Request;
-import io.holdfast.internal.fence.ModelStorage.Violation;
+import io.holdfast.internal.search.Model;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,16 +16,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Some actor systems, a reader and one stream. Everything that can happen next is a choice; taking
- * the same choices again leads to the same state.
- */
-final class World {
+/** Some actor systems, a reader and one stream. */
+final class World implements Model {
   static final String STREAM = "s";
   private static final Instant START = Instant.ofEpochSecond(0, 10_000);
-
-  /** Something that can happen next. */
-  record Choice(Supplier<String> label, Runnable action) {}
 
   final ModelStorage storage;
   private final Bounds bounds;
@@ -95,17 +89,8 @@ final class World {
         () -> START.plus(passed).plus(offset).plus(skew.get()), () -> passed.toNanos(), pauses);
   }
 
-  List<Choice> choices() {
-    return choicesUpTo(Integer.MAX_VALUE);
-  }
-
-  /** One of the {@link #choices}. */
-  Choice choice(int index) {
-    return choicesUpTo(index).get(index);
-  }
-
-  /** May leave out the choices after an index: to find them all is a fifth of a search. */
-  private List<Choice> choicesUpTo(int index) {
+  @Override
+  public List<Choice> choices() {
     List<Choice> choices = new ArrayList<>();
     ModelEvents.Differences replicas = storage.replicas();
     Set<String> orphans = new HashSet<>();
@@ -122,15 +107,9 @@ final class World {
       }
     }
     for (Request request : storage.requests()) {
-      if (choices.size() > index) {
-        return choices;
-      }
       addChoices(choices, request, replicas);
     }
     for (int i = 0; i < actors.size(); i++) {
-      if (choices.size() > index) {
-        return choices;
-      }
       // Before they start, all are alike.
       if (i == 0 || (!awaitsEvents() && (bounds.weeks() > 0 || actors.get(i - 1).hasStarted()))) {
         actors.get(i).addChoices(choices);
@@ -153,9 +132,7 @@ final class World {
       closer.addChoices(choices);
     }
     addReplicasChoices(choices, replicas);
-    if (choices.size() <= index) {
-      addReadersChoices(choices);
-    }
+    addReadersChoices(choices);
     return choices;
   }
 
@@ -303,17 +280,17 @@ final class World {
     actors.forEach(actor -> actor.note("week"));
   }
 
-  /** Returns whether the step has changed the eager reader of the feed. */
-  boolean take(Choice choice) {
-    takeWithoutReader(choice);
-    return feed != null && feed.readOn();
-  }
-
-  /** Repeats a step that is known not to change that reader. */
-  void takeWithoutReader(Choice choice) {
+  @Override
+  public void take(Choice choice) {
     choice.action().run();
     actors.forEach(ModelActor::endIdleGrace);
     actors.forEach(ModelActor::restIfQuiet);
+    if (feed != null) {
+      feed.readOn();
+    }
+    if (violation != null) {
+      throw new Violation(violation);
+    }
   }
 
   void issue(List<String> batch) {
@@ -383,15 +360,8 @@ final class World {
     violation = violation == null ? what : violation;
   }
 
-  /** Checks the invariants of every step. */
-  void checkStep() {
-    if (violation != null) {
-      throw new Violation(violation);
-    }
-  }
-
-  /** Checks the invariants of every state. */
-  void check() {
+  @Override
+  public void check() {
     if (hasForgotten) {
       checkSurvival();
       return;
@@ -537,9 +507,9 @@ final class World {
     }
   }
 
-  /** Everything that can make a difference later. */
-  StringBuilder describe() {
-    StringBuilder state = new StringBuilder(512);
+  @Override
+  public String describe() {
+    StringBuilder state = new StringBuilder(2048);
     storage.describe(state);
     state.append(acknowledged).append(refused).append(weeks).append(replacements).append(partReads);
     state
@@ -561,6 +531,6 @@ final class World {
     if (feed != null) {
       feed.describe(state);
     }
-    return state;
+    return state.toString();
   }
 }

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.search.Model;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * replica or none. The next conditional update, of whomever, first brings what is decided to the
  * two replicas that it uses. Plain reads merge what two replicas have, and repair what they select.
  */
-final class ModelWriterList {
+final class ModelWriterList implements Model {
   enum Bug {
     NONE,
     /** The reader that looks for ends selects nothing else. */
@@ -40,13 +41,15 @@ final class ModelWriterList {
     CANDIDATES_OF_ANY_NUMBER
   }
 
-  /** One of the events that may happen next. */
-  record Choice(String label, Runnable action) {}
-
   /** The two cells of an entry that matter. */
   private record Cells(@Nullable UUID id, @Nullable Long end) {
     Cells mergedWith(Cells other) {
       return new Cells(id == null ? other.id : id, end == null ? other.end : end);
+    }
+
+    @Override
+    public String toString() {
+      return (id == null ? null : id.getLeastSignificantBits()) + " to " + end;
     }
   }
 
@@ -112,10 +115,10 @@ final class ModelWriterList {
 
     void addChoices(List<Choice> choices) {
       if (number == null) {
-        choices.add(new Choice(id.getLeastSignificantBits() + " registers", this::register));
+        choices.add(new Choice(() -> id.getLeastSignificantBits() + " registers", this::register));
       }
       if (isRegistered() && retired == null) {
-        choices.add(new Choice(id.getLeastSignificantBits() + " retires", this::retire));
+        choices.add(new Choice(() -> id.getLeastSignificantBits() + " retires", this::retire));
       }
     }
 
@@ -155,7 +158,6 @@ final class ModelWriterList {
 
   private int looks;
   private int losses;
-  private @Nullable String violation;
 
   /**
    * @param losses how many conditional updates may get no answer
@@ -172,20 +174,21 @@ final class ModelWriterList {
     }
   }
 
-  List<Choice> choices() {
+  @Override
+  public List<Choice> choices() {
     List<Choice> choices = new ArrayList<>();
     for (Request request : List.copyOf(requests)) {
       for (int[] pair : PAIRS) {
-        choices.add(new Choice(request.label + on(pair), () -> request.succeed(pair)));
+        choices.add(new Choice(() -> request.label + on(pair), () -> request.succeed(pair)));
       }
       if (request.conditional && losses > 0) {
-        choices.add(new Choice(request.label + ": no answer", request::lose));
+        choices.add(new Choice(() -> request.label + ": no answer", request::lose));
       }
     }
     for (Request orphan : List.copyOf(orphans)) {
       choices.add(
           new Choice(
-              "decided late: " + orphan.label,
+              () -> "decided late: " + orphan.label,
               () -> {
                 orphans.remove(orphan);
                 orphan.decide();
@@ -195,7 +198,7 @@ final class ModelWriterList {
       for (int replica : commit.remaining) {
         choices.add(
             new Choice(
-                "commit of " + commit.number + " reaches " + "ABC".charAt(replica),
+                () -> "commit of " + commit.number + " reaches " + "ABC".charAt(replica),
                 () -> {
                   reach(commit, replica);
                   commits.removeIf(one -> one.remaining.isEmpty());
@@ -205,9 +208,10 @@ final class ModelWriterList {
     actors.forEach(actor -> actor.addChoices(choices));
     if (looks > 0) {
       for (int[] pair : PAIRS) {
-        choices.add(new Choice("a reader lists" + on(pair), () -> list(pair)));
+        choices.add(new Choice(() -> "a reader lists" + on(pair), () -> list(pair)));
         if (bug == Bug.ENDS_READ_IN_PART) {
-          choices.add(new Choice("a reader looks for ends" + on(pair), () -> lookForEnds(pair)));
+          choices.add(
+              new Choice(() -> "a reader looks for ends" + on(pair), () -> lookForEnds(pair)));
         }
       }
     }
@@ -266,7 +270,7 @@ final class ModelWriterList {
       if (i >= now.size()
           || !now.get(i).id().equals(before.id())
           || (before.end().isPresent() && !now.get(i).end().equals(before.end()))) {
-        violation = "a reader saw " + seen + ", and then " + now;
+        throw new Violation("a reader saw " + seen + ", and then " + now);
       }
     }
     seen.clear();
@@ -288,13 +292,15 @@ final class ModelWriterList {
     }
   }
 
-  /** Checks the guarantees, which hold in every state. Returns the first violation. */
-  Optional<String> check() {
-    if (violation != null) {
-      return Optional.of(violation);
-    }
+  @Override
+  public void take(Choice choice) {
+    choice.action().run();
+  }
+
+  @Override
+  public void check() {
     if (decided.values().stream().map(Cells::id).distinct().count() < decided.size()) {
-      return Optional.of("a writer is listed twice: " + decided);
+      throw new Violation("a writer is listed twice: " + decided);
     }
     for (int[] pair : PAIRS) {
       List<RegisteredWriter> entries = entries(merged(pair), RegisteredWriter.FIRST_NUMBER);
@@ -303,7 +309,7 @@ final class ModelWriterList {
           Optional<RegisteredWriter> entry =
               entries.stream().filter(one -> one.id().equals(actor.id)).findFirst();
           if (entry.isEmpty() || (actor.isRetired() && entry.get().end().isEmpty())) {
-            return Optional.of(
+            throw new Violation(
                 "writer "
                     + actor.id
                     + " ("
@@ -316,10 +322,10 @@ final class ModelWriterList {
         }
       }
     }
-    return Optional.empty();
   }
 
-  String describe() {
+  @Override
+  public String describe() {
     StringBuilder state = new StringBuilder();
     state
         .append(decided)

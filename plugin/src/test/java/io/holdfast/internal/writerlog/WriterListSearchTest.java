@@ -3,15 +3,10 @@ package io.holdfast.internal.writerlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.search.Search;
 import io.holdfast.internal.writerlog.ModelWriterList.Bug;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,40 +18,12 @@ import org.junit.jupiter.api.Test;
  */
 class WriterListSearchTest {
   private static Optional<String> search(Supplier<ModelWriterList> world) {
-    Set<String> known = new HashSet<>();
-    Deque<List<Integer>> open = new ArrayDeque<>(List.of(List.of()));
-    while (!open.isEmpty()) {
-      List<Integer> path = open.remove();
-      int count = replay(world, path, new ArrayList<>()).choices().size();
-      for (int choice = 0; choice < count; choice++) {
-        List<Integer> longer = new ArrayList<>(path);
-        longer.add(choice);
-        ModelWriterList next = replay(world, longer, new ArrayList<>());
-        Optional<String> violation = next.check();
-        if (violation.isPresent()) {
-          List<String> trace = new ArrayList<>();
-          replay(world, longer, trace);
-          return Optional.of(String.join("\n", trace) + "\n=> " + violation.get());
-        }
-        if (known.add(next.describe())) {
-          open.add(longer);
-        }
-      }
+    Search.Result result = Search.dive(world);
+    System.out.printf(Locale.ROOT, "%,d states%n", result.states());
+    if (result.violation().isEmpty()) {
+      assertThat(result.states()).as("states, or the search saw nothing").isGreaterThan(500);
     }
-    System.out.printf(Locale.ROOT, "%,d states%n", known.size());
-    assertThat(known).as("states, or the search saw nothing").hasSizeGreaterThan(500);
-    return Optional.empty();
-  }
-
-  private static ModelWriterList replay(
-      Supplier<ModelWriterList> world, List<Integer> path, List<String> trace) {
-    ModelWriterList replayed = world.get();
-    for (int choice : path) {
-      ModelWriterList.Choice next = replayed.choices().get(choice);
-      trace.add(next.label());
-      next.action().run();
-    }
-    return replayed;
+    return result.violation();
   }
 
   @Test
@@ -83,7 +50,9 @@ class WriterListSearchTest {
   @Test
   void findsACandidateThatIsListedTwice() {
     assertThat(
-            search(() -> new ModelWriterList(2, 0, 0, Bug.CANDIDATES_OF_ANY_NUMBER)).orElseThrow())
+            Search.breadthFirst(() -> new ModelWriterList(2, 0, 0, Bug.CANDIDATES_OF_ANY_NUMBER))
+                .violation()
+                .orElseThrow())
         .contains("listed twice");
   }
 }

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class SearchTest {
+  private static final AtomicInteger STATIC_STEPS = new AtomicInteger();
+
+  /** Four counters from 0 to 9. Each keeps its value in another way. */
+  private static class Counters implements Model {
+    private final Map<Integer, Boolean> inTree = new TreeMap<>();
+    private final byte[] inArray = new byte[7];
+    private long inHighBits;
+    private CompletableFuture<Boolean> request = new CompletableFuture<>();
+    private int answered;
+
+    Counters() {
+      awaitAnswer(new AtomicInteger());
+    }
+
+    /** Only the callback knows the count. */
+    private void awaitAnswer(AtomicInteger count) {
+      request = new CompletableFuture<>();
+      var unused =
+          request.thenRun(
+              () -> {
+                answered = count.incrementAndGet();
+                awaitAnswer(count);
+              });
+    }
+
+    final List<Integer> values() {
+      return List.of(inTree.size(), (int) inArray[6], (int) (inHighBits >> 40), answered);
+    }
+
+    @Override
+    public List<Choice> choices() {
+      List<Choice> all =
+          List.of(
+              new Choice(() -> "tree", () -> inTree.put(inTree.size(), true)),
+              new Choice(() -> "array", () -> inArray[6]++),
+              new Choice(() -> "bits", () -> inHighBits += 1L << 40),
+              new Choice(() -> "answer", () -> request.complete(true)));
+      List<Choice> allowed = new ArrayList<>(all);
+      allowed.removeIf(choice -> values().get(all.indexOf(choice)) == 9);
+      return allowed;
+    }
+
+    @Override
+    public void take(Choice choice) {
+      choice.action().run();
+    }
+
+    @Override
+    public void check() {
+      inTree.clear(); // The search must undo this.
+    }
+
+    @Override
+    public String describe() {
+      return values().toString();
+    }
+  }
+
+  @Test
+  void visitsEveryStateOnce() {
+    Search.Result all = new Search.Result(10_000, Optional.empty());
+    assertThat(Search.dive(Counters::new)).isEqualTo(all);
+    assertThat(Search.breadthFirst(Counters::new)).isEqualTo(all);
+  }
+
+  @Test
+  void tellsTheWayToAViolation() {
+    class Broken extends Counters {
+      @Override
+      public void check() {
+        if (values().equals(List.of(0, 0, 0, 2))) {
+          throw new Violation("two answers");
+        }
+      }
+    }
+    assertThat(Search.dive(Broken::new).violation()).contains("answer\nanswer\n=> two answers");
+  }
+
+  @Test
+  void findsWhatADescriptionLeavesOut() {
+    class Vague extends Counters {
+      @Override
+      public String describe() {
+        return Integer.toString(values().get(0) * values().get(1));
+      }
+    }
+    assertThat(Search.findUnlikeTwins(Vague::new)).isPresent();
+  }
+
+  @Test
+  void refusesStateThatItCannotUndo() {
+    class Leaking extends Counters {
+      @Override
+      public void take(Choice choice) {
+        super.take(choice);
+        STATIC_STEPS.incrementAndGet();
+      }
+
+      @Override
+      public String describe() {
+        return super.describe() + STATIC_STEPS;
+      }
+    }
+    assertThatThrownBy(() -> Search.dive(Leaking::new))
+        .hasMessageContaining("the same choices have led to two states");
+  }
+}
