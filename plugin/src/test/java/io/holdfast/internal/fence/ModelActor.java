@@ -418,7 +418,7 @@ final class ModelActor {
     }
     long first = history.size() + fillers.size() + 1L;
     state = State.WRITING;
-    answers.add("write " + events);
+    answers.add("write " + events + " at " + first);
     world.issue(events);
     Writer<String> writing = writer();
     begin(
@@ -724,6 +724,9 @@ final class ModelActor {
       text.append(successions).append(former.openRevocations());
       text.append(former.cache().find(World.STREAM));
     }
-    text.append(writer.openRevocations()).append(writer.cache().find(World.STREAM));
+    CachedStream stream = writer.cache().find(World.STREAM);
+    StreamOwnership won = stream == null ? null : stream.tenure().wonRow();
+    text.append(writer.openRevocations()).append(stream);
+    text.append(won == null ? "" : ModelStorage.checkOf(won));
   }
 }

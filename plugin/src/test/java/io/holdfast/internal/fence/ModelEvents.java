@@ -214,6 +214,9 @@ final class ModelEvents {
         if (row.batchFirst() != row.sequenceNr()) {
           state.append('^').append(row.batchFirst());
         }
+        if (row.batchLast() != row.sequenceNr()) {
+          state.append('>').append(row.batchLast());
+        }
         if (row.logPosition() != StoredBatch.UNLOGGED) {
           state.append('@').append(row.logPosition());
         }

@@ -1158,7 +1158,11 @@ final class ModelStorage {
         + row.head()
         + deleted
         + properties
-        + (row.checkedBy() == null ? "" : " checked by " + shortened(row.checkedBy()));
+        + checkOf(row);
+  }
+
+  static String checkOf(StreamOwnership row) {
+    return row.checkedBy() == null ? "" : " checked by " + shortened(row.checkedBy());
   }
 
   private static String shortened(Bid bid) {
@@ -1246,6 +1250,9 @@ final class ModelStorage {
 
     /** The acknowledged batches whose entries were deleted before the last claim began. */
     private Set<String> deletedBefore = Set.of();
+
+    /** The batches for which the claim has found no proof. It logs them once it has the row. */
+    private final List<String> toAdopt = new ArrayList<>();
 
     /** The writers whose seals this one remembers. */
     private final Set<UUID> knownSeals = new TreeSet<>();
@@ -1437,8 +1444,10 @@ final class ModelStorage {
     public CompletionStage<RowUpdate> replaceRow(
         String persistenceId, StreamOwnership next, StreamOwnership previous) {
       takenEpoch = next.epoch();
+      remember(0);
+      answers.addAll(toAdopt);
+      toAdopt.clear();
       if (previous.claimedEpoch() == 0) {
-        remember(0);
         return afterwards(
             previous.epoch(), update("create " + shortened(next), new Take(next, null)));
       }
@@ -1448,8 +1457,7 @@ final class ModelStorage {
         previousOwners.merge(previous.owner(), rows, Math::max);
       }
       long expectedEpoch = previous.claimedEpoch();
-      String label = "take " + shortened(next) + " if e" + expectedEpoch;
-      remember(0);
+      String label = "take " + shortened(next) + " if e" + expectedEpoch + checkOf(previous);
       return afterwards(expectedEpoch, update(label, new Take(next, previous)));
     }
 
@@ -1627,12 +1635,17 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<List<LogRow>> readLog(UUID logger, long from) {
-      return atOnce("log from " + from, log(logger, from));
+      return readLog(logger, from, Integer.MAX_VALUE);
     }
 
     @Override
     public CompletionStage<List<LogRow>> readLog(UUID logger, long from, int maxRows) {
-      return atOnce("log from " + from, log(logger, from).stream().limit(maxRows).toList());
+      List<LogRow> all = log(logger, from);
+      List<LogRow> rows = all.subList(0, Math.min(maxRows, all.size()));
+      if (logDeletions) { // Without the rows' times, as storage is described.
+        answers.add("log from " + from + rows.stream().map(ModelStorage::shortened).toList());
+      }
+      return completedFuture(rows);
     }
 
     /** Nothing follows this write, so a lost answer is like one that never comes. */
@@ -1738,10 +1751,16 @@ final class ModelStorage {
     @Override
     public CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
       return imports
-          ? read(
-              "adoption " + shortened(batch),
-              () -> Optional.ofNullable(adoptions.get(batch.epoch())))
-          : completedFuture(Optional.empty());
+          ? read("adoption " + shortened(batch), () -> adoptionOf(batch))
+          : completedFuture(adoptionOf(batch));
+    }
+
+    private Optional<AdoptionPlace> adoptionOf(LogEntry batch) {
+      AdoptionPlace place = adoptions.get(batch.epoch());
+      if (place == null) {
+        toAdopt.add("adopt " + shortened(batch));
+      }
+      return Optional.ofNullable(place);
     }
 
     // Readers of the model find every log; that a writer registers before its first row is shown in
@@ -2004,7 +2023,7 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
-
+      toAdopt.clear();
       earlyTail = null;
       deletedBefore = Set.copyOf(deletedEntries);
       if (logDeletions) {
