@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.search;
 
-import static java.util.Objects.requireNonNull;
+import static org.agrona.UnsafeAccess.UNSAFE;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -17,12 +17,14 @@ import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import sun.misc.Unsafe;
 
-/** Where the objects of one class keep what can change, for the {@link UndoLog}. */
+/**
+ * Where the objects of one class keep what can change, for the {@link UndoLog}. It gives offsets in
+ * memory, because reflection is too slow to gain anything over repeating the steps.
+ */
 final class ObjectLayout {
-  /** With {@link Field#set}, to undo a step takes longer than to repeat all steps before it. */
-  static final Unsafe MEMORY = unsafe();
+  private static final long FIRST_ELEMENT = UNSAFE.arrayBaseOffset(Object[].class);
+  private static final long ELEMENT_BYTES = UNSAFE.arrayIndexScale(Object[].class);
 
   /** These never change, except for caches. */
   private static final Set<Class<?>> VALUES =
@@ -52,7 +54,7 @@ final class ObjectLayout {
           finalReferences.add(reader(field));
         }
       } else if (held.isPrimitive()) {
-        cover(offset(field), MEMORY.arrayIndexScale(held.arrayType()), words);
+        cover(offset(field), UNSAFE.arrayIndexScale(held.arrayType()), words);
       } else {
         references.add(offset(field));
       }
@@ -77,7 +79,7 @@ final class ObjectLayout {
     }
     if (object instanceof Object[] elements) {
       for (long i = 0; i < elements.length; i++) {
-        action.accept(Unsafe.ARRAY_OBJECT_BASE_OFFSET + i * Unsafe.ARRAY_OBJECT_INDEX_SCALE);
+        action.accept(FIRST_ELEMENT + i * ELEMENT_BYTES);
       }
     }
   }
@@ -88,8 +90,8 @@ final class ObjectLayout {
       action.accept(offset);
     }
     if (type.isArray() && type.componentType().isPrimitive()) {
-      long bytes = (long) Array.getLength(object) * MEMORY.arrayIndexScale(type);
-      cover(MEMORY.arrayBaseOffset(type), bytes, action);
+      long bytes = (long) Array.getLength(object) * UNSAFE.arrayIndexScale(type);
+      cover(UNSAFE.arrayBaseOffset(type), bytes, action);
     }
   }
 
@@ -130,28 +132,18 @@ final class ObjectLayout {
       return owner -> read(field, owner);
     }
     long offset = offset(field);
-    return owner -> MEMORY.getObject(owner, offset);
+    return owner -> UNSAFE.getObject(owner, offset);
   }
 
   @SuppressWarnings("deprecation") // From Java 18 on.
   private static long offset(Field field) {
-    return MEMORY.objectFieldOffset(field);
+    return UNSAFE.objectFieldOffset(field);
   }
 
   private static @Nullable Object read(Field field, @Nullable Object owner) {
     try {
       return field.get(owner);
     } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private static Unsafe unsafe() {
-    try {
-      Field field = Unsafe.class.getDeclaredField("theUnsafe");
-      field.setAccessible(true);
-      return (Unsafe) requireNonNull(read(field, null));
-    } catch (NoSuchFieldException e) {
       throw new IllegalStateException(e);
     }
   }

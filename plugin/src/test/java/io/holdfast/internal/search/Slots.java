@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.search;
 
-import static io.holdfast.internal.search.ObjectLayout.MEMORY;
 import static java.util.Objects.requireNonNull;
+import static org.agrona.UnsafeAccess.UNSAFE;
 
 import java.util.Arrays;
 import java.util.List;
@@ -80,7 +80,7 @@ abstract sealed class Slots {
     @Override
     int nextChanged(int from) {
       for (int slot = from, end = size; slot < end; slot++) {
-        if (MEMORY.getObject(owner(slot), offsets[slot]) != saved[slot]) {
+        if (UNSAFE.getObject(owner(slot), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
@@ -89,13 +89,13 @@ abstract sealed class Slots {
 
     @Override
     void save(int slot) {
-      saved[slot] = MEMORY.getObject(owner(slot), offsets[slot]);
+      saved[slot] = UNSAFE.getObject(owner(slot), offsets[slot]);
       onSaved.accept(saved[slot]);
     }
 
     @Override
     void restore(int slot) {
-      MEMORY.putObject(owner(slot), offsets[slot], saved[slot]);
+      UNSAFE.putObject(owner(slot), offsets[slot], saved[slot]);
     }
 
     @Override
@@ -117,7 +117,7 @@ abstract sealed class Slots {
     @Override
     int nextChanged(int from) {
       for (int slot = from, end = size; slot < end; slot++) {
-        if (MEMORY.getInt(owner(slot), offsets[slot]) != saved[slot]) {
+        if (UNSAFE.getInt(owner(slot), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
@@ -126,12 +126,12 @@ abstract sealed class Slots {
 
     @Override
     void save(int slot) {
-      saved[slot] = MEMORY.getInt(owner(slot), offsets[slot]);
+      saved[slot] = UNSAFE.getInt(owner(slot), offsets[slot]);
     }
 
     @Override
     void restore(int slot) {
-      MEMORY.putInt(owner(slot), offsets[slot], saved[slot]);
+      UNSAFE.putInt(owner(slot), offsets[slot], saved[slot]);
     }
 
     @Override
