@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -198,7 +200,21 @@ class AttemptSearchTest {
     UNKNOWN
   }
 
-  private record Message(int attempt, long term, Unanswered earlier) {}
+  private record Message(int attempt, long term, Unanswered earlier) {
+    @Override
+    public int hashCode() {
+      return mixed(attempt, Long.hashCode(term), earlier.hashCode());
+    }
+  }
+
+  /** Records and sets add up hash codes, so that worlds with other small numbers would collide. */
+  private static int mixed(int... hashes) {
+    int mixed = 0;
+    for (int hash : hashes) {
+      mixed = Integer.rotateLeft((mixed ^ hash) * 0x9E3779B9, 15);
+    }
+    return mixed;
+  }
 
   /** A request to the journal, and the answer that follows its success. */
   private record Write(Stored after, int attempt, Answer answer) {}
@@ -226,6 +242,17 @@ class AttemptSearchTest {
       Caller caller,
       Set<Message> network,
       int recoveries) {
+    @Override
+    public int hashCode() {
+      return mixed(
+          stored.hashCode(),
+          actor.hashCode(),
+          other.hashCode(),
+          caller.hashCode(),
+          network.hashCode(),
+          recoveries);
+    }
+
     World with(Actor changed) {
       return new World(stored, changed, other, caller, network, recoveries);
     }
@@ -246,11 +273,65 @@ class AttemptSearchTest {
     long unusedTerm() {
       Set<Long> used = new HashSet<>(caller.earlier().terms());
       used.addAll(List.of(actor.term(), other.term(), caller.message().term()));
-      network.forEach(message -> used.add(message.term()));
+      for (Message message : network) {
+        used.add(message.term());
+        used.addAll(message.earlier().terms());
+      }
       return LongStream.iterate(2, term -> term + 1)
           .filter(term -> !used.contains(term))
           .findFirst()
           .orElseThrow();
+    }
+  }
+
+  /**
+   * Numbers the terms of one world in the order in which they occur. In production they are random,
+   * so worlds that differ only in these numbers go on alike.
+   */
+  private static final class Renumbering {
+    private final List<Long> terms = new ArrayList<>(List.of(Ticket.NO_TERM, Ticket.FIRST.term()));
+
+    World of(World world) {
+      return new World(
+          world.stored(),
+          of(world.actor()),
+          of(world.other()),
+          of(world.caller()),
+          of(world.network()),
+          world.recoveries());
+    }
+
+    private Actor of(Actor actor) {
+      return new Actor(actor.known(), of(actor.term()), actor.owns(), actor.write());
+    }
+
+    private Caller of(Caller caller) {
+      Ticket old = caller.ticket();
+      Ticket ticket = old == null ? null : new Ticket(of(old.term()), old.version(), old.isBrief());
+      return new Caller(caller.attempt(), ticket, of(caller.earlier()), caller.answer());
+    }
+
+    private Set<Message> of(Set<Message> network) {
+      Message[] all = network.toArray(Message[]::new);
+      Arrays.sort(all, Comparator.comparingInt(Message::attempt));
+      Arrays.setAll(
+          all, i -> new Message(all[i].attempt(), of(all[i].term()), of(all[i].earlier())));
+      return Set.of(all);
+    }
+
+    private Unanswered of(Unanswered earlier) {
+      List<Long> numbers = new ArrayList<>(earlier.terms());
+      numbers.replaceAll(this::of);
+      return numbers.equals(earlier.terms())
+          ? earlier
+          : new Unanswered(numbers, earlier.afterVersion());
+    }
+
+    private long of(long term) {
+      if (!terms.contains(term)) {
+        terms.add(term);
+      }
+      return terms.indexOf(term);
     }
   }
 
@@ -269,12 +350,14 @@ class AttemptSearchTest {
         }
         steps(
             world,
-            next -> {
+            found -> {
+              World next = new Renumbering().of(found);
               if (seen.add(next)) {
                 open.add(next);
               }
             });
       }
+      System.out.printf(Locale.ROOT, "%s, %s: %,d states%n", bounds, expected, seen.size());
       return Optional.empty();
     }
 
