@@ -20,7 +20,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
  * }
  * }</pre>
  *
- * <p>Cassandra ends after the node's actor system, and {@link SingleNode#close} waits for both. An
+ * <p>Cassandra ends after the node's event store, and {@link SingleNode#close} waits for both. An
  * acknowledged event is on the disk, even if the JVM is killed.
  */
 public final class EmbeddedSingleNode {
