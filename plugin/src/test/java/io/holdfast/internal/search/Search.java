@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Search {
   /**
+   * What a search has found.
+   *
    * @param states how many different states were visited
    * @param violation what went wrong, after the choices that led there
    */
