@@ -288,6 +288,10 @@ final class World implements Model {
     if (feed != null) {
       feed.readOn();
     }
+    throwIfViolated();
+  }
+
+  private void throwIfViolated() {
     if (violation != null) {
       throw new Violation(violation);
     }
@@ -379,6 +383,7 @@ final class World implements Model {
     if (bounds.damage()) {
       new ModelDamage(this, bounds).check();
     }
+    throwIfViolated();
   }
 
   /**

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * reachable from this object, and belong to it alone.
  */
 public interface Model {
-  /** Something that can happen next. */
+  /** Something that can happen next. It must change only what the model can reach. */
   record Choice(Supplier<String> label, Runnable action) {}
 
   /** A broken guarantee. Any method of a model may throw it. */

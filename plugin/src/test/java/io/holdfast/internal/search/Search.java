@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The production code under search cannot be copied. So a thread makes a state from the choices
  * that lead to it, and <em>dives</em> from there: it takes a step, goes on if the state is new, and
  * returns with an {@link UndoLog}. The states that a dive leaves open begin the next round of
- * dives. Each must then come out as it was found, which checks that undoing leaves nothing behind.
+ * dives. Each of them, and each violation, must come out the same without undoing.
  */
 public final class Search {
   /**
@@ -91,8 +91,10 @@ public final class Search {
    */
   public static Optional<String> findUnlikeTwins(Supplier<? extends Model> models) {
     Search search = new Search(models, 1, /* comparesTwins= */ true);
-    search.run();
-    return Optional.ofNullable(search.unlikeTwins);
+    // A violation cuts its level short, at a point that depends on the threads.
+    return search.run().violation.isPresent()
+        ? Optional.empty()
+        : Optional.ofNullable(search.unlikeTwins);
   }
 
   private Result run() {
@@ -104,22 +106,37 @@ public final class Search {
     Fingerprint first = Fingerprint.of(models.get().describe());
     visited.add(first);
     List<Open> round = List.of(new Open(Path.EMPTY, first));
-    while (!round.isEmpty()) {
+    while (!round.isEmpty() && unlikeTwins == null) {
       round =
           round.parallelStream()
-              .filter(open -> !hasEnded())
+              .filter(open -> violation == null)
               .flatMap(open -> diveFrom(open).stream())
               .toList();
     }
   }
 
-  private boolean hasEnded() {
-    return violation != null || unlikeTwins != null;
+  private Model replay(Path path) {
+    Model model = models.get();
+    for (int choice : path.choices()) {
+      model.take(model.choices().get(choice));
+    }
+    return model;
+  }
+
+  private void report(Path violating) {
+    try {
+      Model model = replay(violating);
+      model.choices();
+      model.check();
+    } catch (Violation e) {
+      violation = trace(violating) + e.getMessage();
+      return;
+    }
+    throw new AssertionError(trace(violating) + "a violation that does not happen again");
   }
 
   private List<Open> diveFrom(Open start) {
-    Model model = models.get();
-    start.path.choices().forEach(choice -> model.take(model.choices().get(choice)));
+    Model model = replay(start.path);
     if (!Fingerprint.of(model.describe()).equals(start.state)) {
       throw new AssertionError(trace(start.path) + "the same choices have led to two states");
     }
@@ -147,13 +164,13 @@ public final class Search {
         List<Choice> choices = model.choices();
         undo.save();
         model.check();
-        for (int i = 0; i < choices.size() && !hasEnded(); i++) {
+        for (int i = 0; i < choices.size() && violation == null; i++) {
           undo.rollBack();
           step(choices.get(i), new Path(path, i));
         }
         undo.release();
       } catch (Violation e) {
-        violation = trace(path) + e.getMessage();
+        report(path);
       }
     }
 
@@ -173,27 +190,31 @@ public final class Search {
           leftOpen.add(new Open(path, state));
         }
       } catch (Violation e) {
-        violation = trace(path) + e.getMessage();
+        report(path);
       }
     }
 
     private void compareWithTwin(Fingerprint state, Path path) {
-      Twin found = new Twin(path, successors());
+      Twin found = new Twin(path, successors(path));
       Twin known = twins.putIfAbsent(state, found);
       if (known != null && !known.successors.equals(found.successors)) {
         unlikeTwins = trace(known.path) + trace(path);
       }
     }
 
-    private Fingerprint successors() {
+    private Fingerprint successors(Path path) {
       List<String> successors = new ArrayList<>();
       List<Choice> choices = model.choices();
       undo.save();
       for (Choice choice : choices) {
         // Which of several replicas that are alike it is makes no difference.
         String label = REPLICAS.matcher(choice.label().get()).replaceAll("");
-        model.take(choice);
-        successors.add(label + " -> " + model.describe());
+        try {
+          model.take(choice);
+          successors.add(label + " -> " + model.describe());
+        } catch (Violation e) {
+          report(new Path(path, choices.indexOf(choice)));
+        }
         undo.rollBack();
       }
       undo.release();

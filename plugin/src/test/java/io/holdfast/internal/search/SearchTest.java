@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class SearchTest {
   private static final AtomicInteger STATIC_STEPS = new AtomicInteger();
+  private static final AtomicInteger STATIC_CHECKS = new AtomicInteger();
 
   /** Four counters from 0 to 9. Each keeps its value in another way. */
   private static class Counters implements Model {
@@ -101,6 +102,20 @@ class SearchTest {
       }
     }
     assertThat(Search.findUnlikeTwins(Vague::new)).isPresent();
+  }
+
+  @Test
+  void refusesAViolationThatItCannotRepeat() {
+    class Phantom extends Counters {
+      @Override
+      public void check() {
+        if (STATIC_CHECKS.getAndIncrement() == 0) {
+          throw new Violation("only once");
+        }
+      }
+    }
+    assertThatThrownBy(() -> Search.dive(Phantom::new))
+        .hasMessageContaining("does not happen again");
   }
 
   @Test
