@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.sample.DemoMain;
 import io.holdfast.test.Patience;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,12 +90,15 @@ class LocalesTest {
     List<String> arguments =
         new ArrayList<>(
             List.of("-proc:none", "-encoding", "UTF-8", "-cp", CLASS_PATH, "-d", classes));
+    arguments.addAll(List.of("-sourcepath", "../modules/jdbc/src/main/java")); // The tool uses it.
     try (Stream<Path> files = Files.walk(TOOL)) {
       files.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
     }
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, arguments.toArray(String[]::new)))
+                .run(null, null, errors, arguments.toArray(String[]::new)))
+        .as(() -> errors.toString(Charset.defaultCharset()))
         .isZero();
     List<String> path = new ArrayList<>(List.of(classes, TOOL.resolve("resources").toString()));
     Stream.of(CLASS_PATH.split(File.pathSeparator))
