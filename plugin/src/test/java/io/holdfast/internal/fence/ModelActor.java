@@ -693,6 +693,7 @@ final class ModelActor {
     if (bounds.openLogRows() > 0) {
       String log = writer.log().toString();
       text.append("|L").append(log, 0, bounds.logDeletions() > 0 ? log.length() : log.indexOf('#'));
+      text.append(view.plantedLogState());
     }
     ending.describe(text);
     if (state == State.IDLE && activations == 0 && !asking && bounds.cleanUps() == 0) {

@@ -1686,6 +1686,11 @@ final class ModelStorage {
       return Optional.ofNullable(seal);
     }
 
+    /** What a planted bug remembers for the next row of the log. */
+    String plantedLogState() {
+      return fault == Fault.NO_DEPENDENCY_ON_PROVER ? previousOwners.toString() : "";
+    }
+
     /** The state of a claim that its answers do not show. */
     String claimState() {
       return knownSeals.toString();
