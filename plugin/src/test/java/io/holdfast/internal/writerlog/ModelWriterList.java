@@ -94,6 +94,7 @@ final class ModelWriterList implements Model {
 
   private final class Actor {
     final UUID id;
+    final View view;
     final WriterRegistration registration;
 
     @Nullable CompletableFuture<Long> number;
@@ -101,7 +102,7 @@ final class ModelWriterList implements Model {
 
     Actor(int index) {
       this.id = new UUID(0, index + 1L);
-      View view = new View(index + 1);
+      this.view = new View(index + 1);
       this.registration = new WriterRegistration(view, id, view.clocks());
     }
 
@@ -137,6 +138,7 @@ final class ModelWriterList implements Model {
       String end = retired == null ? "" : isRetired() ? " retired" : " retires";
       return (known != null)
           + (known != null && isRegistered() ? " number " + known.join() : "")
+          + (view.hasLostANumber && !isRegistered() ? " with rivals" : "")
           + end;
     }
   }
@@ -368,11 +370,8 @@ final class ModelWriterList implements Model {
     private final int writer;
     private long nanos;
 
-    /** The previous step, which tells what the writer does with the next answer. */
-    private String previous = "";
-
     /** These tell whether the writer waits for further candidates. */
-    private long firstProposed;
+    private boolean hasLostANumber;
 
     private int seenCandidates;
 
@@ -383,9 +382,7 @@ final class ModelWriterList implements Model {
     @SuppressWarnings("unchecked")
     private <T> CompletionStage<T> request(
         String label, boolean conditional, Function<int[], Object> effect) {
-      Request request =
-          new Request(conditional ? label : label + " after " + previous, conditional, effect);
-      previous = label;
+      Request request = new Request(label, conditional, effect);
       requests.add(request);
       return (CompletionStage<T>) request.answer;
     }
@@ -401,7 +398,9 @@ final class ModelWriterList implements Model {
               commit(number, new Cells(writer, null), pair);
               return writer;
             }
-            return there.id == null ? writer : there.id;
+            UUID holder = there.id == null ? writer : there.id;
+            hasLostANumber |= isAnswered(pair) && !holder.equals(writer);
+            return holder;
           });
     }
 
@@ -428,9 +427,12 @@ final class ModelWriterList implements Model {
     @Override
     public CompletionStage<Void> propose(UUID writer, long number, Instant now) {
       candidates.computeIfAbsent(place(number), first -> new TreeSet<>()).add(writer);
-      firstProposed = firstProposed == 0 ? number : firstProposed;
       seenCandidates = 0;
       return completedFuture(null);
+    }
+
+    private boolean isAnswered(int[] pair) {
+      return pair.length > 0;
     }
 
     private long place(long number) {
@@ -440,11 +442,12 @@ final class ModelWriterList implements Model {
     @Override
     public CompletionStage<Optional<List<Candidate>>> readCandidates(long number) {
       return request(
-          "%s reads the candidates for %s, having seen %s, and begun at %s"
-              .formatted(writer, number, seenCandidates, firstProposed),
+          "%s reads the candidates for %s, having seen %s"
+              .formatted(writer, number, seenCandidates),
           false,
           pair -> {
             if (!read(pair, number).isEmpty()) {
+              hasLostANumber = true;
               return Optional.empty();
             }
             TreeSet<UUID> found = requireNonNull(candidates.get(place(number)));
@@ -464,6 +467,7 @@ final class ModelWriterList implements Model {
             for (int i = 0; isFree && i < all.size(); i++) {
               commit(first + i, new Cells(all.get(i).id(), null), pair);
             }
+            hasLostANumber |= isAnswered(pair) && !isFree;
             return isFree;
           });
     }
@@ -475,7 +479,6 @@ final class ModelWriterList implements Model {
           () -> nanos,
           time -> {
             nanos += Duration.ofHours(1).toNanos();
-            previous = "a pause";
             return completedFuture(null);
           });
     }

@@ -39,6 +39,13 @@ class WriterListSearchTest {
     assertThat(search(() -> new ModelWriterList(2, 1, 2, Bug.NONE))).isEmpty();
   }
 
+  /** Else the search would leave out what only one of them leads to. */
+  @Test
+  @Tag("slow")
+  void statesThatAreTakenForOneGoOnAlike() {
+    assertThat(Search.findUnlikeTwins(() -> new ModelWriterList(2, 0, 1, Bug.NONE))).isEmpty();
+  }
+
   /** A look for ends that selects nothing else leaves a row without the writer's id. */
   @Test
   void findsAPartialRow() {
