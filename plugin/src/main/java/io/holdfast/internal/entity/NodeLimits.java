@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
+import io.holdfast.internal.settings.ReadSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 
@@ -27,9 +28,6 @@ public record NodeLimits(
           Duration.ZERO,
           Long.MAX_VALUE);
 
-  /** Read once, because some collectors change the figure, and settings are compared. */
-  private static final long HEAP = Runtime.getRuntime().maxMemory();
-
   private static final int HEAP_PER_STREAM = 16 << 10;
   private static final int MOST_STREAMS = 100_000_000;
 
@@ -44,7 +42,7 @@ public record NodeLimits(
     return new NodeLimits(
         path,
         section.text("max-active-streams").equals("auto")
-            ? (int) Math.min(MOST_STREAMS, HEAP / HEAP_PER_STREAM)
+            ? (int) Math.min(MOST_STREAMS, ReadSettings.HEAP / HEAP_PER_STREAM)
             : section.integer("max-active-streams", 1, MOST_STREAMS),
         section.integer("max-concurrent-calls", 1, 1_000_000),
         maxQueuedCalls,
@@ -52,7 +50,7 @@ public record NodeLimits(
             ? Duration.ZERO
             : section.positiveTime("append-timeout").dividedBy(6),
         section.text("max-call-bytes").equals("auto")
-            ? HEAP / 4
+            ? ReadSettings.HEAP / 4
             : section.bytes("max-call-bytes", 1 << 20, Integer.MAX_VALUE));
   }
 }

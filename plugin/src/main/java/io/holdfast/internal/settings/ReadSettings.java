@@ -3,6 +3,9 @@ package io.holdfast.internal.settings;
 
 /** The limit for all reads of a node. The event store derives its own limit from it. */
 public final class ReadSettings {
+  /** Read once, because some collectors change the figure, and settings are compared. */
+  public static final long HEAP = Runtime.getRuntime().maxMemory();
+
   /**
    * The upper limit for {@code auto}: answers that are on their way also take Cassandra's memory.
    */
@@ -12,9 +15,8 @@ public final class ReadSettings {
 
   /** The most bytes that all reads hold together. */
   public static long maxReadBytes(Section cassandra) {
-    if (cassandra.text("max-read-bytes").equals("auto")) {
-      return Math.min(MOST_READ_BYTES, Runtime.getRuntime().maxMemory() / 4);
-    }
-    return cassandra.bytes("max-read-bytes", 1 << 20, Integer.MAX_VALUE);
+    return cassandra.text("max-read-bytes").equals("auto")
+        ? Math.min(MOST_READ_BYTES, HEAP / 4)
+        : cassandra.bytes("max-read-bytes", 1 << 20, Integer.MAX_VALUE);
   }
 }
