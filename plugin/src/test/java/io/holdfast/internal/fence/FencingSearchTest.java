@@ -620,7 +620,7 @@ class FencingSearchTest {
   @MethodSource("smallBounds")
   @Tag("slow")
   void statesThatAreTakenForOneGoOnAlike(Bounds bounds) {
-    assertThat(Search.findUnlikeTwins(() -> new World(bounds, Fault.NONE))).isEmpty();
+    assertThat(Search.comparingTwins(() -> new World(bounds, Fault.NONE)).violation()).isEmpty();
   }
 
   /** Else whether a planted bug is found would depend on the order in which threads go on. */
@@ -628,7 +628,7 @@ class FencingSearchTest {
   @MethodSource("faults")
   @Tag("exhaustive")
   void statesThatAreTakenForOneGoOnAlikeWithPlantedBugs(Fault fault, Bounds bounds) {
-    assertThat(Search.findUnlikeTwins(() -> new World(bounds, fault))).isEmpty();
+    assertThat(Search.comparingTwins(() -> new World(bounds, fault)).violation()).isPresent();
   }
 
   static Stream<Bounds> notSoSmallBounds() {

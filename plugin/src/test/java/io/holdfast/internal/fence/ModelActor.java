@@ -40,7 +40,7 @@ final class ModelActor {
   private final World world;
   private final Bounds bounds;
   private final Fault fault;
-  private final List<Object> answers = new ArrayList<>();
+  private final List<String> answers = new ArrayList<>();
   private final ModelStorage.View view;
 
   private final ModelEnding ending;

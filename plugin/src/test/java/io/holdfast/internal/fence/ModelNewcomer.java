@@ -33,7 +33,7 @@ final class ModelNewcomer {
   private final Fault fault;
 
   /** The answers to the read that is under way. */
-  private final List<Object> answers = new ArrayList<>();
+  private final List<String> answers = new ArrayList<>();
 
   private State state = State.NEW;
 

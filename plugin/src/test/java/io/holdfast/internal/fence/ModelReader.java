@@ -27,7 +27,7 @@ final class ModelReader {
   private final @Nullable ModelScanner scanner;
 
   /** The answers to the read that is under way. */
-  final List<Object> answers = new ArrayList<>();
+  final List<String> answers = new ArrayList<>();
 
   /** The events that were emitted, by sequence number less one. */
   final List<String> emitted = new ArrayList<>();

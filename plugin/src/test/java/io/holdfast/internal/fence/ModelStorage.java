@@ -66,27 +66,6 @@ import org.jspecify.annotations.Nullable;
  * no effect any more, are dropped, so that states that differ in nothing else are one.
  */
 final class ModelStorage {
-  /** Becomes a string when the first state is described that has it. */
-  private static final class Answer {
-    private final String label;
-    private @Nullable Object result;
-    private @Nullable String text;
-
-    Answer(String label, @Nullable Object result) {
-      this.label = label;
-      this.result = result;
-    }
-
-    @Override
-    public String toString() {
-      if (text == null) {
-        text = label + "=" + result;
-        result = null;
-      }
-      return text;
-    }
-  }
-
   /** The effect of a request on storage. */
   private interface Effectful<T> {
     T takeEffect();
@@ -499,9 +478,7 @@ final class ModelStorage {
     prune();
   }
 
-  /**
-   * /** A replica is replaced by an empty one, once the other two have all that they show together.
-   */
+  /** A replica is replaced by an empty one, once the other two have all that they show together. */
   void replace(int replica) {
     events.repair(
         new Pair(replica == 0 ? 1 : 0, replica == 2 ? 1 : 2),
@@ -1201,7 +1178,7 @@ final class ModelStorage {
   /** Storage as one writer, or the reader, sees it. */
   class View implements FenceStorage<String>, LoneWriterStorage {
     private final int writer;
-    private final List<Object> answers;
+    private final List<String> answers;
     private long takenEpoch;
     private int revocations;
     private List<Revocation> staleInbox = List.of();
@@ -1266,7 +1243,7 @@ final class ModelStorage {
     /**
      * @param answers gets a note of every answer
      */
-    View(int writer, List<Object> answers) {
+    View(int writer, List<String> answers) {
       this.writer = writer;
       this.answers = answers;
     }
@@ -1285,8 +1262,7 @@ final class ModelStorage {
       requests.add(request);
       return (CompletionStage<T>)
           request.future.whenComplete(
-              (result, failure) ->
-                  answers.add(new Answer(label, failure == null ? result : "lost")));
+              (result, failure) -> answers.add(label + "=" + (failure == null ? result : "lost")));
     }
 
     private <T> CompletionStage<T> write(String label, Effectful<T> effect) {
@@ -1340,7 +1316,7 @@ final class ModelStorage {
       }
       if (beginning && bidsOnTheWay().isEmpty()) {
         Optional<StreamOwnership> now = Optional.ofNullable(ownership());
-        answers.add(new Answer(OWNER, now));
+        answers.add(OWNER + "=" + now);
         last = OWNER;
         row = now;
         beginning = false;
@@ -1617,7 +1593,7 @@ final class ModelStorage {
 
     private <T> CompletionStage<T> atOnce(String label, T result) {
       if (logDeletions) {
-        answers.add(new Answer(label, result));
+        answers.add(label + "=" + result);
       }
       return completedFuture(result);
     }

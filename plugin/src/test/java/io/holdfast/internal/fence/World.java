@@ -14,12 +14,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Some actor systems, a reader and one stream. */
 final class World implements Model {
   static final String STREAM = "s";
   private static final Instant START = Instant.ofEpochSecond(0, 10_000);
+  private static final Pattern REPLICAS = Pattern.compile("( @| reaches | on )[ABC]+");
 
   final ModelStorage storage;
   private final Bounds bounds;
@@ -510,6 +512,11 @@ final class World implements Model {
         throw new Violation("emitted were " + emitted + ", but the history is " + history);
       }
     }
+  }
+
+  @Override
+  public String labelAmongTwins(Choice choice) {
+    return REPLICAS.matcher(choice.label().get()).replaceAll("");
   }
 
   @Override

@@ -32,4 +32,9 @@ public interface Model {
 
   /** Everything that can make a difference later. */
   String describe();
+
+  /** The label of a choice, without the names of parts that a description does not tell apart. */
+  default String labelAmongTwins(Choice choice) {
+    return choice.label().get();
+  }
 }

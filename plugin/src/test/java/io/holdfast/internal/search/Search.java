@@ -10,11 +10,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,12 @@ public final class Search {
    */
   public record Result(int states, Optional<String> violation) {}
 
+  private enum Mode {
+    BREADTH_FIRST,
+    DIVE,
+    COMPARE_TWINS
+  }
+
   /** The choices that lead to a state. */
   private record Path(@Nullable Path parent, int choice) {
     static final Path EMPTY = new Path(null, -1);
@@ -54,89 +62,99 @@ public final class Search {
   /** One way to a state, and all that can follow it in one step. */
   private record Twin(Path path, Fingerprint successors) {}
 
-  private static final int STATES_OF_A_DIVE = 500;
-  private static final Pattern REPLICAS = Pattern.compile("( @| reaches | on )[ABC]+");
+  /** Later dives grow with the search, so that few states must be made from the beginning. */
+  private static final int STATES_OF_A_FIRST_DIVE = 500;
 
-  /** A search makes many exceptions. On the test's thread, each would record JUnit's deep stack. */
-  private static final ForkJoinPool THREADS = new ForkJoinPool();
+  private static final int LEAST_DIVES = 50;
 
   private final Supplier<? extends Model> models;
-  private final int statesOfADive;
-  private final boolean comparesTwins;
+  private final Mode mode;
   private final FingerprintSet visited = new FingerprintSet();
   private final Map<Fingerprint, Twin> twins = new ConcurrentHashMap<>();
   private volatile @Nullable String violation;
-  private volatile @Nullable String unlikeTwins;
 
-  private Search(Supplier<? extends Model> models, int statesOfADive, boolean comparesTwins) {
+  private Search(Supplier<? extends Model> models, Mode mode) {
     this.models = models;
-    this.statesOfADive = statesOfADive;
-    this.comparesTwins = comparesTwins;
+    this.mode = mode;
   }
 
   /** Makes each state from the beginning, level by level, so that a violation has a short trace. */
   public static Result breadthFirst(Supplier<? extends Model> models) {
-    return new Search(models, 1, /* comparesTwins= */ false).run();
+    return new Search(models, Mode.BREADTH_FIRST).run();
   }
 
   /** Visits the same states in less time. The trace of a violation may be longer than needed. */
   public static Result dive(Supplier<? extends Model> models) {
-    return new Search(models, STATES_OF_A_DIVE, /* comparesTwins= */ false).run();
+    return new Search(models, Mode.DIVE).run();
   }
 
   /**
-   * Looks for two states that the search would take for one although they do not go on alike: the
-   * traces to both, if there are any. For small bounds. It goes breadth first, and ends at a
-   * violation.
+   * Goes breadth first, and also checks the model: two states with one description must go on
+   * alike. Otherwise it throws, with the traces to both. For small bounds.
    */
-  public static Optional<String> findUnlikeTwins(Supplier<? extends Model> models) {
-    Search search = new Search(models, 1, /* comparesTwins= */ true);
-    // A violation cuts its level short, at a point that depends on the threads.
-    return search.run().violation.isPresent()
-        ? Optional.empty()
-        : Optional.ofNullable(search.unlikeTwins);
+  public static Result comparingTwins(Supplier<? extends Model> models) {
+    return new Search(models, Mode.COMPARE_TWINS).run();
   }
 
   private Result run() {
-    CompletableFuture.runAsync(this::visitAll, THREADS).join();
-    return new Result(visited.size(), Optional.ofNullable(violation));
-  }
-
-  private void visitAll() {
-    Fingerprint first = Fingerprint.of(models.get().describe());
-    visited.add(first);
-    List<Open> round = List.of(new Open(Path.EMPTY, first));
-    while (!round.isEmpty() && unlikeTwins == null) {
-      round =
-          round.parallelStream()
-              .filter(open -> violation == null)
-              .flatMap(open -> diveFrom(open).stream())
-              .toList();
+    // No fork-join pool: it passes on a copy of an AssertionError, without the message.
+    ExecutorService threads =
+        Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
+    try {
+      List<Open> round = List.of(firstState());
+      while (!round.isEmpty() && violation == null) {
+        List<CompletableFuture<List<Open>>> dives =
+            round.stream()
+                .map(open -> CompletableFuture.supplyAsync(() -> diveFrom(open), threads))
+                .toList();
+        round = dives.stream().flatMap(dive -> dive.join().stream()).toList();
+      }
+      return new Result(visited.size(), Optional.ofNullable(violation));
+    } finally {
+      threads.shutdownNow();
     }
   }
 
-  private Model replay(Path path) {
+  private Open firstState() {
+    Fingerprint first = new Dive(models.get()).identify(Path.EMPTY);
+    visited.add(first);
+    return new Open(Path.EMPTY, first);
+  }
+
+  /** A comparison finishes its level, so that what it finds does not depend on the threads. */
+  private boolean isOver() {
+    return violation != null && mode != Mode.COMPARE_TWINS;
+  }
+
+  private Model replay(Path path, Consumer<Choice> beforeStep) {
     Model model = models.get();
-    for (int choice : path.choices()) {
-      model.take(model.choices().get(choice));
+    for (int index : path.choices()) {
+      Choice choice = model.choices().get(index);
+      beforeStep.accept(choice);
+      model.take(choice);
     }
     return model;
   }
 
   private void report(Path violating) {
+    StringJoiner trace = newTrace();
     try {
-      Model model = replay(violating);
+      Model model = replay(violating, choice -> trace.add(choice.label().get()));
+      model.describe();
       model.choices();
       model.check();
     } catch (Violation e) {
-      violation = trace(violating) + e.getMessage();
+      violation = trace + e.getMessage();
       return;
     }
-    throw new AssertionError(trace(violating) + "a violation that does not happen again");
+    throw new AssertionError(trace + "a violation that does not happen again");
   }
 
   private List<Open> diveFrom(Open start) {
-    Model model = replay(start.path);
+    if (isOver()) {
+      return List.of();
+    }
+    Model model = replay(start.path, choice -> {});
     if (!Fingerprint.of(model.describe()).equals(start.state)) {
       throw new AssertionError(trace(start.path) + "the same choices have led to two states");
     }
@@ -150,7 +168,8 @@ public final class Search {
     private final Model model;
     private final UndoLog undo;
     private final List<Open> leftOpen = new ArrayList<>();
-    private int statesLeft = statesOfADive;
+    private int statesLeft =
+        mode == Mode.DIVE ? Math.max(STATES_OF_A_FIRST_DIVE, visited.size() / LEAST_DIVES) : 1;
 
     Dive(Model model) {
       this.model = model;
@@ -164,7 +183,7 @@ public final class Search {
         List<Choice> choices = model.choices();
         undo.save();
         model.check();
-        for (int i = 0; i < choices.size() && violation == null; i++) {
+        for (int i = 0; i < choices.size() && !isOver(); i++) {
           undo.rollBack();
           step(choices.get(i), new Path(path, i));
         }
@@ -177,10 +196,7 @@ public final class Search {
     private void step(Choice choice, Path path) {
       try {
         model.take(choice);
-        Fingerprint state = Fingerprint.of(model.describe());
-        if (comparesTwins) {
-          compareWithTwin(state, path);
-        }
+        Fingerprint state = identify(path);
         if (!visited.add(state)) {
           return;
         }
@@ -194,47 +210,50 @@ public final class Search {
       }
     }
 
-    private void compareWithTwin(Fingerprint state, Path path) {
-      Twin found = new Twin(path, successors(path));
-      Twin known = twins.putIfAbsent(state, found);
-      if (known != null && !known.successors.equals(found.successors)) {
-        unlikeTwins = trace(known.path) + trace(path);
+    /** The present state, to which this path has led. */
+    Fingerprint identify(Path path) {
+      Fingerprint state = Fingerprint.of(model.describe());
+      if (mode == Mode.COMPARE_TWINS) {
+        Twin found = new Twin(path, successors());
+        Twin known = twins.putIfAbsent(state, found);
+        if (known != null && !known.successors.equals(found.successors)) {
+          throw new AssertionError(
+              trace(known.path) + "has an unlike twin:\n" + trace(path) + model.describe());
+        }
       }
+      return state;
     }
 
-    private Fingerprint successors(Path path) {
+    private Fingerprint successors() {
       List<String> successors = new ArrayList<>();
       List<Choice> choices = model.choices();
       undo.save();
       for (Choice choice : choices) {
-        // Which of several replicas that are alike it is makes no difference.
-        String label = REPLICAS.matcher(choice.label().get()).replaceAll("");
-        try {
-          model.take(choice);
-          successors.add(label + " -> " + model.describe());
-        } catch (Violation e) {
-          report(new Path(path, choices.indexOf(choice)));
-        }
+        successors.add(model.labelAmongTwins(choice) + " -> " + outcome(choice));
         undo.rollBack();
       }
       undo.release();
       Collections.sort(successors);
       return Fingerprint.of(String.join("\n", successors));
     }
+
+    private String outcome(Choice choice) {
+      try {
+        model.take(choice);
+        return model.describe();
+      } catch (Violation e) {
+        return "a violation"; // The next level reports it.
+      }
+    }
   }
 
   private String trace(Path path) {
-    Model model = models.get();
-    List<String> steps = new ArrayList<>();
-    try {
-      for (int choice : path.choices()) {
-        Choice next = model.choices().get(choice);
-        steps.add(next.label().get());
-        model.take(next);
-      }
-    } catch (Violation expected) {
-      // At the last step; its message follows.
-    }
-    return String.join("\n", steps) + "\n=> ";
+    StringJoiner trace = newTrace();
+    replay(path, choice -> trace.add(choice.label().get()));
+    return trace.toString();
+  }
+
+  private static StringJoiner newTrace() {
+    return new StringJoiner("\n", "", "\n=> ");
   }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 class SearchTest {
@@ -101,7 +102,26 @@ class SearchTest {
         return Integer.toString(values().get(0) * values().get(1));
       }
     }
-    assertThat(Search.findUnlikeTwins(Vague::new)).isPresent();
+    assertThatThrownBy(() -> Search.comparingTwins(Vague::new)).hasMessageContaining("unlike twin");
+  }
+
+  @Test
+  void findsAViolationThatATwinOfTheFirstStateHides() {
+    class Blind extends Counters {
+      @Override
+      public void take(Choice choice) {
+        super.take(choice);
+        if (values().contains(2)) {
+          throw new Violation("the same step twice");
+        }
+      }
+
+      @Override
+      public String describe() {
+        return "always the same";
+      }
+    }
+    assertThatThrownBy(() -> Search.comparingTwins(Blind::new)).hasMessageContaining("unlike twin");
   }
 
   @Test
@@ -118,7 +138,8 @@ class SearchTest {
         .hasMessageContaining("does not happen again");
   }
 
-  @Test
+  /** Whichever thread notices it. */
+  @RepeatedTest(20)
   void refusesStateThatItCannotUndo() {
     class Leaking extends Counters {
       @Override

@@ -327,6 +327,11 @@ final class ModelWriterList implements Model {
   }
 
   @Override
+  public String labelAmongTwins(Choice choice) {
+    return choice.label().get().replaceAll("( @| reaches )[ABC]+", "");
+  }
+
+  @Override
   public String describe() {
     StringBuilder state = new StringBuilder();
     state

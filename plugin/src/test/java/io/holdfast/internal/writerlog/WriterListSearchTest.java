@@ -43,7 +43,8 @@ class WriterListSearchTest {
   @Test
   @Tag("slow")
   void statesThatAreTakenForOneGoOnAlike() {
-    assertThat(Search.findUnlikeTwins(() -> new ModelWriterList(2, 0, 1, Bug.NONE))).isEmpty();
+    assertThat(Search.comparingTwins(() -> new ModelWriterList(2, 0, 1, Bug.NONE)).violation())
+        .isEmpty();
   }
 
   /** A look for ends that selects nothing else leaves a row without the writer's id. */
