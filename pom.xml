@@ -897,7 +897,7 @@
       <properties>
         <test.groups>slow</test.groups>
         <!-- Less inlining: the second compiler took a third of the time of these searches. -->
-        <search.jvm.compiler>-XX:-StackTraceInThrowable -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</search.jvm.compiler>
+        <search.jvm.compiler>-XX:MaxJavaStackTraceDepth=8 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</search.jvm.compiler>
         <test.excluded-groups>exhaustive,alone</test.excluded-groups>
       </properties>
     </profile>
@@ -931,7 +931,7 @@
         <!-- Some of these tests wait for large amounts, or for real timeouts of several minutes. -->
         <holdfast.test.patience-seconds>600</holdfast.test.patience-seconds>
         <test.excluded-groups>${test.alone}</test.excluded-groups>
-        <search.jvm.compiler>-XX:-StackTraceInThrowable</search.jvm.compiler>
+        <search.jvm.compiler>-XX:MaxJavaStackTraceDepth=8 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</search.jvm.compiler>
         <test.jvm.options>-Xmx6g -XX:+UseParallelGC</test.jvm.options>
       </properties>
     </profile>
