@@ -154,8 +154,8 @@ final class ModelFeedReader {
     }
   }
 
-  private boolean isReadToEnd(UUID writer) {
-    return eager.positions.getOrDefault(writer, LogRow.FIRST_POSITION) >= storage.logEnd(writer);
+  private boolean isReadToEnd(Progress reader, UUID writer) {
+    return reader.positions.getOrDefault(writer, LogRow.FIRST_POSITION) >= storage.logEnd(writer);
   }
 
   /** How many events the eager reader has got. */
@@ -189,7 +189,7 @@ final class ModelFeedReader {
         step.checkComplete(later, acknowledged);
       }
     }
-    if (earlyEntries && storage.loggers().stream().allMatch(this::isReadToEnd)) {
+    if (earlyEntries && storage.loggers().stream().allMatch(writer -> isReadToEnd(eager, writer))) {
       // A revocation excuses only a reader that waits.
       step.checkComplete(eager, acknowledged);
     }
@@ -241,7 +241,7 @@ final class ModelFeedReader {
     MergedLogs.@Nullable Taken next(Progress reader, UUID writer) {
       Predicate<UUID> isFinished =
           log -> reader.positions.getOrDefault(log, LogRow.FIRST_POSITION) >= storage.closedAt(log);
-      if (isFinished.test(writer)) {
+      if (isFinished.test(writer) || isReadToEnd(reader, writer)) {
         return null;
       }
       MergedLogs merged = new MergedLogs(isFinished);

@@ -52,6 +52,8 @@ final class ModelReader {
     reading = true;
     first = null;
     acknowledgedBefore = world.acknowledged();
+    // A read that begins later finds the same row, and must show at least as much.
+    view.beginning = scanner == null;
     CompletionStage<Void> read =
         scanner == null
             ? reads.read(World.STREAM).thenCompose(settled -> readRows(settled, view::rows))
@@ -59,6 +61,7 @@ final class ModelReader {
                 .read()
                 .thenCompose(
                     found -> readRows(found.settled(), () -> completedFuture(found.rows())));
+    view.beginning = false;
     read.whenComplete(
         (result, failure) -> {
           reading = false;

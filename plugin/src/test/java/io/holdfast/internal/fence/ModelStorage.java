@@ -910,7 +910,8 @@ final class ModelStorage {
   }
 
   private NavigableMap<Long, LogRow> log(UUID writer) {
-    return logs.getOrDefault(writer, new TreeMap<>());
+    NavigableMap<Long, LogRow> log = logs.get(writer);
+    return log == null ? new TreeMap<>() : log;
   }
 
   /** The rows of a log from a position on, without gap. */
@@ -938,8 +939,12 @@ final class ModelStorage {
 
   /** The first position of a log that has no row. */
   long logEnd(UUID writer) {
-    long begin = logBegin(writer);
-    return begin + log(writer, begin).size();
+    NavigableMap<Long, LogRow> log = log(writer);
+    long end = logBegin(writer);
+    while (log.containsKey(end)) {
+      end++;
+    }
+    return end;
   }
 
   private boolean deleteLogRows(UUID writer, long to) {

@@ -55,7 +55,10 @@ abstract sealed class Slots {
     return requireNonNull(owners[slot]);
   }
 
-  /** Returns the size if there is none. */
+  /**
+   * Returns the size if there is none. It keeps the arrays in local variables, because the JVM
+   * reads fields again after each unsafe access.
+   */
   abstract int nextChanged(int from);
 
   abstract void save(int slot);
@@ -79,8 +82,11 @@ abstract sealed class Slots {
 
     @Override
     int nextChanged(int from) {
+      Object[] owners = this.owners;
+      int[] offsets = this.offsets;
+      @Nullable Object[] saved = this.saved;
       for (int slot = from, end = size; slot < end; slot++) {
-        if (UNSAFE.getObject(owner(slot), offsets[slot]) != saved[slot]) {
+        if (UNSAFE.getObject(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
@@ -116,8 +122,11 @@ abstract sealed class Slots {
 
     @Override
     int nextChanged(int from) {
+      Object[] owners = this.owners;
+      int[] offsets = this.offsets;
+      int[] saved = this.saved;
       for (int slot = from, end = size; slot < end; slot++) {
-        if (UNSAFE.getInt(owner(slot), offsets[slot]) != saved[slot]) {
+        if (UNSAFE.getInt(requireNonNull(owners[slot]), offsets[slot]) != saved[slot]) {
           return slot;
         }
       }
