@@ -133,7 +133,7 @@
          room for 48 MB of compiled code only, and interprets the rest. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
     <!-- The same for the plugin's tests. Its larger searches run the same code for minutes: their profiles use both
-         compilers, and no stack traces, which would double their time. -->
+         compilers, and short stack traces: whole ones double their time, and AssertJ fails without any. -->
     <search.jvm.compiler>${test.jvm.compiler}</search.jvm.compiler>
     <!-- They load thousands of classes, which the compiler has just written or a library has released. Each growth of
          the room for classes would cost a full collection. Only Linux knows the option for huge pages. -->

@@ -1316,7 +1316,8 @@ final class ModelStorage {
         repeatsRow = false;
         return completedFuture(row);
       }
-      if (recovering && (beginning || !suspecting)) {
+      boolean confirmsEarlierReads = !beginning && (suspecting || last.equals(TAIL));
+      if (recovering && !confirmsEarlierReads) {
         answers.clear();
       }
       if (beginning && bidsOnTheWay().isEmpty()) {
@@ -1821,17 +1822,15 @@ final class ModelStorage {
               adopted(row.adopted()),
               deletableTo(row),
               row.loggedAt());
+      LogEntry again =
+          logged.adopted().stream()
+              .filter(batch -> deletedBefore.contains(shortened(batch)))
+              .findFirst()
+              .orElse(null);
+      String label =
+          LOG + shortened(logger) + " " + shortened(logged) + (again == null ? "" : " needlessly");
       CompletionStage<Void> stored =
-          done(unnoted(
-                  LOG + shortened(logger) + " " + shortened(logged),
-                  true,
-                  new Log(
-                      logger,
-                      logged,
-                      logged.adopted().stream()
-                          .filter(batch -> deletedBefore.contains(shortened(batch)))
-                          .findFirst()
-                          .orElse(null))))
+          done(unnoted(label, true, new Log(logger, logged, again)))
               .thenRun(() -> loggingNanos += ROW_TIME.toNanos());
       return row.adopted().isEmpty() || (closing && fault != Fault.ADOPTION_NOT_CONFIRMED)
           ? stored

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>For other seeds, run {@link #keepsAllRules} with {@code -Dholdfast.test.first-seed} and a
  * count in {@code -Dholdfast.subscription.seeds}, faster with {@code
- * -Dsearch.jvm.compiler=-XX:-StackTraceInThrowable}. To see one history, set the count to 1, and
+ * -Dsearch.jvm.compiler=-XX:MaxJavaStackTraceDepth=8}. To see one history, set the count to 1, and
  * add {@code -Dholdfast.test.trace}.
  */
 class SubscriptionSimulationTest {
