@@ -181,6 +181,8 @@ public final class SettledReads {
     }
     return storage
         .readWholeTail(id, tail, row.deletedTo())
+        // A new owner's batch may have replaced the tail, even in the epoch of a bid that lost.
+        .thenApply(found -> found.filter(one -> one.entry().lastSequenceNr() == tail.sequenceNr()))
         .thenCompose(
             whole ->
                 unlessLost(id, row, tail, whole.isPresent(), () -> settle(id, row, tail, whole)));

@@ -29,7 +29,8 @@ public interface TailReads extends LogReads {
    * that the whole batch stays readable at quorum. If a batch reached too few replicas, an earlier
    * read may have made only some of its rows readable, or only parts of them.
    *
-   * @return the batch; empty if some of its rows were missing or incomplete
+   * @return the batch, with the end that its rows name; empty if some rows were missing or
+   *     incomplete. It ends after the tail if a longer batch has replaced that
    */
   CompletionStage<Optional<StoredBatch>> readWholeTail(
       String persistenceId, Tail tail, long deletedTo);

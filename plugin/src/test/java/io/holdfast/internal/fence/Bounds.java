@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /** How much may happen in the model. Immutable. */
@@ -58,6 +59,7 @@ final class Bounds {
   private int coldReads;
   private boolean hedge;
   private boolean resend;
+  private List<String> firstSteps = List.of();
 
   private Bounds(int writers, int activations, int writes, String description) {
     this.writers = writers;
@@ -123,8 +125,14 @@ final class Bounds {
     copy.coldReads = coldReads;
     copy.hedge = hedge;
     copy.resend = resend;
+    copy.firstSteps = firstSteps;
     change.accept(copy);
     return copy;
+  }
+
+  /** The search begins after these steps, which are named as in a trace. */
+  Bounds after(String situation, String... steps) {
+    return with("after " + situation, copy -> copy.firstSteps = List.of(steps));
   }
 
   /** Each actor may be asked linearizable questions. A change of nothing is one of them. */
@@ -552,6 +560,10 @@ final class Bounds {
 
   int skips() {
     return skips;
+  }
+
+  List<String> firstSteps() {
+    return firstSteps;
   }
 
   int logDeletions() {

@@ -72,6 +72,8 @@ enum Fault {
   READER_TAKES_TAIL_FOR_WHOLE,
   /** A reader without the actor takes all rows after the head for the present owner's. */
   READER_TRUSTS_LATE_ROWS,
+  /** A reader takes the first rows of a new owner's batch for the tail that it has replaced. */
+  READER_TRUSTS_REPLACED_TAIL,
   /** A writer removes a revocation as soon as it has read it. */
   REVOCATION_REMOVED_AT_ONCE,
   /** Nobody notices that time has passed, and revocations expired. */

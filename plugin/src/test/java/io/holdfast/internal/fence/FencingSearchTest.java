@@ -273,6 +273,35 @@ class FencingSearchTest {
     assertNoViolation(bounds, 100);
   }
 
+  /** W1 owns the stream. W2 will claim it in epoch 11, and W0's birth in 11 may still arrive. */
+  private static Bounds lateBirth(int writes) {
+    return Bounds.of(3, 1, writes)
+        .withFailures(1)
+        .after(
+            "a lost birth",
+            "W0 recovers",
+            "W1 recovers",
+            "W0 writes 1",
+            "W0 announce 0.0 e11: no answer",
+            "W1 writes 1",
+            "W1 announce 1.0 e9",
+            "W1 owner",
+            "W2 recovers",
+            "W2 owner",
+            "W2 owner after owner+mark");
+  }
+
+  static List<Bounds> lateBirthBounds() {
+    return List.of(lateBirth(2).withReader(), lateBirth(2).withScanner());
+  }
+
+  @ParameterizedTest
+  @MethodSource("lateBirthBounds")
+  @Tag("slow")
+  void aClaimMayHaveTheEpochOfALateBirth(Bounds bounds) {
+    findsNoViolation(bounds);
+  }
+
   private static Bounds coldReads(int writers, int writes) {
     return takeover(Bounds.of(writers, 1, writes).withColdReads(1));
   }
@@ -429,7 +458,9 @@ class FencingSearchTest {
         Bounds.of(2, 1, 2).withEarlyBirths().withEarlierBuild(),
         Bounds.of(2, 1, 1).withEarlyBirths().withReader(),
         Bounds.of(2, 1, 1).withEarlyBirths().withReplicas(),
-        Bounds.of(2, 1, 1).withEarlyBirths().withQuestions(1).withDeletions(1));
+        Bounds.of(2, 1, 1).withEarlyBirths().withQuestions(1).withDeletions(1),
+        lateBirth(2).withReader().withDeletions(1),
+        lateBirth(1).withReader().withParts(2));
   }
 
   @ParameterizedTest
@@ -479,6 +510,7 @@ class FencingSearchTest {
         Arguments.of(Fault.READER_CHECKS_INBOX_LAST, once.withReader().withCleanUps(1)),
         Arguments.of(Fault.READER_TAKES_TAIL_FOR_WHOLE, Bounds.of(1, 1, 3).withReader()),
         Arguments.of(Fault.READER_TRUSTS_LATE_ROWS, once.withReader()),
+        Arguments.of(Fault.READER_TRUSTS_REPLACED_TAIL, lateBirth(2).withReader()),
         Arguments.of(Fault.READER_WITHOUT_REVOCATIONS, once.withScanner()),
         Arguments.of(Fault.READER_CHECKS_INBOX_LAST, once.withScanner().withCleanUps(1)),
         Arguments.of(Fault.READER_TAKES_TAIL_FOR_WHOLE, Bounds.of(1, 1, 3).withScanner()),

@@ -1571,7 +1571,7 @@ final class ModelStorage {
               events.read(Pair.SINGLE, slice, false).stream()
                   .filter(one -> one.batchFirst() == first)
                   .findFirst()
-                  .map(one -> stored(one, tail.sequenceNr())));
+                  .map(one -> stored(one, one.batchLast())));
     }
 
     private CompletionStage<List<Row>> readBatch(Tail tail, long first, long last) {
@@ -1590,7 +1590,14 @@ final class ModelStorage {
 
     private Optional<StoredBatch> whole(List<Row> rows, long size) {
       boolean whole = rows.size() == size && rows.stream().map(Row::epoch).distinct().count() == 1;
-      return whole ? Optional.of(stored(rows.get(rows.size() - 1))) : Optional.empty();
+      if (!whole) {
+        return Optional.empty();
+      }
+      Row last = rows.get(rows.size() - 1);
+      return Optional.of(
+          fault == Fault.READER_TRUSTS_REPLACED_TAIL
+              ? stored(last)
+              : stored(last, last.batchLast()));
     }
 
     // The reads for a claim's proof happen together with the read of the tail, or with an earlier

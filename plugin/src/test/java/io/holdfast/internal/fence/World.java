@@ -77,6 +77,15 @@ final class World implements Model {
     this.failures = bounds.failures();
     this.mayHedge = bounds.hedge();
     this.mayResend = bounds.resend();
+    bounds.firstSteps().forEach(label -> take(choiceNamed(label)));
+  }
+
+  private Choice choiceNamed(String label) {
+    return choices().stream()
+        .filter(choice -> choice.label().get().equals(label))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("no step '" + label + "' in " + describe()));
   }
 
   /**

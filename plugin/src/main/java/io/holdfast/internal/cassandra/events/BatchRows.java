@@ -8,7 +8,6 @@ import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +21,8 @@ public final class BatchRows {
   private final Set<String> eventTypes = new TreeSet<>();
   private final Set<String> tags = new TreeSet<>();
   private long completeRows;
-  private @Nullable UUID writer; // null until a complete row is found
-  private long logPosition = StoredBatch.UNLOGGED;
+  private @Nullable EventHeader complete; // null until a complete row is found
   private long epoch;
-  private @Nullable UUID transaction;
   private @Nullable StoredBatch incomplete;
 
   BatchRows(String persistenceId, Tail batch) {
@@ -43,21 +40,17 @@ public final class BatchRows {
     }
     EventHeader header = HeaderColumns.read(persistenceId, row);
     long rowEpoch = epoch(row);
-    boolean hasOtherEpoch = writer != null && rowEpoch != epoch;
+    boolean hasOtherEpoch = complete != null && rowEpoch != epoch;
     if (header.batchFirstSequenceNr() != batch.batchFirstSequenceNr() || hasOtherEpoch) {
       return;
     }
     if (!EventRows.missing(row, header).isEmpty()) {
-      incomplete =
-          new StoredBatch(
-              entry(rowEpoch), header.writer(), header.logPosition(), header.transaction());
+      incomplete = describedBy(header, rowEpoch);
       return;
     }
     completeRows++;
-    writer = header.writer();
-    logPosition = header.logPosition();
+    complete = header;
     epoch = rowEpoch;
-    transaction = header.transaction();
     String type = EventRows.type(row, header);
     if (!type.isEmpty()) {
       eventTypes.add(type);
@@ -80,9 +73,7 @@ public final class BatchRows {
 
   /** The batch; empty if no complete row of it was found. */
   Optional<StoredBatch> stored() {
-    return writer == null
-        ? Optional.empty()
-        : Optional.of(new StoredBatch(entry(epoch), writer, logPosition, transaction));
+    return complete == null ? Optional.empty() : Optional.of(describedBy(complete, epoch));
   }
 
   /** Like {@link #stored}, but an incomplete row is enough. */
@@ -90,8 +81,11 @@ public final class BatchRows {
     return stored().or(() -> Optional.ofNullable(incomplete));
   }
 
-  private LogEntry entry(long rowEpoch) {
+  private StoredBatch describedBy(EventHeader header, long rowEpoch) {
     long first = batch.batchFirstSequenceNr();
-    return new LogEntry(persistenceId, first, batch.sequenceNr(), rowEpoch, eventTypes, tags);
+    long namedEnd = header.batchLastSequenceNr();
+    long last = namedEnd == EventHeader.UNKNOWN ? batch.sequenceNr() : namedEnd;
+    LogEntry entry = new LogEntry(persistenceId, first, last, rowEpoch, eventTypes, tags);
+    return new StoredBatch(entry, header.writer(), header.logPosition(), header.transaction());
   }
 }
