@@ -23,6 +23,7 @@ public final class BatchRows {
   private long completeRows;
   private @Nullable EventHeader complete; // null until a complete row is found
   private long epoch;
+  private long end;
   private @Nullable StoredBatch incomplete;
 
   BatchRows(String persistenceId, Tail batch) {
@@ -44,13 +45,16 @@ public final class BatchRows {
     if (header.batchFirstSequenceNr() != batch.batchFirstSequenceNr() || hasOtherEpoch) {
       return;
     }
+    long namedEnd = header.batchLastSequenceNr(); // unknown before schema version 3
+    long rowsEnd = namedEnd < EventRows.sequenceNr(row) ? batch.sequenceNr() : namedEnd;
     if (!EventRows.missing(row, header).isEmpty()) {
-      incomplete = describedBy(header, rowEpoch);
+      incomplete = describedBy(header, rowEpoch, rowsEnd);
       return;
     }
     completeRows++;
     complete = header;
     epoch = rowEpoch;
+    end = rowsEnd;
     String type = EventRows.type(row, header);
     if (!type.isEmpty()) {
       eventTypes.add(type);
@@ -73,7 +77,7 @@ public final class BatchRows {
 
   /** The batch; empty if no complete row of it was found. */
   Optional<StoredBatch> stored() {
-    return complete == null ? Optional.empty() : Optional.of(describedBy(complete, epoch));
+    return complete == null ? Optional.empty() : Optional.of(describedBy(complete, epoch, end));
   }
 
   /** Like {@link #stored}, but an incomplete row is enough. */
@@ -81,10 +85,8 @@ public final class BatchRows {
     return stored().or(() -> Optional.ofNullable(incomplete));
   }
 
-  private StoredBatch describedBy(EventHeader header, long rowEpoch) {
+  private StoredBatch describedBy(EventHeader header, long rowEpoch, long last) {
     long first = batch.batchFirstSequenceNr();
-    long namedEnd = header.batchLastSequenceNr();
-    long last = namedEnd == EventHeader.UNKNOWN ? batch.sequenceNr() : namedEnd;
     LogEntry entry = new LogEntry(persistenceId, first, last, rowEpoch, eventTypes, tags);
     return new StoredBatch(entry, header.writer(), header.logPosition(), header.transaction());
   }
