@@ -79,8 +79,10 @@ class ReplacedTailTest {
     }
   }
 
+  /** With the feed, a sweep could take a stopped clock for a dead writer, and claim the stream. */
   private static JournalSystem start(CqlGate gate, InstantSource clock) {
-    return JournalSystem.start(CASSANDRA, KEYSPACE, gate.settings(), new JournalSetup(clock));
+    String settings = "holdfast.journal.feed = off\n" + gate.settings();
+    return JournalSystem.start(CASSANDRA, KEYSPACE, settings, new JournalSetup(clock));
   }
 
   private static void addBirth(String id, long epoch) {
