@@ -113,6 +113,8 @@ enum Fault {
   ROWS_DELETED_TOO_EARLY,
   /** A writer does not record the batches that have failed. */
   FAILURE_NOT_RECORDED,
+  /** A failed batch's row may be deleted while its record is still in flight. */
+  RECORD_NOT_AWAITED,
   /** Rows of a log are deleted that a durable subscription has not read. */
   UNREAD_ROWS_DELETED,
   /** A reader of the feed passes over rows that are deleted. */

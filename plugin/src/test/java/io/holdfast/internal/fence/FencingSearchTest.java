@@ -68,6 +68,7 @@ class FencingSearchTest {
         Bounds.of(2, 1, 0).withParts(1).withScanner().withQuietWriter(),
         Bounds.of(3, 1, 1),
         Bounds.of(2, 1, 1).withFeed(1).withDeletions(1),
+        Bounds.of(2, 1, 1).withFeed(1).withLogDeletions(1),
         Bounds.of(2, 1, 1).withFeed(1).withQuietWriter().withNewcomer(),
         Bounds.of(2, 1, 1).withFeed(1).withQuietWriter().withFreeFeedReader().withLogDeletions(1),
         Bounds.of(1, 1, 2).withFeed(1).withNewcomer().withLogDeletions(1),
@@ -545,6 +546,7 @@ class FencingSearchTest {
         Arguments.of(Fault.DOUBT_LEFT_OUT, once.withFeed(1).withQuietWriter().withNewcomer()),
         Arguments.of(Fault.ROWS_DELETED_TOO_EARLY, deleted),
         Arguments.of(Fault.FAILURE_NOT_RECORDED, deleted),
+        Arguments.of(Fault.RECORD_NOT_AWAITED, once.withFeed(1).withLogDeletions(1)),
         Arguments.of(Fault.UNREAD_ROWS_DELETED, deleted),
         Arguments.of(Fault.DELETED_ROWS_SKIPPED, deleted),
         Arguments.of(Fault.DELETED_TAKEN_FOR_MISSING, deleted),
@@ -669,7 +671,9 @@ class FencingSearchTest {
         once.withReader().withDeletions(1),
         once.withFeed(1),
         Bounds.of(1, 2, 1).withFeed(1).withFreeFeedReader().withLogDeletions(1),
-        Bounds.of(2, 1, 0).withChecks(1));
+        Bounds.of(2, 1, 0).withChecks(1),
+        once.withFeed(1).withFreeFeedReader().withLogDeletions(2),
+        once.withSuccessions(1).withDeletions(1));
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.StreamTakenException;
 import io.holdfast.internal.search.Model.Choice;
+import io.holdfast.internal.writerlog.CommitLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,8 @@ final class ModelActor {
             bounds.openLogRows(),
             batchSize,
             bounds.remember() ? 10 : 0,
-            bounds.trustsSeals(index));
+            bounds.trustsSeals(index),
+            CommitLog.MIN_VOID_DELAY);
     return new Writer<>(
         new UUID(index, identities++),
         view,
@@ -140,6 +142,7 @@ final class ModelActor {
       }
       return;
     }
+    int choicesOfOthers = choices.size();
     if (state == State.IDLE && activations > 0 && coldReads > 0) {
       choices.add(choice("reads", this::readCold));
     }
@@ -191,11 +194,13 @@ final class ModelActor {
             question("changes nothing", asked -> asked.change(World.STREAM, 0, Optional.empty())));
       }
     }
-    if (successions > 0 && state != State.IDLE) {
+    // An operation keeps its writer. So unless operations overlap, a succession awaits the next.
+    boolean mayBeginOperation = hasStarted() && choices.size() > choicesOfOthers;
+    if (successions > 0 && (claimsAlone() ? mayBeginOperation : state != State.IDLE)) {
       choices.add(choice("goes on with another writer", this::succeed));
     }
     if (bounds.logDeletions() > 0 && hasFailed() && !world.storage.isRecording(index)) {
-      choices.add(choice("records what has failed", () -> writer.log().maintain()));
+      choices.add(choice("records what has failed", this::recordFailure));
     }
     if (bounds.closing()) {
       if (cleanUps > 0 && state == State.WRITING && hasLostStream() && !readsInbox()) {
@@ -220,10 +225,21 @@ final class ModelActor {
     return log.indexOf("LogEntry", log.indexOf('#')) > 0;
   }
 
+  /**
+   * The record takes a step of its own only without a free reader, whose bounds are the largest.
+   */
+  private void recordFailure() {
+    writer.log().maintain();
+    if (bounds.freeFeedReader() && world.storage.isRecording(index)) {
+      world.storage.answerLastRequest();
+    }
+  }
+
   /** A new writer takes the place of this one, whose requests under way go on. */
   private void succeed() {
     successions--;
     predecessor = writer;
+    view.claimsAlone = claimsAlone();
     writer = newWriter();
   }
 
@@ -233,12 +249,9 @@ final class ModelActor {
     toRecover = world.answered();
     answers.add("recover");
     Writer<String> recovering = writer();
-    view.recovering =
-        !asking
-            && !bounds.seals()
-            && !bounds.resend()
-            && bounds.weeks() == 0
-            && bounds.logDeletions() == 0;
+    if (!asking && claimsForget()) {
+      view.beginRecovery();
+    }
     begin(
         () -> isEarly ? addEarlyBirth(recovering) : recovering.recover(World.STREAM),
         (recovered, failure) -> {
@@ -249,6 +262,15 @@ final class ModelActor {
             stop();
           }
         });
+  }
+
+  /** Whether an attempt of a claim depends on nothing but its own answers. */
+  private boolean claimsForget() {
+    return !bounds.seals() && !bounds.resend() && bounds.weeks() == 0;
+  }
+
+  private boolean claimsAlone() {
+    return claimsForget() && bounds.questions() == 0 && bounds.cleanUps() == 0 && !bounds.closing();
   }
 
   private boolean knowsNothing() {
@@ -658,7 +680,7 @@ final class ModelActor {
       }
     }
     answers.clear();
-    view.recovering = false;
+    view.rest();
   }
 
   /** Something that the search cannot see in the other fields has happened. */
@@ -714,6 +736,7 @@ final class ModelActor {
         .append(history)
         .append(epoch);
     text.append(state == State.RECOVERING ? toRecover : 0);
+    view.deletedBefore.forEach(text::append);
     if (bounds.seals()
         && (activations > 0 || state == State.RECOVERING || bounds.successions() > 0)) {
       text.append(view.claimState());

@@ -10,10 +10,12 @@ import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ModelFeedReader {
   /** How far one reader has come. */
-  private static final class Progress {
+  static final class Progress {
     final TreeMap<UUID, Long> positions = new TreeMap<>();
 
     /** The events that were delivered, by sequence number less one. */
@@ -54,8 +56,12 @@ final class ModelFeedReader {
       delivered.addAll(other.delivered);
     }
 
-    void describe(StringBuilder state) {
-      state.append("|F").append(delivered);
+    long position(UUID writer) {
+      return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
+    }
+
+    String describe() {
+      StringBuilder state = new StringBuilder("|F").append(delivered);
       positions.forEach(
           (writer, position) ->
               state
@@ -64,8 +70,33 @@ final class ModelFeedReader {
                   .append(writer.getLeastSignificantBits())
                   .append('@')
                   .append(position));
+      return state.toString();
     }
   }
+
+  /** The rows of a log that readers can take. */
+  record Log(long begin, List<LogRow> rows) {
+    long end() {
+      return begin + rows.size();
+    }
+
+    List<LogRow> undecided() {
+      long decidedTo = rows.isEmpty() ? begin : rows.get(rows.size() - 1).settledTo();
+      return rows.stream().filter(row -> row.position() >= decidedTo).toList();
+    }
+  }
+
+  /**
+   * All that decides what a reader can take.
+   *
+   * @param verdicts the void entries of each undecided row; empty while it cannot be settled
+   */
+  record Input(
+      Map<UUID, Log> logs,
+      Map<UUID, Long> closedAt,
+      List<Optional<Set<Integer>>> verdicts,
+      List<Row> events,
+      long deletedTo) {}
 
   private final ModelStorage storage;
   private final ModelStorage.View view;
@@ -73,7 +104,7 @@ final class ModelFeedReader {
   private final boolean earlyEntries;
   private final boolean cleanUps;
   private final Progress eager = new Progress();
-  private final @Nullable Progress free;
+  private final @Nullable ModelFreeReader free;
   private final @Nullable ModelNewcomer newcomer;
   private final ModelLogDeletion deletion;
   private final ModelStorage.View revoker;
@@ -88,9 +119,9 @@ final class ModelFeedReader {
     this.fault = fault;
     this.earlyEntries = bounds.earlyEntries();
     this.cleanUps = bounds.cleanUps() > 0 || bounds.closing() || bounds.weeks() > 0;
-    this.free = bounds.freeFeedReader() ? new Progress() : null;
+    this.free = bounds.freeFeedReader() ? new ModelFreeReader(new Progress()) : null;
     this.newcomer = bounds.newcomer() ? new ModelNewcomer(storage, world, bounds, fault) : null;
-    this.deletion = new ModelLogDeletion(storage, bounds, this::needed);
+    this.deletion = new ModelLogDeletion(storage, bounds, this);
     this.revoker = storage.new View(bounds.writers() + 1, new ArrayList<>());
     this.view =
         storage.new View(bounds.writers() + 1, new ArrayList<>()) {
@@ -110,15 +141,31 @@ final class ModelFeedReader {
     view.immediate = true;
   }
 
-  /** The first position of a log that some reader needs. */
-  private long needed(UUID writer) {
+  private Collection<Progress> subscriptions() {
+    return free == null ? List.of(eager) : free.places();
+  }
+
+  /** Each position that may be the first one of a log that some reader needs. */
+  NavigableSet<Long> needed(UUID writer) {
+    NavigableSet<Long> positions = new TreeSet<>();
+    long ofNewcomer = newcomer == null ? Long.MAX_VALUE : newcomer.needed(writer);
+    subscriptions().forEach(reader -> positions.add(Math.min(needed(reader, writer), ofNewcomer)));
+    return positions;
+  }
+
+  private long needed(Progress slowest, UUID writer) {
     if (fault == Fault.UNREAD_ROWS_DELETED || fault == Fault.DELETED_ROWS_SKIPPED) {
       return Long.MAX_VALUE;
     }
-    Progress slowest = free == null ? eager : free;
-    long needed = slowest.positions.getOrDefault(writer, LogRow.FIRST_POSITION);
-    needed = needed >= storage.closedAt(writer) ? Long.MAX_VALUE : needed;
-    return newcomer == null ? needed : Math.min(needed, newcomer.needed(writer));
+    long needed = slowest.position(writer);
+    return needed >= storage.closedAt(writer) ? Long.MAX_VALUE : needed;
+  }
+
+  /** A deletion has seen the free reader this far, so it cannot be at an earlier place. */
+  void assumeReached(UUID writer, long position) {
+    if (free != null) {
+      free.ruleOut(reader -> needed(reader, writer) < position);
+    }
   }
 
   void addChoices(List<Choice> choices) {
@@ -138,24 +185,10 @@ final class ModelFeedReader {
     if (newcomer != null) {
       newcomer.addChoices(choices);
     }
-    Progress reader = free;
-    if (reader == null) {
-      return;
-    }
-    Step step = new Step();
-    for (UUID writer : storage.loggers()) {
-      MergedLogs.Taken taken = step.next(reader, writer);
-      if (taken != null) {
-        choices.add(
-            new Choice(
-                () -> "F reads " + taken.row().position() + " of W" + writer,
-                () -> step.deliver(reader, taken)));
-      }
-    }
   }
 
   private boolean isReadToEnd(Progress reader, UUID writer) {
-    return reader.positions.getOrDefault(writer, LogRow.FIRST_POSITION) >= storage.logEnd(writer);
+    return reader.position(writer) >= storage.logEnd(writer);
   }
 
   /** How many events the eager reader has got. */
@@ -163,14 +196,18 @@ final class ModelFeedReader {
     return eager.delivered.size();
   }
 
-  /** The eager reader reads on; to be called after each step of the others. */
+  /** The readers read on; to be called after each step of the others. */
   void readOn() {
     if (!cleanUps) { // Then a second revocation of an epoch changes nothing.
       revocations.removeIf(storage::isRevoked);
     }
     isReadingOn = true;
-    new Step().readAll(eager);
+    Step step = new Step();
+    step.readAll(eager);
     isReadingOn = false;
+    if (free != null) {
+      free.readOn(step.input(), step::successors);
+    }
   }
 
   /**
@@ -179,15 +216,10 @@ final class ModelFeedReader {
   void check(List<Row> history, List<@Nullable String> acknowledged) {
     Step step = new Step();
     step.checkDelivered(eager, history);
-    if (free != null) {
-      step.checkDelivered(free, history);
-    }
     if (!storage.isBeingClaimed()) {
-      for (Progress reader : free == null ? List.of(eager) : List.of(eager, free)) {
-        Progress later = new Progress(reader);
-        step.readAll(later);
-        step.checkComplete(later, acknowledged);
-      }
+      Progress later = new Progress(eager);
+      step.readAll(later);
+      step.checkComplete(later, acknowledged);
     }
     if (earlyEntries && storage.loggers().stream().allMatch(writer -> isReadToEnd(eager, writer))) {
       // A revocation excuses only a reader that waits.
@@ -196,8 +228,15 @@ final class ModelFeedReader {
     boolean isWhole =
         storage.loggers().stream()
             .allMatch(writer -> storage.firstRow(writer) == LogRow.FIRST_POSITION);
-    Progress first = isWhole ? new Progress() : new Progress(free == null ? eager : free);
-    step.checkAllOrders(first, history, acknowledged, new HashSet<>());
+    Set<String> known = new HashSet<>();
+    if (free != null) {
+      free.places().forEach(reader -> step.checkDelivered(reader, history));
+      if (!storage.isBeingClaimed()) {
+        free.ends().forEach(reader -> step.checkComplete(reader, acknowledged));
+      }
+      known.addAll(free.descriptions());
+    }
+    step.checkAllOrders(isWhole ? new Progress() : eager, history, acknowledged, known);
     if (newcomer != null && newcomer.isInLogs()) {
       step.checkAllOrders(
           new Progress(newcomer),
@@ -208,10 +247,10 @@ final class ModelFeedReader {
   }
 
   void describe(StringBuilder state) {
-    eager.describe(state);
+    state.append(eager.describe());
     revocations.forEach(state::append);
     if (free != null) {
-      free.describe(state);
+      free.descriptions().forEach(state::append);
     }
     if (newcomer != null) {
       newcomer.describe(state);
@@ -222,52 +261,55 @@ final class ModelFeedReader {
   /** The rows that readers find in one state. */
   private final class Step {
     private final List<UUID> writers = storage.loggers();
-    private final Map<UUID, List<LogRow>> logs = new HashMap<>();
+    private final Map<UUID, Log> logs = new TreeMap<>();
     private final Map<LogRow, Optional<Set<Integer>>> settled = new HashMap<>();
     private final long deletedTo;
+    private @Nullable List<Row> events;
 
     Step() {
       StreamOwnership row = storage.ownership();
       deletedTo = row == null ? 0 : row.deletedTo();
-      writers.forEach(
-          writer ->
-              logs.put(
-                  writer,
-                  storage.log(writer, storage.firstRow(writer)).stream()
-                      .filter(one -> one.position() < storage.closedAt(writer))
-                      .toList()));
+      for (UUID writer : writers) {
+        long begin = storage.firstRow(writer);
+        long closedAt = storage.closedAt(writer);
+        List<LogRow> rows = storage.log(writer, begin);
+        rows.removeIf(one -> one.position() >= closedAt);
+        logs.put(writer, new Log(begin, rows));
+      }
     }
 
     MergedLogs.@Nullable Taken next(Progress reader, UUID writer) {
-      Predicate<UUID> isFinished =
-          log -> reader.positions.getOrDefault(log, LogRow.FIRST_POSITION) >= storage.closedAt(log);
-      if (isFinished.test(writer) || isReadToEnd(reader, writer)) {
+      Predicate<UUID> isFinished = log -> reader.position(log) >= storage.closedAt(log);
+      if (isFinished.test(writer) || reader.position(writer) >= logs.get(writer).end()) {
         return null;
       }
       MergedLogs merged = new MergedLogs(isFinished);
-      for (UUID log : writers) {
-        if (isFinished.test(log)) {
-          continue;
-        }
-        long position = reader.positions.getOrDefault(log, LogRow.FIRST_POSITION);
-        long begin = storage.firstRow(log);
-        if (position < begin && fault != Fault.DELETED_ROWS_SKIPPED) {
-          throw new Violation("a reader needs row " + position + " of W" + log + ", deleted");
-        }
-        position = Math.max(position, begin);
-        merged.add(log, position);
-        List<LogRow> rows = logs.getOrDefault(log, List.of());
-        merged.read(log, rows.subList((int) (position - begin), rows.size()));
-      }
+      logs.forEach(
+          (id, log) -> {
+            long needed = reader.position(id);
+            if (isFinished.test(id)) {
+              return;
+            }
+            if (needed < log.begin && fault != Fault.DELETED_ROWS_SKIPPED) {
+              throw new Violation("a reader needs row " + needed + " of W" + id + ", deleted");
+            }
+            long position = Math.max(needed, log.begin);
+            merged.add(id, position);
+            merged.read(id, log.rows.subList((int) (position - log.begin), log.rows.size()));
+          });
       Optional<MergedLogs.Taken> taken = merged.take(writer);
       if (taken.isPresent()) {
         return taken.get();
       }
       Optional<LogRow> unsettled = merged.undecided(writer);
       return unsettled
-          .flatMap(row -> settled.computeIfAbsent(row, last -> settle(writer, last)))
+          .flatMap(row -> verdict(writer, row))
           .map(voided -> merged.decide(writer, voided))
           .orElse(null);
+    }
+
+    private Optional<Set<Integer>> verdict(UUID writer, LogRow row) {
+      return settled.computeIfAbsent(row, last -> settle(writer, last));
     }
 
     private Optional<Set<Integer>> settle(UUID writer, LogRow row) {
@@ -290,7 +332,9 @@ final class ModelFeedReader {
     void deliver(Progress reader, MergedLogs.Taken taken) {
       reader.positions.put(taken.writer(), taken.row().position() + 1);
       for (LogEntry entry : taken.entries().values()) {
-        List<Row> rows = storage.batch(entry);
+        List<Row> rows = new ArrayList<>(events());
+        rows.removeIf(
+            row -> row.batchFirst() != entry.firstSequenceNr() || row.epoch() != entry.epoch());
         if (rows.isEmpty() && entry.lastSequenceNr() > deletedTo) {
           throw new Violation("a log tells of " + entry + ", which does not stand");
         }
@@ -327,26 +371,46 @@ final class ModelFeedReader {
       }
     }
 
+    Input input() {
+      List<Optional<Set<Integer>>> verdicts = new ArrayList<>();
+      logs.forEach(
+          (writer, log) -> log.undecided().forEach(row -> verdicts.add(verdict(writer, row))));
+      return new Input(logs, storage.closedLogs(), verdicts, events(), deletedTo);
+    }
+
+    private List<Row> events() {
+      if (events == null) {
+        events = storage.settled();
+      }
+      return events;
+    }
+
+    /** The reader after each row that it may take next. */
+    private List<Progress> successors(Progress reader) {
+      List<Progress> successors = new ArrayList<>();
+      for (UUID writer : writers) {
+        MergedLogs.Taken taken = next(reader, writer);
+        if (taken != null) {
+          Progress later = new Progress(reader);
+          deliver(later, taken);
+          successors.add(later);
+        }
+      }
+      return successors;
+    }
+
     void checkAllOrders(
         Progress reader,
         List<Row> history,
         List<@Nullable String> acknowledged,
         Set<String> known) {
-      if (!known.add(reader.positions + " " + reader.delivered)) {
+      if (!known.add(reader.describe())) {
         return;
       }
       checkDelivered(reader, history);
-      boolean found = false;
-      for (UUID writer : writers) {
-        MergedLogs.Taken taken = next(reader, writer);
-        if (taken != null) {
-          found = true;
-          Progress later = new Progress(reader);
-          deliver(later, taken);
-          checkAllOrders(later, history, acknowledged, known);
-        }
-      }
-      if (!found && !storage.isBeingClaimed()) {
+      List<Progress> successors = successors(reader);
+      successors.forEach(later -> checkAllOrders(later, history, acknowledged, known));
+      if (successors.isEmpty() && !storage.isBeingClaimed()) {
         checkComplete(reader, acknowledged);
       }
     }

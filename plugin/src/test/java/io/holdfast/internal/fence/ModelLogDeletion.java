@@ -6,9 +6,10 @@ import io.holdfast.internal.writerlog.LogDeletion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.ToLongFunction;
 
 /**
  * Some node that deletes rows of the logs, by the code that production runs. All rows are old, and
@@ -17,16 +18,15 @@ import java.util.function.ToLongFunction;
 final class ModelLogDeletion {
   private final ModelStorage storage;
   private final LogDeletion deletion;
-  private final ToLongFunction<UUID> needed;
+  private final ModelFeedReader readers;
+  private final boolean hasNewcomer;
   private int moves;
   private boolean running;
 
-  /**
-   * @param needed the first position of a log that readers need
-   */
-  ModelLogDeletion(ModelStorage storage, Bounds bounds, ToLongFunction<UUID> needed) {
+  ModelLogDeletion(ModelStorage storage, Bounds bounds, ModelFeedReader readers) {
     this.storage = storage;
-    this.needed = needed;
+    this.readers = readers;
+    this.hasNewcomer = bounds.newcomer();
     this.moves = bounds.logDeletions();
     ModelStorage.View view = storage.new View(bounds.writers() + 3, new ArrayList<>());
     view.deleting = true;
@@ -38,23 +38,38 @@ final class ModelLogDeletion {
       return;
     }
     for (UUID writer : storage.loggers()) {
-      long to = needed.applyAsLong(writer);
       long begin = storage.logBegin(writer);
-      if (moves > 0 && to > begin) {
-        choices.add(
-            new Choice(() -> "D moves the beginning of W" + writer, () -> move(writer, to)));
-      }
-      if (Math.min(begin, to) > storage.firstRow(writer)) {
+      NavigableSet<Long> needed = readers.needed(writer);
+      for (long to : moves > 0 ? needed.tailSet(begin, false) : Set.<Long>of()) {
         choices.add(
             new Choice(
-                () -> "D deletes from W" + writer, () -> run(deletion.delete(writer, begin, to))));
+                () -> "D moves the beginning of W" + writer + " up to " + to,
+                () -> move(writer, to)));
+      }
+      long to = needed.last();
+      if (Math.min(begin, to) > storage.firstRow(writer)) {
+        choices.add(new Choice(() -> "D deletes from W" + writer, () -> delete(writer, begin, to)));
       }
     }
   }
 
+  /** A move that has nothing to store is not counted, and so leads to no further state. */
   private void move(UUID writer, long to) {
-    moves--;
-    run(deletion.moveBegin(writer, to, Instant.MAX));
+    run(
+        deletion
+            .moveBegin(writer, to, Instant.MAX)
+            .thenAccept(begin -> readers.assumeReached(writer, Math.min(to, begin.position()))));
+    if (running) {
+      moves--;
+    }
+  }
+
+  /** Only a newcomer can come to need more rows. Without one, a slow deletion is a later one. */
+  private void delete(UUID writer, long begin, long to) {
+    run(deletion.delete(writer, begin, to));
+    if (!hasNewcomer) {
+      storage.answerLastRequest();
+    }
   }
 
   private void run(CompletionStage<?> step) {

@@ -413,6 +413,11 @@ final class ModelStorage {
     return requests;
   }
 
+  /** Saves the step between a request and its effect, where it could as well be sent later. */
+  void answerLastRequest() {
+    requests.get(requests.size() - 1).succeed(Pair.SINGLE);
+  }
+
   List<Request> orphans() {
     return orphans;
   }
@@ -977,6 +982,10 @@ final class ModelStorage {
     return closedAt.getOrDefault(writer, Long.MAX_VALUE);
   }
 
+  Map<UUID, Long> closedLogs() {
+    return Map.copyOf(closedAt);
+  }
+
   boolean hasSeal() {
     return !seals.isEmpty();
   }
@@ -992,16 +1001,8 @@ final class ModelStorage {
     return List.copyOf(logs.keySet());
   }
 
-  /** The rows of a batch, as far as they stand. */
-  List<Row> batch(LogEntry entry) {
-    return settled().stream()
-        .filter(row -> row.batchFirst() == entry.firstSequenceNr())
-        .filter(row -> row.epoch() == entry.epoch())
-        .toList();
-  }
-
   /** All rows that some two replicas show; for those that are settled it does not matter which. */
-  private List<Row> settled() {
+  List<Row> settled() {
     Pair pair = events.replicas() == 1 ? Pair.SINGLE : new Pair(0, 1);
     return events.everything().stream()
         .flatMap(slice -> events.read(pair, slice, true).stream())
@@ -1210,7 +1211,13 @@ final class ModelStorage {
     boolean beginning;
 
     /** Whether a recovery is under way, and nothing else of this writer. */
-    boolean recovering;
+    private boolean recovering;
+
+    /** Whether nothing else of this writer runs while it claims the stream from its predecessor. */
+    boolean claimsAlone;
+
+    /** Where the answers of a claim begin, if it forgets those that it no longer needs; else -1. */
+    private int claimFrom = -1;
 
     /** Whether all requests are answered at once. */
     boolean immediate;
@@ -1230,8 +1237,8 @@ final class ModelStorage {
      */
     private boolean skipsConfirmation;
 
-    /** The acknowledged batches whose entries were deleted before the last claim began. */
-    private Set<String> deletedBefore = Set.of();
+    /** The acknowledged batches whose entries were deleted before the present claim began. */
+    List<String> deletedBefore = List.of();
 
     /** The batches for which the claim has found no proof. It logs them once it has the row. */
     private final List<String> toAdopt = new ArrayList<>();
@@ -1317,8 +1324,8 @@ final class ModelStorage {
         return completedFuture(row);
       }
       boolean confirmsEarlierReads = !beginning && (suspecting || last.equals(TAIL));
-      if (recovering && !confirmsEarlierReads) {
-        answers.clear();
+      if (!confirmsEarlierReads) {
+        remember(0);
       }
       if (beginning && bidsOnTheWay().isEmpty()) {
         Optional<StreamOwnership> now = Optional.ofNullable(ownership());
@@ -1328,7 +1335,7 @@ final class ModelStorage {
         beginning = false;
         return completedFuture(now).thenApply(this::knownHere);
       }
-      String after = recovering && !beginning ? " after " + last.split(" ", 2)[0] : "";
+      String after = claimFrom >= 0 && !beginning ? " after " + last.split(" ", 2)[0] : "";
       return read(OWNER + after, new Look())
           .thenApply(
               found -> {
@@ -1386,6 +1393,9 @@ final class ModelStorage {
      */
     @Override
     public CompletionStage<Void> contest(String persistenceId, long claimedEpoch) {
+      if (claimsAlone && claimFrom < 0) {
+        claimFrom = answers.size() - 1; // The last answer is the stream's row.
+      }
       repeatsRow = sealing ? fault == Fault.CLAIM_READS_BEFORE_MARK : claimedEpoch > 0;
       last = repeatsRow ? last : last.replace(OWNER, OWNER + "+mark");
       return sealing && fault != Fault.CLAIM_WITHOUT_MARK
@@ -1415,10 +1425,22 @@ final class ModelStorage {
           .thenApply(announced -> earlierBuild || (claimingWriter && writer == 0));
     }
 
-    /** A recovery goes on and remembers no more than that. */
-    private void remember(int first) {
-      if (recovering) {
-        answers.subList(Math.min(first, answers.size()), answers.size()).clear();
+    void beginRecovery() {
+      recovering = true;
+      claimFrom = 0;
+    }
+
+    /** No operation is under way any more. */
+    void rest() {
+      recovering = false;
+      claimFrom = -1;
+      deletedBefore = List.of();
+    }
+
+    /** A claim goes on and remembers no more than its first answers. */
+    private void remember(int count) {
+      if (claimFrom >= 0) {
+        answers.subList(Math.min(claimFrom + count, answers.size()), answers.size()).clear();
       }
     }
 
@@ -1499,7 +1521,7 @@ final class ModelStorage {
         earlyTail = null;
         return completedFuture(early);
       }
-      remember(answers.size() > 1 && answers.get(1).equals(CLAIM) ? 2 : 1);
+      remember(answers.size() > claimFrom + 1 && answers.get(claimFrom + 1).equals(CLAIM) ? 2 : 1);
       return readEvents(
           TAIL,
           (pair, slices) -> {
@@ -1605,7 +1627,7 @@ final class ModelStorage {
     // Where rows of logs are deleted, a claim reads separately whether that was so.
 
     private <T> CompletionStage<T> atOnce(String label, T result) {
-      if (logDeletions) {
+      if (logDeletions && !immediate) {
         answers.add(label + "=" + result);
       }
       return completedFuture(result);
@@ -1631,7 +1653,7 @@ final class ModelStorage {
     public CompletionStage<List<LogRow>> readLog(UUID logger, long from, int maxRows) {
       List<LogRow> all = log(logger, from);
       List<LogRow> rows = all.subList(0, Math.min(maxRows, all.size()));
-      if (logDeletions) { // Without the rows' times, as storage is described.
+      if (logDeletions && !immediate) { // Without the rows' times, as storage is described.
         answers.add("log from " + from + rows.stream().map(ModelStorage::shortened).toList());
       }
       return completedFuture(rows);
@@ -1721,9 +1743,12 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Void> recordUnlogged(LogEntry batch) {
-      return !logDeletions || fault == Fault.FAILURE_NOT_RECORDED
-          ? completedFuture(null)
-          : done(unnoted(UNLOGGED + shortened(batch), false, () -> unlogged.add(shortened(batch))));
+      if (!logDeletions || fault == Fault.FAILURE_NOT_RECORDED) {
+        return completedFuture(null);
+      }
+      var stored =
+          unnoted(UNLOGGED + shortened(batch), false, () -> unlogged.add(shortened(batch)));
+      return fault == Fault.RECORD_NOT_AWAITED ? completedFuture(null) : done(stored);
     }
 
     @Override
@@ -2017,10 +2042,7 @@ final class ModelStorage {
     public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
       toAdopt.clear();
       earlyTail = null;
-      deletedBefore = Set.copyOf(deletedEntries);
-      if (logDeletions) {
-        answers.add("after deletion of " + deletedEntries);
-      }
+      deletedBefore = List.copyOf(deletedEntries);
       boolean oneself = owner.getMostSignificantBits() == writer;
       boolean left =
           switch (fault) {
