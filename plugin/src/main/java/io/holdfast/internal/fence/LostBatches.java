@@ -4,18 +4,20 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.LogSearch.Found;
 import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Tells claims and readers why a stream's last batch is incomplete. Suppose a read finds only event
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
  *   <li>The stream's row again, which records each claim and deletion before rows vanish.
  * </ol>
  *
- * <p>{@link #ifOnceWhole} judges the first read, and {@link #isLost} makes the others. A row's
+ * <p>{@link #judge} weighs the first read, and calls {@link #isLost} for the others. A row's
  * <em>header</em> names its batch, writer and log position. Changes nothing. Thread-safe.
  */
 public final class LostBatches {
@@ -40,6 +42,9 @@ public final class LostBatches {
    */
   public record Lost(LogEntry batch, UUID writer, Optional<Found> logged) {}
 
+  /** Rows without a header as one owner's batch, and the traces that this batch has left. */
+  private record Guess(StoredBatch batch, Optional<Found> logged, boolean isUnlogged) {}
+
   private final TailReads storage;
   private final LogSearch logs;
 
@@ -48,36 +53,18 @@ public final class LostBatches {
     this.logs = new LogSearch(storage);
   }
 
-  /** The stream's last batch if it has lost data; otherwise empty. */
-  public CompletionStage<Optional<Lost>> find(String persistenceId, StreamOwnership row) {
-    return storage
-        .readTail(persistenceId, row.head(), row.deletedTo())
-        .thenCompose(tail -> find(persistenceId, row, tail, /* isWhole= */ false));
-  }
-
-  /** Looks at a tail that was read after the stream's row: its batch, then any rows after it. */
-  CompletionStage<Optional<Lost>> find(
-      String persistenceId, StreamOwnership row, Tail tail, boolean isWhole) {
-    long settledTo = row.settledTo();
-    boolean isWholeOrSettled = isWhole || tail.sequenceNr() <= settledTo;
-    CompletionStage<Optional<Lost>> lost =
-        isWholeOrSettled ? none() : findByHeaders(persistenceId, row, tail);
-    if (tail.hasHeaderlessRows()) {
-      // Incomplete rows follow the tail, and name no writer. Search each possible owner's log.
-      long first = Math.max(settledTo, tail.sequenceNr()) + 1;
-      long last = tail.headerlessTo();
-      for (Owner owner : row.owners()) {
-        // The entry that this owner would have logged for them, without types and tags.
-        var guess = new LogEntry(persistenceId, first, last, owner.epoch(), Set.of(), Set.of());
-        lost = orElse(lost, () -> findHeaderless(row, owner, guess));
-      }
-    }
-    return lost;
-  }
-
-  private static CompletionStage<Optional<Lost>> orElse(
-      CompletionStage<Optional<Lost>> search, Supplier<CompletionStage<Optional<Lost>>> next) {
-    return search.thenCompose(found -> found.isPresent() ? completedFuture(found) : next.get());
+  /**
+   * The lost batch in a tail that was read after the stream's row, or in the rows after it.
+   *
+   * @param isWhole whether the caller has found all rows of the tail's batch
+   */
+  public CompletionStage<Optional<Lost>> find(
+      String id, StreamOwnership row, Tail tail, boolean isWhole) {
+    boolean isWholeOrSettled = isWhole || tail.sequenceNr() <= row.settledTo();
+    var inTail = isWholeOrSettled ? none() : findByHeaders(id, row, tail);
+    return tail.hasHeaderlessRows()
+        ? inTail.thenCompose(lost -> lost.isPresent() ? inTail : findHeaderless(id, row, tail))
+        : inTail;
   }
 
   /** Checks the batch that the headers describe. One of a former epoch is not in the stream. */
@@ -87,12 +74,12 @@ public final class LostBatches {
         .thenCompose(
             batch ->
                 batch.isPresent() && row.hasEpoch(batch.get().entry().epoch())
-                    ? logs.find(batch.get()).thenCompose(found -> ifOnceWhole(batch.get(), found))
-                    : none())
-        .thenCompose(onceWhole -> ifStillIncomplete(row, onceWhole));
+                    ? logs.find(batch.get()).thenCompose(found -> judge(row, batch.get(), found))
+                    : none());
   }
 
-  private CompletionStage<Optional<Lost>> ifOnceWhole(StoredBatch batch, Optional<Found> found) {
+  private CompletionStage<Optional<Lost>> judge(
+      StreamOwnership row, StoredBatch batch, Optional<Found> found) {
     UUID transaction = batch.transaction();
     CompletionStage<Boolean> wasWhole;
     if (transaction != null) {
@@ -106,50 +93,65 @@ public final class LostBatches {
       wasWhole = logs.wasInDeletedRows(batch); // acknowledged in a part of the log that has expired
     }
     LogEntry entry = found.map(Found::entry).orElse(batch.entry());
-    return wasWhole.thenApply(
-        whole -> whole ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
+    return wasWhole
+        .thenCompose(whole -> whole ? isLost(row, entry) : completedFuture(false))
+        .thenApply(
+            lost -> lost ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
   }
 
-  /** Searches the owner's log from the position of its previous batch, or else from the start. */
+  /**
+   * Rows without a header follow the tail, and name no writer. Only a bid that has won sends
+   * batches, so any trace of one rules out the other bidders, whose logs may have expired.
+   */
   private CompletionStage<Optional<Lost>> findHeaderless(
-      StreamOwnership row, Owner owner, LogEntry guess) {
-    UUID writer = owner.writer();
+      String id, StreamOwnership row, Tail tail) {
+    long end = Math.max(row.settledTo(), tail.sequenceNr());
     return storage
-        .readBatch(guess.persistenceId(), guess.firstSequenceNr() - 1)
-        .thenApply(previous -> previous.filter(batch -> batch.writer().equals(writer)))
-        .thenApply(previous -> previous.map(StoredBatch::logPosition).orElse(LogRow.FIRST_POSITION))
-        .thenCompose(
-            from -> {
-              StoredBatch batch = new StoredBatch(guess, writer, from, /* transaction= */ null);
-              return searchToEnd(writer, from, guess).thenCompose(at -> ifOnceWhole(batch, at));
-            })
-        .thenCompose(onceWhole -> ifStillIncomplete(row, onceWhole));
+        .readBatch(id, end)
+        .thenApply(before -> batchesOfOwners(id, row, before, end + 1, tail.headerlessTo()))
+        .thenCompose(batches -> Stages.results(batches, this::findTraces))
+        .thenApply(all -> matchingOrAll(all, one -> one.logged.isPresent() || one.isUnlogged))
+        .thenCompose(guesses -> Stages.results(guesses, one -> judge(row, one.batch, one.logged)))
+        .thenApply(lost -> lost.stream().flatMap(Optional::stream).findFirst());
   }
 
-  private CompletionStage<Optional<Found>> searchToEnd(UUID writer, long from, LogEntry guess) {
+  /** Each batch gets the log position of its writer's batch before, or else the first one. */
+  private static List<StoredBatch> batchesOfOwners(
+      String id, StreamOwnership row, Optional<StoredBatch> before, long first, long last) {
+    Optional<Owner> author = before.map(batch -> new Owner(batch.writer(), batch.entry().epoch()));
+    List<StoredBatch> batches = new ArrayList<>();
+    for (Owner owner : matchingOrAll(row.owners(), one -> author.equals(Optional.of(one)))) {
+      var entry = new LogEntry(id, first, last, owner.epoch(), Set.of(), Set.of());
+      Optional<StoredBatch> own = before.filter(batch -> batch.writer().equals(owner.writer()));
+      long from = own.map(StoredBatch::logPosition).orElse(LogRow.FIRST_POSITION);
+      batches.add(new StoredBatch(entry, owner.writer(), from, /* transaction= */ null));
+    }
+    return batches;
+  }
+
+  private static <T> List<T> matchingOrAll(List<T> all, Predicate<T> test) {
+    return all.stream().anyMatch(test) ? all.stream().filter(test).toList() : all;
+  }
+
+  private CompletionStage<Guess> findTraces(StoredBatch batch) {
+    LogEntry guess = batch.entry();
     Predicate<LogEntry> fits =
         entry ->
             entry.epoch() == guess.epoch()
                 && entry.lastSequenceNr() >= guess.firstSequenceNr()
                 && entry.persistenceId().equals(guess.persistenceId());
     return storage
-        .readLogBegin(writer)
-        .thenCompose(
-            begin -> logs.find(writer, Math.max(from, begin.position()), Long.MAX_VALUE, fits));
-  }
-
-  private CompletionStage<Optional<Lost>> ifStillIncomplete(
-      StreamOwnership row, Optional<Lost> suspect) {
-    return suspect.isEmpty()
-        ? none()
-        : isLost(row, suspect.get().batch()).thenApply(lost -> lost ? suspect : Optional.empty());
+        .readLogBegin(batch.writer())
+        .thenApply(begin -> Math.max(batch.logPosition(), begin.position()))
+        .thenCompose(from -> logs.find(batch.writer(), from, Long.MAX_VALUE, fits))
+        .thenCombine(storage.isUnlogged(guess), (found, failed) -> new Guess(batch, found, failed));
   }
 
   /** Whether a batch that was stored whole lacks data now, and no claim or deletion explains it. */
   CompletionStage<Boolean> isLost(StreamOwnership row, LogEntry batch) {
     String persistenceId = batch.persistenceId();
     Predicate<StreamOwnership> isUnchanged =
-        now -> now.hasEpoch(batch.epoch()) && now.deletedTo() == row.deletedTo();
+        now -> row.keepsOwner(batch.epoch(), now) && now.deletedTo() == row.deletedTo();
     Tail tail = new Tail(batch.firstSequenceNr(), batch.lastSequenceNr());
     return storage
         .readWholeTail(persistenceId, tail, row.deletedTo())

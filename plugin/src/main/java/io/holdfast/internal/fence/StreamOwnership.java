@@ -151,6 +151,13 @@ public record StreamOwnership(
     return owners().stream().anyMatch(one -> one.epoch() == written);
   }
 
+  /** Compares the writers too, because a claim may draw the epoch of a bid that has lost. */
+  boolean keepsOwner(long written, StreamOwnership later) {
+    return owners().stream()
+        .filter(later.owners()::contains)
+        .anyMatch(one -> one.epoch() == written);
+  }
+
   /** The row after another writer has claimed the stream. */
   StreamOwnership takenBy(UUID nextOwner, long nextEpoch, long nextHead) {
     return new StreamOwnership(nextOwner, nextEpoch, nextHead, deletedTo, properties)

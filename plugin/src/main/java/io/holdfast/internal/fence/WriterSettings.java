@@ -25,27 +25,18 @@ public record WriterSettings(
   /** The limit of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies. */
   public static final int MOST_OPEN_LOG_ROWS = 100;
 
-  public WriterSettings(
-      int maxOverlappingFenceReads,
-      int maxOpenLogRows,
-      int maxBatchSize,
-      int maxRememberedStreams,
-      boolean trustsSeals) {
-    this(
-        maxOverlappingFenceReads,
-        maxOpenLogRows,
-        maxBatchSize,
-        maxRememberedStreams,
-        trustsSeals,
-        CommitLog.MIN_VOID_DELAY);
-  }
-
   /** The settings of a writer that relies on seals. */
   public WriterSettings(
       int maxOverlappingFenceReads,
       int maxOpenLogRows,
       int maxBatchSize,
       int maxRememberedStreams) {
-    this(maxOverlappingFenceReads, maxOpenLogRows, maxBatchSize, maxRememberedStreams, true);
+    this(
+        maxOverlappingFenceReads,
+        maxOpenLogRows,
+        maxBatchSize,
+        maxRememberedStreams,
+        /* trustsSeals= */ true,
+        CommitLog.MIN_VOID_DELAY);
   }
 }

@@ -4,11 +4,12 @@ package io.holdfast.it.fence;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.datastax.oss.driver.api.core.uuid.Uuids;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Side;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.Leftovers;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.journal.JournalSetup;
 import io.holdfast.query.HoldfastReadJournal;
@@ -25,6 +26,7 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplacedTailTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   private static final String KEYSPACE = CASSANDRA.newKeyspaceName();
+  private static final Leftovers LEFTOVERS = new Leftovers(CASSANDRA, KEYSPACE);
 
   @ParameterizedTest
   @CsvSource({"a, xy", "ab, x"})
@@ -63,7 +66,7 @@ class ReplacedTailTest {
       ownersGate.thaw();
       assertThat(late.get().stored()).isEmpty();
       ownersGate.kill();
-      addBirth(id, epoch);
+      LEFTOVERS.addBirth(id, epoch);
 
       readersGate.freezeAt(CqlRequest.LAST_BATCH_READ.of(id), 1, Side.BEFORE);
       CompletionStage<List<Long>> found = query(reader, id);
@@ -79,17 +82,41 @@ class ReplacedTailTest {
     }
   }
 
+  /** A bid that has lost wrote nothing, so the expired log of its writer hides no batch. */
+  @Test
+  void halfARowThatAClaimHasClearedIsNoDamage() throws InterruptedException {
+    String id = "half";
+    Instant claimed = Instant.now();
+    long epoch = ChronoUnit.MICROS.between(Instant.EPOCH, claimed);
+    try (CqlGate claimersGate = CqlGate.start(CASSANDRA.contactPoint());
+        CqlGate readersGate = CqlGate.start(CASSANDRA.contactPoint());
+        JournalSystem claimer = start(claimersGate, InstantSource.fixed(claimed));
+        JournalSystem reader = start(readersGate, InstantSource.system())) {
+      claimer.store("other", 1, "first");
+      LEFTOVERS.addBirth(id, epoch - 2);
+      ClaimStep.FIRST_CLAIM.arm(claimersGate, id, Side.BEFORE);
+      CompletionStage<JournalSystem.Replayed> claim =
+          CompletableFuture.supplyAsync(() -> claimer.replay(id));
+      claimersGate.awaitFrozen();
+      LEFTOVERS.addHalfARow(id, 1, epoch - 2);
+      LEFTOVERS.addBirthWithExpiredLog(id, epoch, new CassandraStorage(reader.system()));
+
+      readersGate.freezeAt(CqlRequest.LAST_BATCH_READ.of(id), 1, Side.BEFORE);
+      CompletionStage<List<Long>> found = query(reader, id);
+      readersGate.awaitFrozen();
+      claimersGate.thaw();
+      assertThat(get(claim).texts()).isEmpty();
+      assertThat(StoredOwner.of(CASSANDRA.session(), KEYSPACE, id).epoch()).isEqualTo(epoch);
+      readersGate.thaw();
+
+      assertThat(get(found)).isEmpty();
+    }
+  }
+
   /** With the feed, a sweep could take a stopped clock for a dead writer, and claim the stream. */
   private static JournalSystem start(CqlGate gate, InstantSource clock) {
     String settings = "holdfast.journal.feed = off\n" + gate.settings();
     return JournalSystem.start(CASSANDRA, KEYSPACE, settings, new JournalSetup(clock));
-  }
-
-  private static void addBirth(String id, long epoch) {
-    String update =
-        "UPDATE %s.streams SET births = births + {(%s, %s)} WHERE persistence_id = ?"
-            .formatted(KEYSPACE, Uuids.timeBased(), epoch);
-    CASSANDRA.session().execute(update, id);
   }
 
   private static CompletionStage<List<Long>> query(JournalSystem reader, String id) {

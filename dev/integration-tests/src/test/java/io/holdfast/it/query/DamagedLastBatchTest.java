@@ -14,8 +14,11 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.Leftovers;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.WriterLogs;
@@ -23,7 +26,10 @@ import io.holdfast.journal.JournalException;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.query.QueryUnavailableException;
 import io.holdfast.testkit.CassandraExtension;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -179,6 +185,63 @@ class DamagedLastBatchTest {
     get(storage.deleteLog(writer, marker));
     lose(column, "2,3");
     assertClaimsFail();
+  }
+
+  private void addLostBidWithExpiredLog(long epoch) {
+    new Leftovers(CASSANDRA, keyspace).addBirthWithExpiredLog(id, epoch, storage);
+  }
+
+  @Test
+  void alsoBesideABidThatHasLost() {
+    storeTwoBatches();
+    lose("header", "2,3");
+    addLostBidWithExpiredLog(owner().epoch() + 1);
+    assertQueriesFail();
+    assertClaimsFail();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1, 0, 1})
+  void halfAnUnloggedRowIsNoDamageBesideABidThatHasLost(long laterBy) {
+    storeTwoBatches();
+    long epoch = owner().epoch();
+    new Leftovers(CASSANDRA, keyspace).addHalfARow(id, 4, epoch);
+    addLostBidWithExpiredLog(epoch + laterBy);
+    assertEndsAt(3);
+  }
+
+  @Test
+  void halfAFirstRowIsNoDamageIfTheWinnerHasRecordedItsFailure() {
+    Leftovers leftovers = new Leftovers(CASSANDRA, keyspace);
+    get(storage.recordUnlogged(new LogEntry(id, 1, 1, 20, Set.of(), Set.of())));
+    leftovers.addBirth(id, 20);
+    leftovers.addHalfARow(id, 1, 20);
+    addLostBidWithExpiredLog(10);
+    assertEndsAt(0);
+  }
+
+  @Test
+  void halfAFirstRowIsNoDamageIfTheWinnersLogShowsItAsVoid() {
+    Leftovers leftovers = new Leftovers(CASSANDRA, keyspace);
+    UUID winner = leftovers.addBirth(id, 20);
+    var entries = List.of(new LogEntry(id, 1, 1, 20, Set.of(), Set.of()));
+    var voided = Map.of(1L, Set.of(0));
+    for (LogRow row :
+        List.of(
+            new LogRow(1, entries, 1, Map.of(), Map.of(), List.of(), 1, Instant.now()),
+            new LogRow(2, List.of(), 2, voided, Map.of(), List.of(), 1, Instant.now()))) {
+      get(storage.insertLogRow(winner, row));
+    }
+    leftovers.addHalfARow(id, 1, 20);
+    addLostBidWithExpiredLog(10);
+    assertEndsAt(0);
+  }
+
+  private void assertEndsAt(int end) {
+    assertThat(Reader.of(journal).current(id, 1, Long.MAX_VALUE)).hasSize(end);
+    assertThat(journal.replay(id).texts()).hasSize(end);
+    journal.store(id, end + 1, "next");
+    assertThat(journal.replay(id).texts()).hasSize(end + 1).endsWith("next");
   }
 
   @Test

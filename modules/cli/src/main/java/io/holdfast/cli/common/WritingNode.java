@@ -10,6 +10,7 @@ import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.fence.WriterSettings;
+import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.LogProof;
 import io.holdfast.internal.writerlog.LogProof.PreviousOwner;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -60,7 +61,8 @@ public final class WritingNode implements AutoCloseable {
                 /* maxOpenLogRows= */ reads.keyspace().hasFeed() ? 2 : 0,
                 maxBatchSize(reads.keyspace()),
                 STREAMS,
-                trustsSeals),
+                trustsSeals,
+                CommitLog.MIN_VOID_DELAY),
             listener);
   }
 

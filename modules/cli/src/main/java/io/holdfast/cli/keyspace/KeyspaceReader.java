@@ -313,8 +313,11 @@ public final class KeyspaceReader implements AutoCloseable {
    */
   public CompletionStage<Optional<LostBatches.Lost>> findLostBatch(
       String persistenceId, StreamOwnership owner) {
-    return new LostBatches(new TableTailReads(tables))
-        .find(persistenceId, owner)
+    TableTailReads reads = new TableTailReads(tables);
+    return reads
+        .readTail(persistenceId, owner.head(), owner.deletedTo())
+        .thenCompose(
+            tail -> new LostBatches(reads).find(persistenceId, owner, tail, /* isWhole= */ false))
         .exceptionallyCompose(
             failure ->
                 DamageException.in(failure).isPresent()
