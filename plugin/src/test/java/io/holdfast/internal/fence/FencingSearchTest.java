@@ -126,7 +126,7 @@ class FencingSearchTest {
 
   static List<Bounds> closingBounds() {
     return List.of(
-        closing(1, 1, 1).withLogDeletions(1),
+        closing(1, 1, 2).withLogDeletions(1),
         closing(1, 1, 1).withParts(1),
         closing(2, 1, 1).withQuietWriter());
   }
