@@ -74,7 +74,7 @@ class CommitLogTest {
 
   /** The batches of one stream that a reader of both logs finds, as {@code first-last}. */
   private List<String> merged(JournalSystem journal, UUID... writers) {
-    MergedLogs logs = new MergedLogs(anyLog -> false);
+    MergedLogs logs = new MergedLogs();
     for (UUID writer : writers) {
       logs.add(writer, LogRow.FIRST_POSITION);
       logs.read(writer, log(journal, writer));
