@@ -90,9 +90,9 @@ final class Database {
     return facts.isSerializable;
   }
 
-  /** Whether a restore may be in progress. */
-  boolean isInDoubt() {
-    return facts.restores.isInDoubt();
+  /** Whether this node has seen no offset, no complete set of tables, and no sign of a restore. */
+  boolean looksNew() {
+    return !memory.hasHadOffset() && !facts.hasHadTables && !facts.restores.isInDoubt();
   }
 
   /**
@@ -105,7 +105,7 @@ final class Database {
           transaction.ledger().contents(); // Fails while the rule suspects a restore.
           new RestoreEvidence(transaction.ledger()).storeStamp();
         };
-    if (isInDoubt() && attemptPlain(checkAndStamp).isEmpty()) {
+    if (facts.restores.isInDoubt() && attemptPlain(checkAndStamp).isEmpty()) {
       facts.restores.stampStored();
     }
   }
@@ -187,7 +187,7 @@ final class Database {
   Contents read() throws Exception {
     AtomicReference<Contents> found = new AtomicReference<>(new Contents(Map.of(), Map.of()));
     Work query = transaction -> found.set(memory.check(transaction.ledger()::contents));
-    boolean willCreateTables = !memory.hasHadOffset() && definition.createsTables();
+    boolean willCreateTables = looksNew() && definition.createsTables();
     Failure failure = attemptPlain(query).orElse(null);
     if (failure != null && !(willCreateTables && lacksTable(failure))) {
       throw classify(failure, plainLimits());

@@ -26,6 +26,12 @@ final class DatabaseFacts {
    */
   volatile boolean isSerializable;
 
+  /**
+   * Whether the node has ever read all of Holdfast's tables, fit or not. One that is missing later
+   * may come back with its rows: H2 alters a table by dropping it and renaming a copy.
+   */
+  volatile boolean hasHadTables;
+
   private volatile @Nullable Schema schema;
 
   /** The read model's subscription; null until it has started. */

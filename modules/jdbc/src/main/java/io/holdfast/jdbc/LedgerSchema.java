@@ -130,6 +130,7 @@ final class LedgerSchema {
         .dialect()
         .column(
             "SELECT 1 FROM holdfast_offsets, holdfast_streams, holdfast_batches, holdfast_parked WHERE 1 = 0");
+    ledger.dialect().facts.hasHadTables = true;
   }
 
   static OutageException unreadable(Exception failure) {

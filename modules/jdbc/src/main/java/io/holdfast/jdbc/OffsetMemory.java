@@ -53,11 +53,7 @@ final class OffsetMemory {
   boolean mayBegin(Database database) {
     readUnlessSeen(database);
     askOtherNodes();
-    if (hasHadOffset()) {
-      return false;
-    }
-    boolean restoreMayBeRunning = database.isInDoubt();
-    return !restoreMayBeRunning;
+    return database.looksNew();
   }
 
   /** Looks for an offset. The database reads through {@link #check}, which remembers one. */

@@ -20,6 +20,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -33,6 +35,26 @@ class H2ReadModelTest extends InMemoryStoreContract {
             .replace("stream_key VARCHAR", "stream_key VARCHAR_IGNORECASE")
             .replace("feed_offset TEXT", "feed_offset VARCHAR(255)"));
     assertRefusesUntilMended("ALTER TABLE holdfast_streams", "ALTER TABLE holdfast_offsets");
+  }
+
+  /** H2 alters a table by copying it, dropping it, and renaming the copy. */
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"HOLDFAST_OFFSETS", "HOLDFAST_STREAMS"})
+  void createsNoTableInPlaceOfOneThatIsBeingAltered(String table) {
+    log.execute(JdbcReadModel.schema().replace("versions TEXT", "versions VARCHAR(255)"));
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    awaitError(model, "ALTER TABLE holdfast_batches");
+
+    log.execute("ALTER TABLE %s RENAME TO copied".formatted(table));
+    String created = "information_schema.tables WHERE table_name = '%s'".formatted(table);
+    await()
+        .failFast("it has created " + table, () -> log.count(created) > 0)
+        .until(() -> status(model).error().orElse("").contains("JdbcReadModel.schema()"));
+    log.execute("ALTER TABLE holdfast_batches ALTER versions SET DATA TYPE TEXT");
+    log.execute("ALTER TABLE copied RENAME TO " + table);
+    assertComplete(model);
   }
 
   @Test
