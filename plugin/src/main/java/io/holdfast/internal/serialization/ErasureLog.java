@@ -28,8 +28,8 @@ import org.apache.pekko.util.ByteString;
  * </ol>
  */
 public final class ErasureLog {
-  /** No subject of an application begins with it. */
-  public static final String PREFIX = "holdfast:erasure:";
+  /** Earlier releases reserved no prefix. The random part keeps it clear of their subjects. */
+  public static final String PREFIX = "holdfast:erasure:1980842d41385a41:";
 
   private static final String LAST = PREFIX + "last";
   private static final String OF_SUBJECT = PREFIX + "of:";

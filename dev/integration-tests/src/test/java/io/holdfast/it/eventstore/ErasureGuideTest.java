@@ -229,6 +229,26 @@ class ErasureGuideTest {
     get(model.stop());
   }
 
+  /** Releases accept each id but {@code holdfast:master-key}. */
+  @Test
+  void aSubjectMayBeNamedLikeARowOfTheLog() {
+    List<String> guests = List.of("holdfast:erasure:1", "holdfast:erasure:last");
+    guests.forEach(id -> get(bookings.append("17", new Placed(id, "Ann Lee", "101"))));
+    Map<String, String> names = new ConcurrentHashMap<>();
+    guests.forEach(id -> names.put(id, "Ann Lee"));
+    DurableSubscription subscription =
+        removingFrom(names).start(system, bookings, CompletableFuture::completedFuture);
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+
+    guests.forEach(id -> assertThat(get(Guests.erase(store, id))).isTrue());
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    assertThat(names).isEmpty();
+    assertThat(get(bookings.read("17")).events())
+        .map(StreamDomainEvent::isRedacted)
+        .containsExactly(true, true);
+    get(subscription.stop());
+  }
+
   private DurableSubscriptionBuilder removingFrom(Map<String, String> names) {
     return DurableSubscription.named(name)
         .onErased(subject -> completedFuture(names.remove(subject)));
@@ -303,7 +323,7 @@ class ErasureGuideTest {
                 removingFrom(Map.of())
                     .start(system, cluster.store(0), CompletableFuture::completedFuture))
         .hasMessageContaining("EventStoreBuilder.encryption");
-    assertThat(failure(Guests.erase(store, "holdfast:erasure:1"), RejectedException.class))
+    assertThat(failure(Guests.erase(store, ErasureLog.PREFIX + 1), RejectedException.class))
         .hasMessageContaining("use another id");
   }
 }
