@@ -127,8 +127,12 @@ final class Database {
    *     restore may have dropped them
    */
   void prepare(boolean mayBegin) throws Exception {
+    prepare(mayBegin, /* rebuilds= */ false);
+  }
+
+  private void prepare(boolean mayBegin, boolean rebuilds) throws Exception {
     if (mayBegin && definition.createsTables() && !hasTables()) {
-      createTables();
+      createTables(rebuilds);
     }
     Work check =
         transaction -> {
@@ -152,19 +156,40 @@ final class Database {
     }
   }
 
-  /** Creates the tables, unless they may be missing only because a restore has dropped them. */
-  private void createTables() throws Exception {
+  /**
+   * Creates the missing tables, unless a restore may have dropped them, or a read model would go on
+   * from its offset without their rows. With no parked events, for example, it would skip those.
+   */
+  private void createTables(boolean rebuilds) throws Exception {
     write(
         transaction -> {
           if (transaction.ledger().dialect().hasRestoreSession()) {
             throw LedgerSchema.restoring();
           }
         });
-    Optional<Failure> refusal = attemptPlain(t -> LedgerSchema.create(t.ledger()));
+    List<String> users = readModelsWithOffsets();
+    if (rebuilds) {
+      users.remove(LedgerSchema.key(definition.name()));
+    }
+    Optional<OutageException> refusal =
+        users.isEmpty()
+            ? attemptPlain(t -> LedgerSchema.create(t.ledger()))
+                .map(failure -> LedgerSchema.unreadable(failure.cause()))
+            : Optional.of(LedgerSchema.incomplete(users));
     // Another instance may have created them at the same time.
     if (refusal.isPresent() && !hasTables()) {
-      throw LedgerSchema.unreadable(refusal.get().cause());
+      throw refusal.get();
     }
+  }
+
+  private List<String> readModelsWithOffsets() {
+    List<String> found = new ArrayList<>();
+    String query = "SELECT DISTINCT read_model FROM holdfast_offsets";
+    Optional<Failure> failure = attemptPlain(t -> found.addAll(t.ledger().dialect().column(query)));
+    if (failure.isPresent() && !lacksTable(failure.get())) {
+      throw LedgerSchema.unreadable(failure.get().cause());
+    }
+    return found;
   }
 
   /**
@@ -316,7 +341,7 @@ final class Database {
   /** Runs a transaction with the failures of {@link JdbcReadModel#rebuild}. */
   void rebuild(Work work) {
     try {
-      prepare(/* mayBegin= */ true);
+      prepare(/* mayBegin= */ true, /* rebuilds= */ true);
     } catch (Exception e) {
       throw new UnavailableException(ALL_STREAMS, unchanged(e), e);
     }

@@ -140,6 +140,13 @@ final class LedgerSchema {
         null);
   }
 
+  static OutageException incomplete(List<String> readModels) {
+    return new OutageException(
+        "holdfast_streams, holdfast_batches or holdfast_parked is missing or may not be read, but the database has offsets of %s. Bring the table back, or grant the rights. If it is lost, run the script of JdbcReadModel.schema(), and rebuild each of these read models"
+            .formatted(readModels),
+        null);
+  }
+
   /** Why the tables cannot work; empty if they can. */
   static Optional<OutageException> fault(Ledger ledger) throws SQLException {
     requireReadable(ledger);

@@ -761,6 +761,42 @@ abstract class ReadModelContract {
     assertComplete(model);
   }
 
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"", "-other"})
+  void aStartCreatesNoTableThatHadParkedEvents(String suffix) {
+    get(startWithAParkedStream().subscription().stop());
+    log.execute("ALTER TABLE holdfast_parked RENAME TO away");
+
+    JdbcReadModel starting =
+        JdbcReadModel.builder(pool, name + suffix)
+            .build(bookings, (connection, event) -> {})
+            .start(system());
+    awaitError(starting, "has offsets of [" + name + "]", "rebuild");
+    if (!suffix.isEmpty()) {
+      assertThat(failure(starting.rebuild(connection -> {}), UnavailableException.class))
+          .hasMessageContaining("has offsets of");
+    }
+    get(starting.subscription().stop());
+
+    log.execute("ALTER TABLE away RENAME TO holdfast_parked");
+    assertThat(log.count("holdfast_parked")).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void aRebuildCreatesATableThatNoOtherReadModelHasUsed() {
+    get(startWithAParkedStream().subscription().stop());
+    acceptUpgrades();
+    log.execute("DROP TABLE holdfast_parked");
+    builder = JdbcReadModel.builder(pool, name);
+    JdbcReadModel model = start();
+    awaitError(model, "has offsets of", "rebuild");
+
+    get(model.rebuild(EffectLog::clear));
+    assertComplete(model);
+  }
+
   @Test
   @Tag("slow")
   void waitsUntilAMissingOffsetIsBack() {
