@@ -168,13 +168,19 @@ final class Database {
           }
         });
     List<String> users = readModelsWithOffsets();
-    if (rebuilds) {
-      users.remove(LedgerSchema.key(definition.name()));
-    }
+    boolean hasOwnOffsets = rebuilds && users.remove(LedgerSchema.key(definition.name()));
+    boolean losesRows = hasOwnOffsets && reportsMissingTable();
+    Work create =
+        transaction -> {
+          LedgerSchema.create(transaction.ledger());
+          if (losesRows) { // Without offsets, the read model waits until a rebuild has committed.
+            memory.remember();
+            transaction.ledger().forgetOffsets();
+          }
+        };
     Optional<OutageException> refusal =
         users.isEmpty()
-            ? attemptPlain(t -> LedgerSchema.create(t.ledger()))
-                .map(failure -> LedgerSchema.unreadable(failure.cause()))
+            ? attemptPlain(create).map(failure -> LedgerSchema.unreadable(failure.cause()))
             : Optional.of(LedgerSchema.incomplete(users));
     // Another instance may have created them at the same time.
     if (refusal.isPresent() && !hasTables()) {
@@ -182,11 +188,19 @@ final class Database {
     }
   }
 
+  /** Stricter than {@link #hasTables}, which is also false after a lost connection. */
+  private boolean reportsMissingTable() {
+    return attemptPlain(t -> LedgerSchema.requireReadable(t.ledger()))
+        .filter(Database::lacksTable)
+        .isPresent();
+  }
+
   private List<String> readModelsWithOffsets() {
     List<String> found = new ArrayList<>();
     String query = "SELECT DISTINCT read_model FROM holdfast_offsets";
     Optional<Failure> failure = attemptPlain(t -> found.addAll(t.ledger().dialect().column(query)));
-    if (failure.isPresent() && !lacksTable(failure.get())) {
+    // An untested database may report a missing table in any way. It never has a known schema.
+    if (failure.isPresent() && !lacksTable(failure.get()) && facts.schema().isPresent()) {
       throw LedgerSchema.unreadable(failure.get().cause());
     }
     return found;

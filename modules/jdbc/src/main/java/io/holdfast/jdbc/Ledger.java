@@ -352,6 +352,10 @@ record Ledger(Dialect dialect, String name) {
         version);
   }
 
+  void forgetOffsets() throws SQLException {
+    update("DELETE FROM holdfast_offsets WHERE read_model = ?");
+  }
+
   /** Deletes all but the offsets. */
   void forgetEvents() throws SQLException {
     update("DELETE FROM holdfast_batches WHERE read_model = ?");

@@ -149,14 +149,19 @@ abstract class InnoDbContract extends InMemoryStoreContract {
     append("a", new Booked(1));
     JdbcReadModel model = start();
     catchUp(model);
-    // The server knows only the second in which a table was created.
+    awaitOldTables();
+    return model;
+  }
+
+  /** The server knows only the second in which a table was created. */
+  @Override
+  void awaitOldTables() {
     await()
         .until(
             () ->
                 log.count(
                         "information_schema.tables WHERE table_schema = DATABASE() AND create_time >= NOW() - INTERVAL 1 SECOND")
                     == 0);
-    return model;
   }
 
   @ParameterizedTest

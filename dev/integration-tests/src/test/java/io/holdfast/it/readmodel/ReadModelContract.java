@@ -105,6 +105,9 @@ abstract class ReadModelContract {
   /** Creates an empty schema, and returns its URL. */
   abstract String newSchema(String schema);
 
+  /** Waits until the database could tell the present tables from new ones. */
+  void awaitOldTables() {}
+
   /** Encrypts each booking with a negative seat, for a subject of that number. */
   static EventStoreBuilder configured(EventStoreBuilder store) {
     return store
@@ -783,16 +786,22 @@ abstract class ReadModelContract {
     assertThat(log.count("holdfast_parked")).isEqualTo(2);
   }
 
-  @Test
+  @ParameterizedTest
   @Tag("slow")
-  void aRebuildCreatesATableThatNoOtherReadModelHasUsed() {
+  @ValueSource(booleans = {false, true})
+  void aRebuildCreatesATableThatNoOtherReadModelHasUsed(boolean failsFirst) {
     get(startWithAParkedStream().subscription().stop());
     acceptUpgrades();
+    awaitOldTables();
     log.execute("DROP TABLE holdfast_parked");
     builder = JdbcReadModel.builder(pool, name);
     JdbcReadModel model = start();
     awaitError(model, "has offsets of", "rebuild");
 
+    if (failsFirst) {
+      failure(model.rebuild(Connection::commit), RejectedException.class);
+      awaitError(model, "no offset", "rebuild");
+    }
     get(model.rebuild(EffectLog::clear));
     assertComplete(model);
   }
