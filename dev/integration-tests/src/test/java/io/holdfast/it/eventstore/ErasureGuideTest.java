@@ -323,7 +323,10 @@ class ErasureGuideTest {
                 removingFrom(Map.of())
                     .start(system, cluster.store(0), CompletableFuture::completedFuture))
         .hasMessageContaining("EventStoreBuilder.encryption");
-    assertThat(failure(Guests.erase(store, ErasureLog.PREFIX + 1), RejectedException.class))
+    assertThat(
+            failure(
+                Guests.erase(store, "holdfast:erasure:1980842d41385a41:1"),
+                RejectedException.class))
         .hasMessageContaining("use another id");
   }
 }
