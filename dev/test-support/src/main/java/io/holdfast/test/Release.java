@@ -32,7 +32,8 @@ public record Release(String commit) {
           new Release("7cf624b5"),
           new Release("1908ca47"),
           new Release("00a1a07d"),
-          new Release("a7b76198"));
+          new Release("a7b76198"),
+          new Release("186bd455"));
 
   private interface Content {
     void writeTo(Path folder) throws IOException;

@@ -22,7 +22,8 @@ class FormerContractsTest {
       Path.of("src/test/java/io/holdfast/it/fixtures/SingleTries.java");
   private static final String CONTRACTS =
       ".*\\.(\\w+(Guide|Example)|(EventStore|PersistentActor)TakeOver|(Cluster|InMemory)EventStore|(InMemory)?Erasure"
-          + "|(InMemory|Durable)Subscription|MutableStates|FormerApi|H2ReadModel)Test";
+          + "|(InMemory|Durable)Subscription|MutableStates|FormerApi|H2ReadModel"
+          + "|Redaction|Workflows(InMemory|OnCassandra))Test";
   private static final String JOURNAL = ".*\\.it\\.journal\\.\\w+Test";
   private static final String QUERIES = ".*\\.it\\.query\\.\\w+Test";
   private static final Release VERSION_10 = new Release("a7b76198");

@@ -71,6 +71,7 @@ final class KeptHistory {
       writeSinceVersion5(second);
       writeSinceVersion6(second);
       writeSinceVersion7(second, folder);
+      new KeptBookings(second, masterKey(folder)).write(); // Since 186bd455.
       List<Long> handled = new CopyOnWriteArrayList<>();
       DurableSubscription mail = subscribe(second, handled);
       await().until(() -> handled.contains(13L));
@@ -139,12 +140,17 @@ final class KeptHistory {
         .getDurableStateStoreFor(DurableStateUpdateStore.class, "holdfast.durable-state-store");
   }
 
-  /** A store in which each payload has a subject of its own. The master key consists of zeros. */
+  /** It consists of zeros. */
+  static MasterKey masterKey(Path folder) throws IOException {
+    return MasterKey.ofFile(
+        Files.write(folder.resolve("key"), Base64.getEncoder().encode(new byte[32])));
+  }
+
+  /** A store in which each payload has a subject of its own. */
   static EventStore encrypting(Application node, Path folder) throws IOException {
-    Path key = Files.write(folder.resolve("key"), Base64.getEncoder().encode(new byte[32]));
     return EventStore.builder(node.system())
         .encryption(
-            MasterKey.ofFile(key),
+            masterKey(folder),
             (type, payload) -> Optional.of("person-" + payload.toString().replaceAll("[^0-9]", "")))
         .start();
   }

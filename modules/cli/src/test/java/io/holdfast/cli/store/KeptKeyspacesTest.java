@@ -123,6 +123,28 @@ class KeptKeyspacesTest {
     assertWholeAtTheLatestVersion(load(file), versionOf(file), 0);
   }
 
+  static List<String> keptWithBookings() throws IOException {
+    List<Release> releases =
+        Release.RECENT.stream().dropWhile(release -> !release.commit().equals("186bd455")).toList();
+    return kept().stream()
+        .filter(file -> releases.stream().anyMatch(release -> file.contains(release.commit())))
+        .toList();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("keptWithBookings")
+  void processesKeysAndErasuresGoOn(String file) throws Exception {
+    Tool tool = load(file);
+    try (Application node = start(CASSANDRA.config(), versionOf(file))) {
+      KeptBookings bookings = new KeptBookings(node, KeptHistory.masterKey(folder));
+      bookings.assertProcessesGoOn();
+      bookings.assertKeysGoOn();
+      bookings.assertErasuresGoOn();
+    }
+    assertDone(tool.run("verify"));
+  }
+
   private void assertWholeAtTheLatestVersion(Tool tool, int version, int earlierNodes)
       throws Exception {
     // Without records of nodes, the session of this test could be an idle node.
