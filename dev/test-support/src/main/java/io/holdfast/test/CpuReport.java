@@ -6,36 +6,76 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
 
 /**
  * Writes the CPU time of a test JVM and of the processes that it has started, in milliseconds,
- * beside Surefire's reports. {@code .ci/measure} adds these files up. Public because JUnit creates
- * it by name.
+ * beside Surefire's reports: in all, and for each test class. {@code .ci/measure} reads these
+ * files. Public because JUnit creates it by name.
  */
 public final class CpuReport implements LauncherSessionListener {
   /** Linux reports times in hundredths of a second, whatever its timer is. */
   private static final long MILLIS_PER_TICK = 10;
 
   @Override
+  public void launcherSessionOpened(LauncherSession session) {
+    session.getLauncher().registerTestExecutionListeners(new EachClass());
+  }
+
+  @Override
   public void launcherSessionClosed(LauncherSession session) {
+    write(ProcessHandle.current().pid() + ".cpu", millisSoFar());
+  }
+
+  /**
+   * The classes of a JVM run in turn. The first to need the shared Cassandra pays for its start.
+   */
+  private static final class EachClass implements TestExecutionListener {
+    private volatile long millisAtStart;
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+      if (topLevelClass(test).isPresent()) {
+        millisAtStart = millisSoFar();
+      }
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+      topLevelClass(test)
+          .ifPresent(name -> write(name + ".class-cpu", millisSoFar() - millisAtStart));
+    }
+
+    private static Optional<String> topLevelClass(TestIdentifier test) {
+      UniqueId.Segment last = test.getUniqueIdObject().getLastSegment();
+      return last.getType().equals("class") ? Optional.of(last.getValue()) : Optional.empty();
+    }
+  }
+
+  private static void write(String name, long millis) {
     String folder = System.getProperty("holdfast.test.reports");
     if (folder == null) {
       return;
     }
-    ProcessHandle self = ProcessHandle.current();
-    long millis =
-        Stream.concat(Stream.of(self), self.descendants())
-            .mapToLong(process -> ownMillis(process) + millisOfEndedChildren(process))
-            .sum();
     try {
-      Path file = Files.createDirectories(Path.of(folder)).resolve(self.pid() + ".cpu");
-      Files.writeString(file, millis + "\n");
+      Files.writeString(Files.createDirectories(Path.of(folder)).resolve(name), millis + "\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static long millisSoFar() {
+    ProcessHandle self = ProcessHandle.current();
+    return Stream.concat(Stream.of(self), self.descendants())
+        .mapToLong(process -> ownMillis(process) + millisOfEndedChildren(process))
+        .sum();
   }
 
   private static long ownMillis(ProcessHandle process) {
