@@ -35,8 +35,8 @@ class FormerContractsTest {
           "store(\"early-too\", 1, 3);",
           """
           store("early-too", 1, 3);
-          long stored = System.currentTimeMillis();
-          await().until(() -> System.currentTimeMillis() > stored);
+          long lastEarly = System.currentTimeMillis();
+          await().until(() -> System.currentTimeMillis() > lastEarly);
           """);
 
   /** Tests let one request time out to see a failure, and race with its retry otherwise. */
