@@ -1,4 +1,4 @@
-# The same check that contributors run: see CONTRIBUTING.md.
+# All groups of .ci/run, as parallel jobs: see CONTRIBUTING.md.
 name: CI
 on:
   push:
@@ -13,9 +13,26 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  verify:
+  groups:
     runs-on: ubuntu-latest
-    timeout-minutes: 75
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/run --list | jq -cnR '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  verify:
+    needs: groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -31,9 +48,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run "$GROUP"
+        env:
+          GROUP: ${{ matrix.group }}
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: test-reports
+          name: test-reports-${{ matrix.group }}
           path: '**/target/surefire-reports/'

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** {@code -Dholdfast.test.seed=…} repeats a run, and {@code -Dholdfast.test.runs=…} makes more. */
+@Tag("searches")
 class SimulationTest {
   /** Each crash at a deadline would be logged. */
   @BeforeAll

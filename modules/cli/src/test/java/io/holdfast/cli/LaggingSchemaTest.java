@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("alone")
+@Tag("replicas")
 class LaggingSchemaTest {
   private final Nodetool nodetool = new Nodetool();
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("cli")
 class NewKeyspaceTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code prepare-restore} on one node. {@link RestoreInPlaceTest} shows why it is needed. */
 @Tag("slow")
+@Tag("cli")
 class PrepareRestoreTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that need the store for themselves. {@link SwitchRaceTest} has two data centres. */
 @Tag("slow")
+@Tag("cli")
 class StoreLockTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -70,6 +71,7 @@ class StoreLockTest {
 
   /** A change of the table has the same effect as a full cache of prepared statements. */
   @Test
+  @Tag("essential")
   void aStoppedNodeIsGoneEvenIfCassandraHasForgottenItsStatements() throws Exception {
     try (Application node = start()) {
       get(node.store().ready());

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator renames and deletes a running read model with the tool alone. */
 @Tag("slow")
+@Tag("cli")
 class SubscriptionNamesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

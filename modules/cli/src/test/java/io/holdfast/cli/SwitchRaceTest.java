@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A switch from "west" to "east", while a node in "west" is ready and has written nothing. */
 @Tag("slow")
 @Tag("alone")
+@Tag("replicas")
 class SwitchRaceTest {
   private static final String KEYSPACE = "shop";
   private static final int RACES = 80;

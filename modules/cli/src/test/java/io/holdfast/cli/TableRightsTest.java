@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@code prepare-restore} with a role that has only {@code CREATE} on the whole keyspace. */
 @Tag("slow")
+@Tag("cli")
 class TableRightsTest {
   private static final String[] LOGIN = {"--username", "limited", "--password", "secret"};
 

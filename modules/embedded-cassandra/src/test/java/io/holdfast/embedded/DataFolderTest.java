@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
  * A chosen folder keeps what a node acknowledged, however the node ends. A temporary one ends with
  * its node.
  */
+@Tag("tooling")
 class DataFolderTest {
 
   private static final String QUERY = "SELECT release_version FROM system.local";

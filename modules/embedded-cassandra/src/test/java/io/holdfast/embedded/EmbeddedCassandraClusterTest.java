@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 @Tag("alone")
+@Tag("replicas")
 class EmbeddedCassandraClusterTest {
 
   @Test

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("tooling")
 class EmbeddedCassandraTest {
 
   private static final String QUERY = "SELECT release_version FROM system.local";

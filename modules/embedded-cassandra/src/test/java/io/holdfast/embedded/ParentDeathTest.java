@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node ends with the JVM that started it, however that one ends. */
 @Tag("slow")
+@Tag("tooling")
 class ParentDeathTest {
 
   @TempDir private Path folder;

@@ -66,6 +66,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes to a real broker, and reads as a consumer that drops repeated events. */
 @Tag("slow")
+@Tag("feed")
 class KafkaPublisherTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -137,6 +138,7 @@ class KafkaPublisherTest {
   }
 
   @Test
+  @Tag("essential")
   void keepsTheOrderOfEachStreamWithDefaultSettings() throws Exception {
     Topic topic = Topic.create(broker, 4);
     Orders.append(store, 1, 100);

@@ -20,6 +20,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** {@code holdfast.spring.embedded-cassandra-folder}. */
+@Tag("tooling")
 class DevelopmentCassandraTest {
   @TempDir private Path folder;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("slow")
+@Tag("tooling")
 class CassandraExtensionTest {
 
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @ExtendWith(CassandraExtension.class)
 @Tag("slow")
+@Tag("tooling")
 class InjectedExtensionTest {
 
   private final InetSocketAddress fromConstructor;

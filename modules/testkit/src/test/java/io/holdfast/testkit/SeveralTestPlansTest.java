@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Test plans inside of a test, as where Surefire runs one for each class. */
+@Tag("tooling")
 class SeveralTestPlansTest {
 
   private static final Set<InetSocketAddress> SEEN = ConcurrentHashMap.newKeySet();

@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * stream. The {@link AttemptSender} decides what the node sends for that read, and the read's
  * result must stay true. Transactions are not modelled; {@code UnknownThenReadTest} covers them.
  */
+@Tag("searches")
 class AttemptSearchTest {
   private static final EventStoreSettings SETTINGS = TestSettings.of(10, 10_000);
 

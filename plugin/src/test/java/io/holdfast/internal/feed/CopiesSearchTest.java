@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules for copies of batches, in every order of events within bounds. */
+@Tag("searches")
 class CopiesSearchTest {
   /** A shortest trace to a violation, if there is one. */
   private static Optional<String> search(Bounds bounds, Bug bug) {

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Dholdfast.feed.seeds=N} sets that number, and {@code -Dholdfast.test.first-seed=S} the
  * first seed. A failing seed prints its history.
  */
+@Tag("searches")
 class FeedSimulationTest {
   private static final long FIRST_SEED = Long.getLong("holdfast.test.first-seed", 0);
   private static final long SEEDS = Long.getLong("holdfast.feed.seeds", 1_000);

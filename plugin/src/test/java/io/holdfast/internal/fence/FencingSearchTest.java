@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * event vanishes, no refused event is stored, no linearizable answer is old. The search runs the
  * code of production, over a model of storage and time.
  */
+@Tag("searches")
 class FencingSearchTest {
   static List<Bounds> bounds() {
     return List.of(

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * replicas: a writer that was told its number is on the list whoever reads it, once, and what a
  * reader has seen of the list it sees again. The search runs the code of production.
  */
+@Tag("searches")
 class WriterListSearchTest {
   private static Optional<String> search(Supplier<ModelWriterList> world) {
     Search.Result result = Search.dive(world);

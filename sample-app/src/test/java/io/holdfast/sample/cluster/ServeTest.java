@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./demo serve} as a process, and its end. */
 @Tag("slow")
+@Tag("sample")
 class ServeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

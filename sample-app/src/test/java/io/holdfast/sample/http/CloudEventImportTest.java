@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Logs with broken lines, and streams that have other events, on a store in memory. */
+@Tag("sample")
 class CloudEventImportTest {
   private static final ActorSystem<Void> SYSTEM =
       ActorSystem.create(

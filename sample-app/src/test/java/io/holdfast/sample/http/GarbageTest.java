@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dholdfast.test.requests=100000 -Dholdfast.test.seed=2} for more, other random requests.
  */
 @Tag("slow")
+@Tag("sample")
 class GarbageTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -483,6 +484,7 @@ class GarbageTest {
   }
 
   @Test
+  @Tag("essential")
   void survivesRandomRequests() throws IOException {
     sendRandomRequests(RANDOM_REQUESTS);
   }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Bodies that arrive slowly, and bodies that are handled slowly. */
 @Tag("slow")
+@Tag("sample")
 class PaceTest {
   private static final ActorSystem SYSTEM =
       ActorSystem.create(

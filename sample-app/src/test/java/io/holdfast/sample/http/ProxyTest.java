@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real nginx with the configuration of {@code sample-app/deploy/proxy}, in front of a node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("sample")
 class ProxyTest {
   private static final Path CONFIGURATION = Path.of("deploy", "proxy", "nginx.conf");
   private static final int CONNECTIONS_OF_THE_NODE = 8;

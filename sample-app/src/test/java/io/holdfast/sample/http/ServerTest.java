@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server with slow and greedy clients, and a store in memory. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("sample")
 class ServerTest {
   private static final byte[] VERSION =
       RawHttp.request(

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The other tests rely on clicks that arrive once, although the page changes meanwhile. */
 @Tag("slow")
+@Tag("sample")
 class BrowserTabTest extends PageFixture {
   @ParameterizedTest
   @ValueSource(

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** What operators see and do on the page. */
 @Tag("slow")
+@Tag("sample")
 class OperatorPageTest extends PageFixture {
   @Test
   void changesAStreamAfterSayingWhatIsLost() {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whether everybody can use the page: with a keyboard, on a phone, with a screen reader. */
 @Tag("slow")
+@Tag("sample")
 class PageAccessTest extends PageFixture {
   /** The narrowest window that the page is made for. */
   private static final int NARROWEST = 360;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** What users do on the page. */
 @Tag("slow")
+@Tag("sample")
 class PageTest extends PageFixture {
   /** Whether text of the data is ever taken for markup. */
   private static final String HOSTILE = "<img src=x onerror=alert(1)><script>alert(2)</script>";
@@ -184,6 +185,7 @@ class PageTest extends PageFixture {
   }
 
   @Test
+  @Tag("essential")
   void appendsAnEventAndShowsWhatAConflictIs() {
     append("note-1", "NoteAdded", "{\"text\":\"first\"}");
     show("/streams/note-1");
@@ -238,6 +240,7 @@ class PageTest extends PageFixture {
   }
 
   @Test
+  @Tag("essential")
   void followsAStreamAndTheFeed() {
     append("tail-1", "Started", "{}");
     show("/streams/tail-1");

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The view of one stream: the version that its buttons act on, and tags. */
 @Tag("slow")
+@Tag("sample")
 class StreamPageTest extends PageFixture {
   private static final String CHANGE = "Delete, limit, close …";
 

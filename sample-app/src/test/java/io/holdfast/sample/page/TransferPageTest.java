@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Imports and exports while they run. */
 @Tag("slow")
+@Tag("sample")
 class TransferPageTest extends PageFixture {
   /** Records the toasts, which are shown for some seconds only. */
   private static final String RECORD_TOASTS =

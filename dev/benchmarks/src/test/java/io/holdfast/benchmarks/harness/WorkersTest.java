@@ -27,6 +27,7 @@ class WorkersTest {
   }
 
   @Tag("slow")
+  @Tag("tooling")
   @Test
   void aCallReturnsItsResultOrNamesItsFailure() throws Exception {
     try (Workers workers = new Workers(List.of("-Xms32m", "-Xmx64m"))) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>{@code -Dholdfast.test.events=1000000} for more events; that takes hours.
  */
 @Tag("slow")
+@Tag("store")
 class ManyDeletedEventsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

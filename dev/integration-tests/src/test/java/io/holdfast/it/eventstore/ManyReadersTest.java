@@ -57,6 +57,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Many readers of large events at a node whose reads have little room. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class ManyReadersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -198,6 +199,7 @@ class ManyReadersTest {
   }
 
   @Test
+  @Tag("essential")
   void slowReadersGetOnOrAreToldThatTheNodeIsOverloaded() {
     List<Reader> readers = readers(store.streamEvents(LARGE, ReadStreamOptions.all()), READERS);
     List<Reader> gettingOn = theNodeIsOverloaded(readers, "stream 'large'");

@@ -71,6 +71,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams change their nodes or leave memory while they are used. */
 @Tag("slow")
+@Tag("store")
 class MovingStreamsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -306,6 +307,7 @@ class MovingStreamsTest {
 
   /** The oldest node leaves each time, so the coordinator moves, too. */
   @Test
+  @Tag("essential")
   void aScaleOutAndARollingDeploymentCostNoCall() {
     Node first = start(NO_ORDINARY_RETRIES);
     List<String> everywhere =
@@ -406,6 +408,7 @@ class MovingStreamsTest {
   /** A busy node may make a call before it has taken note of the end of its region. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("essential")
   void aTransactionGoesThroughAnotherNodeAsSoonAsTheRegionHasEnded(boolean isMessage) {
     start(NO_ORDINARY_RETRIES);
     Node leaver = start(NO_ORDINARY_RETRIES);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Commands to one stream through services on two nodes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class RivalDecidersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

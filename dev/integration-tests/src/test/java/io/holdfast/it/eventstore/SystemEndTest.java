@@ -71,6 +71,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls before, during and after the end of an actor system. */
 @Tag("slow")
+@Tag("store")
 class SystemEndTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ordinary events that meet faults of the driver. All timeouts and limits have their defaults. */
 @Tag("slow")
+@Tag("store")
 class DriverFaultsTest {
   /** Longer than Cassandra's timeout for writes. */
   private static final Duration PAUSE = Duration.ofMillis(2_500);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The readiness check, as Pekko Management creates and asks it, and the problems that it names. */
+@Tag("store")
 class HealthCheckTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

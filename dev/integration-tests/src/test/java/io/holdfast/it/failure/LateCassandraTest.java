@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /** The application is there before its Cassandra, which takes its disk for almost full. */
 @Tag("slow")
+@Tag("store")
 class LateCassandraTest {
   // Only for the configuration that tests share; nothing here connects to it.
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @Tag("slow")
 @Tag("alone")
+@Tag("replicas")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OrdinaryWeekTest {

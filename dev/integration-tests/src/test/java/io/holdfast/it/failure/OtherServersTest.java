@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A Cassandra that has limits which are too low, and then the name and version of another server.
  */
 @Tag("slow")
+@Tag("store")
 class OtherServersTest {
   // Only for the configuration that tests share; nothing here connects to it.
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

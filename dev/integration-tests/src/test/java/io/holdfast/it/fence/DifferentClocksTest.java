@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two systems whose clocks are an hour apart take a stream from each other. */
 @Tag("slow")
+@Tag("store")
 class DifferentClocksTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log rows that overtake their events, on a Cassandra with the durable settings of the manual. */
 @Tag("slow")
+@Tag("store")
 class EarlyEntriesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

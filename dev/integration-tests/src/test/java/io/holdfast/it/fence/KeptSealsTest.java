@@ -52,6 +52,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** After an orderly stop, the next node takes the streams by bids. A full claim shows as a mark. */
 @Tag("slow")
+@Tag("store")
 class KeptSealsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

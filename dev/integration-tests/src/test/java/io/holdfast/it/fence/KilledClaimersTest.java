@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Systems that die in the middle of a claim, one after the other, beside an owner that lives. */
 @Tag("slow")
+@Tag("store")
 class KilledClaimersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

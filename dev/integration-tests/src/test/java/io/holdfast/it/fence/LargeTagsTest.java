@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The log of all writes has the tags of persistent actors' events, too. */
 @Tag("slow")
+@Tag("store")
 class LargeTagsTest {
   /** Persists the tagged events that it is sent, and tells an observer what became of each. */
   private static final class Tagger extends AbstractPersistentActor {

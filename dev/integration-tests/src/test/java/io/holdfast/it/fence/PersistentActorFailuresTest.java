@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The answers to persistent actors when requests to Cassandra are slow, late or too many. */
 @Tag("slow")
+@Tag("store")
 class PersistentActorFailuresTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Batches that are stored and in no log reach the feed, although nobody uses their streams. */
 @Tag("slow")
+@Tag("store")
 class UnloggedBatchesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

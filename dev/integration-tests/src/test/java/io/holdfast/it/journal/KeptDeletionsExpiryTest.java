@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The limits of {@code feed.keep-deleted-events}: its time, the event store, and earlier builds.
  */
 @Tag("slow")
+@Tag("store")
 class KeptDeletionsExpiryTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

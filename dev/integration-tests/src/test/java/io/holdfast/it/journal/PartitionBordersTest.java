@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * system that knows nothing.
  */
 @Tag("slow")
+@Tag("store")
 class PartitionBordersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

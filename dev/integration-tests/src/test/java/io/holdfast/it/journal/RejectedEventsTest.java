@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a rejected event's number back, so the stream goes on after a gap, which the journal has to fill
  * to find what comes after.
  */
+@Tag("store")
 class RejectedEventsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tables and keyspaces that somebody has changed since they were made. */
 @Tag("slow")
+@Tag("store")
 class SchemaCheckTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.loader.launch.PropertiesLauncher;
 
 @Tag("slow")
+@Tag("store")
 class SchemaSettingsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Actor systems that use a session of the application. */
 @Tag("slow")
+@Tag("store")
 class SharedSessionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -43,6 +43,7 @@ import scala.jdk.javaapi.OptionConverters;
  * <p>{@code -Dholdfast.test.snapshots=200000} for more snapshots; that takes hours.
  */
 @Tag("slow")
+@Tag("store")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SnapshotTombstonesTest {

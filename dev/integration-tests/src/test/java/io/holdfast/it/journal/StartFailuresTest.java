@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An actor is told why its system cannot use Cassandra. */
 @Tag("slow")
+@Tag("store")
 class StartFailuresTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

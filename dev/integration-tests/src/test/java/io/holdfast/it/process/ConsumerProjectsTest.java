@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * other artifacts of the local one.
  */
 @Tag("slow")
+@Tag("tooling")
 class ConsumerProjectsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

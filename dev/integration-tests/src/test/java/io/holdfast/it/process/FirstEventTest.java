@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Tag("alone")
+@Tag("replicas")
 class FirstEventTest {
   private static final String ORDER = "Order 17: [OrderPlaced[item=book, quantity=2]]";
 
@@ -54,6 +55,7 @@ class FirstEventTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("essential")
   void keepsItsEventsAndItsFolderAndStopsQuietly() throws Exception {
     PageCompiler.compile(Page.ofDocs("../README.md"), folder, SERVICE);
     Path data = folder.resolve("data");

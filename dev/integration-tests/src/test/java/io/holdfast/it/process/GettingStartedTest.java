@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs of {@code docs/guide/getting-started.md} as processes. */
 @Tag("slow")
+@Tag("tooling")
 class GettingStartedTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

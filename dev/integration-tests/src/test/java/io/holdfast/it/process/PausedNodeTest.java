@@ -45,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two nodes in two JVMs. Clients call A, while B is stopped (SIGSTOP) and continued. */
 @Tag("slow")
+@Tag("store")
 @SuppressWarnings("NullAway.Init") // Each test calls start.
 class PausedNodeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code spring-boot-4}, Spring Boot 4.
  */
 @Tag("slow")
+@Tag("tooling")
 class SpringBootShutdownTest {
   /** On a busy machine, the nodes would take each other for dead. */
   private static final String PATIENT = "pekko.cluster.failure-detector.acceptable-heartbeat-pause";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * over and writes, and then the first goes on as if nothing had happened.
  */
 @Tag("slow")
+@Tag("store")
 class StoppedProcessTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

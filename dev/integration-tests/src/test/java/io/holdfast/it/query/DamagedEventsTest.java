@@ -68,6 +68,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every read reports events that Cassandra has lost or that were changed, and none skips them. */
 @Tag("slow")
+@Tag("feed")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DamagedEventsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

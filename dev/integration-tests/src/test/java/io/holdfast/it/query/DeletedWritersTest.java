@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Somebody empties the table {@code writers} while nodes run. */
 @Tag("slow")
+@Tag("feed")
 class DeletedWritersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

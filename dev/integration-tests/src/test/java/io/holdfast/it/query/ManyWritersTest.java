@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A feed whose list of writers is long, since each start of a node puts one on it. */
 @Tag("slow")
+@Tag("feed")
 class ManyWritersTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

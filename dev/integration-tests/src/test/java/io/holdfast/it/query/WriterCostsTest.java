@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Small forms of the counts of {@code ./benchmark scale} that concern writers. */
+@Tag("feed")
 class WriterCostsTest {
 
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 @Tag("slow")
+@Tag("sql")
 @EnabledIf("io.holdfast.test.Postgres#canTest")
 class DeploymentsAndOutagesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

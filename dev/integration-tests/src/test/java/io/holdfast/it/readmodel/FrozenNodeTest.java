@@ -45,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One process runs a read model in each database, so that the test waits for both at once. */
 @Tag("slow")
+@Tag("sql")
 @EnabledIf("hasDatabases")
 class FrozenNodeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -166,6 +167,7 @@ abstract class InnoDbContract extends InMemoryStoreContract {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("essential")
   void waitsForResumeWhileAndAfterADumpIsLoaded(boolean isNodeReplaced) {
     JdbcReadModel model = startWithTotals();
     List<Runnable> script = dump();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The contract on MariaDB, with the events in memory. */
 @Tag("slow")
+@Tag("sql")
 @EnabledIf("io.holdfast.test.MariaDb#canTest")
 class MariaDbReadModelTest extends InnoDbContract {
   private static MariaDb server;

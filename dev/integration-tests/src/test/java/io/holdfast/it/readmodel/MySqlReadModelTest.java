@@ -21,6 +21,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The contract on MySQL, with the events in memory. */
 @Tag("slow")
+@Tag("sql")
 @EnabledIf("io.holdfast.test.MySql#canTest")
 class MySqlReadModelTest extends InnoDbContract {
   private static MySql server;

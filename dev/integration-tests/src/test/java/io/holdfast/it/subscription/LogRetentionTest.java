@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The setting {@code holdfast.feed.retention}, and subscriptions that are behind. */
 @Tag("slow")
+@Tag("feed")
 class LogRetentionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -91,6 +92,7 @@ class LogRetentionTest {
   }
 
   @Test
+  @Tag("essential")
   void keepsWhatASubscriptionHasNotPassed() {
     List<Long> handled = new CopyOnWriteArrayList<>();
     CompletableFuture<Done> permission = new CompletableFuture<>();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes whose builds differ, and services that share a keyspace. */
 @Tag("slow")
+@Tag("feed")
 class RolloutTest {
   interface Trip {}
 
@@ -92,6 +93,7 @@ class RolloutTest {
   }
 
   @Test
+  @Tag("essential")
   void skipsNoEventInARolloutAndARollback() {
     Ledger ledger = new Ledger();
     BiFunction<TestCluster.Node, String, List<DurableSubscription>> build =

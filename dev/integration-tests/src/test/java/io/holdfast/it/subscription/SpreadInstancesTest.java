@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Small forms of the counts for subscriptions in {@code ./benchmark scale}. */
 @Tag("slow")
+@Tag("feed")
 class SpreadInstancesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Subscriptions stop, and are deleted and renamed, on two nodes with the default settings. */
 @Tag("slow")
+@Tag("feed")
 class SubscriptionLifeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports unusual tables while they change. */
+@Tag("cli")
 class ImportTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -68,6 +68,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the blocks of {@code docs/guide/moving-out.md}, and runs them with the real plugins. */
 @Tag("slow")
+@Tag("cli")
 class MovingOutGuideTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

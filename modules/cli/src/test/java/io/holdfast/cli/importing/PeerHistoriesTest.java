@@ -44,6 +44,7 @@ import scala.jdk.javaapi.FutureConverters;
  * the first seed. Each account is named after its seed.
  */
 @Tag("slow")
+@Tag("cli")
 class PeerHistoriesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs that follow an earlier import. */
 @Tag("slow")
+@Tag("cli")
 class RepeatedImportTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Keyspaces that have lost rows of a writer that has ended in order. */
 @Tag("slow")
+@Tag("cli")
 class ContradictedSealsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

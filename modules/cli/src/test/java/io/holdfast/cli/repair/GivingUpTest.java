@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A repair destroys acknowledged data only where the operator has named it. */
 @Tag("slow")
+@Tag("cli")
 class GivingUpTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Cassandra acknowledges a change, but a tombstone or a cell with a later write time wins. */
 @Tag("slow")
+@Tag("cli")
 class HiddenChangesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

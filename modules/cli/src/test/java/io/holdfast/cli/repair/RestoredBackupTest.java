@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tables from different moments, as in a backup that was made while nodes ran. */
 @Tag("slow")
+@Tag("cli")
 class RestoredBackupTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -81,6 +82,7 @@ class RestoredBackupTest {
   }
 
   @Test
+  @Tag("essential")
   void fitTogetherAfterARepair() throws Exception {
     long logEnd;
     try (Application node = start()) {

@@ -64,6 +64,25 @@ class KeptKeyspacesTest {
     }
   }
 
+  private static List<String> keptBy(Stream<Release> releases) throws IOException {
+    List<String> endings = releases.map(release -> "-" + release.commit() + ".cql").toList();
+    return kept().stream().filter(file -> endings.stream().anyMatch(file::endsWith)).toList();
+  }
+
+  static List<String> keptByReleases() throws IOException {
+    return keptBy(Stream.concat(Stream.of(new Release("7e87b16")), Release.RECENT.stream()));
+  }
+
+  static List<String> keptBetweenReleases() throws IOException {
+    List<String> released = keptByReleases();
+    return kept().stream().filter(file -> !released.contains(file)).toList();
+  }
+
+  static List<String> keptWithBookings() throws IOException {
+    return keptBy(
+        Release.RECENT.stream().dropWhile(release -> !release.commit().equals("186bd455")));
+  }
+
   private static int versionOf(String file) {
     return Integer.parseInt(file.substring(0, file.indexOf('-')));
   }
@@ -96,7 +115,7 @@ class KeptKeyspacesTest {
   /** As in a rolling upgrade. The second node is the first to write to some of the streams. */
   @Tag("slow")
   @ParameterizedTest
-  @MethodSource("kept")
+  @MethodSource("keptByReleases")
   void opensWholeAsItIsAndAtTheLatestVersion(String file) throws Exception {
     Tool tool = load(file);
     int version = versionOf(file);
@@ -115,20 +134,20 @@ class KeptKeyspacesTest {
     assertWholeAtTheLatestVersion(tool, version, 1);
   }
 
+  @Tag("slow")
+  @Tag("cli")
+  @ParameterizedTest
+  @MethodSource("keptBetweenReleases")
+  void opensThoseOfUnreleasedBuildsToo(String file) throws Exception {
+    opensWholeAsItIsAndAtTheLatestVersion(file);
+  }
+
   /** One run of the tool also adds the tables and columns. */
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"2-7e87b16.cql", "9-00a1a07d.cql"})
   void opensWholeAfterOneMigration(String file) throws Exception {
     assertWholeAtTheLatestVersion(load(file), versionOf(file), 0);
-  }
-
-  static List<String> keptWithBookings() throws IOException {
-    List<Release> releases =
-        Release.RECENT.stream().dropWhile(release -> !release.commit().equals("186bd455")).toList();
-    return kept().stream()
-        .filter(file -> releases.stream().anyMatch(release -> file.contains(release.commit())))
-        .toList();
   }
 
   @Tag("slow")

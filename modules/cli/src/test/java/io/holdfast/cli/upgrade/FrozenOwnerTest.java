@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is frozen during a restore, which also empties the inbox of its writer. */
 @Tag("slow")
+@Tag("cli")
 class FrozenOwnerTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

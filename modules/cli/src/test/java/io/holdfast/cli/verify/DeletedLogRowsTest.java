@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Rows of the commit logs that {@code feed.retention} has deleted are not missing. */
 @Tag("slow")
+@Tag("cli")
 class DeletedLogRowsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

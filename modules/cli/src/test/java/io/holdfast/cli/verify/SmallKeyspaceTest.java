@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Verifications of a keyspace with one stream. */
 @Tag("slow")
+@Tag("cli")
 class SmallKeyspaceTest {
 
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

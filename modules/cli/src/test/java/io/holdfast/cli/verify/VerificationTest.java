@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@Tag("cli")
 class VerificationTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -36,6 +36,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Read models whose handlers write with the beans that Spring Boot configures. */
 @Tag("slow")
+@Tag("sql")
 class SqlLibrariesTest {
   private static final String INSERT = "INSERT INTO payment (cents) VALUES (?)";
 

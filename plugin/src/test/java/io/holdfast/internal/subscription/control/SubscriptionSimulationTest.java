@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dsearch.jvm.compiler=-XX:MaxJavaStackTraceDepth=8}. To see one history, set the count to 1, and
  * add {@code -Dholdfast.test.trace}.
  */
+@Tag("searches")
 class SubscriptionSimulationTest {
   private static final long FIRST =
       Long.getLong("holdfast.test.first-seed", Long.getLong("holdfast.test.seed", 1));
