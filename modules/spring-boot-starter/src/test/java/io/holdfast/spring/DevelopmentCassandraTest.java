@@ -20,7 +20,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** {@code holdfast.spring.embedded-cassandra-folder}. */
-@Tag("tooling")
+@Tag("replicas")
 class DevelopmentCassandraTest {
   @TempDir private Path folder;
 

@@ -22,6 +22,7 @@ import org.springframework.util.ClassUtils;
  * needs a process.
  */
 @Tag("slow")
+@Tag("tooling")
 class WithoutJdbcTest {
   @Test
   void startsSubscriptionsWithoutTheOptionalModule() throws Exception {

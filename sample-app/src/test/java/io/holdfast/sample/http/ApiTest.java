@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The API of a cluster of processes, on a real Cassandra. */
 @Tag("slow")
+@Tag("sample")
 class ApiTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * provider: what it answers while its actor knows nothing of that.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class ReadConsistencyTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

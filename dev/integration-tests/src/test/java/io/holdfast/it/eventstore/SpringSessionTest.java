@@ -42,6 +42,7 @@ import org.testcontainers.cassandra.CassandraContainer;
 /** Whose session the event store of a Spring Boot application uses. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("tooling")
 class SpringSessionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

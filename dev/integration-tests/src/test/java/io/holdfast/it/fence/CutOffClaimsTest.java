@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries get the whole stream after its claimer has died, although no actor recovers. */
 @Tag("slow")
+@Tag("store")
 class CutOffClaimsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

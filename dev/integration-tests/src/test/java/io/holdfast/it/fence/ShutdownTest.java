@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Writes while an actor system shuts down in good order. */
 @Tag("slow")
+@Tag("store")
 class ShutdownTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * have.
  */
 @Tag("slow")
+@Tag("store")
 class AgreedSettingsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -63,6 +63,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * of them can be held back.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class DurableStateChangesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Copies of batches make the feed faster, and change nothing else. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("feed")
 class EventCopiesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

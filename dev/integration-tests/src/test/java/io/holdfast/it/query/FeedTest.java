@@ -56,6 +56,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import scala.collection.immutable.Map$;
 
 /** The feed of all events, as the queries give it: every event, in order, from anywhere. */
+@Tag("feed")
 class FeedTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -98,6 +98,7 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Pekko Projection on the feed, its slices spread over two nodes of which one leaves. */
+@Tag("feed")
 class ProjectionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

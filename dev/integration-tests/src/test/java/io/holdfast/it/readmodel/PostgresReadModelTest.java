@@ -53,6 +53,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The contract on PostgreSQL, with the events and the subscription in Cassandra. */
 @Tag("slow")
+@Tag("sql")
 @EnabledIf("io.holdfast.test.Postgres#canTest")
 class PostgresReadModelTest extends ReadModelContract {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

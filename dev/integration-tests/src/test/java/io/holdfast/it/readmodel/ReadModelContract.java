@@ -232,6 +232,7 @@ abstract class ReadModelContract {
   }
 
   @Test
+  @Tag("essential")
   void appliesEachEventOnceWithOneRowForEachStream() {
     for (String id : List.of("ab", "aB", "ab ", "nul\0'; --", "語".repeat(400))) {
       append(id, new Booked(1), new Upgraded(1));
@@ -254,6 +255,7 @@ abstract class ReadModelContract {
   }
 
   @Test
+  @Tag("essential")
   void rebuildsAndRescalesWhileEventsArrive() {
     builder.instances(2).batchSize(3);
     JdbcReadModel model = start();
@@ -410,6 +412,7 @@ abstract class ReadModelContract {
   }
 
   @Test
+  @Tag("essential")
   void replaysAParkedStreamOnceAndAgainAfterARestore() {
     JdbcReadModel model = backUpAParkedStream();
     get(model.subscription().replayParked());

@@ -39,6 +39,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The last node of a new build is gone before its subscriptions have caught up. */
 @Tag("slow")
+@Tag("sql")
 class RollbackTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -67,6 +67,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Subscriptions and read models of persistent actors, with default settings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("feed")
 class ActorSubscriptionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

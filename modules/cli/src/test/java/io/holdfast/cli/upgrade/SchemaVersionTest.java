@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The schema version among nodes of this build. {@link EarlierReleasesTest} has earlier ones. */
+@Tag("cli")
 class SchemaVersionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
