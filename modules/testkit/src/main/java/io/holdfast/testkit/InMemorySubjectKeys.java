@@ -55,4 +55,10 @@ final class InMemorySubjectKeys implements SubjectKeyStore {
     Iterator<List<StoredKey>> parts = List.of(List.copyOf(keys.values())).iterator();
     return () -> completedFuture(parts.hasNext() ? parts.next() : List.of());
   }
+
+  @Override
+  public CompletionStage<Void> overwrite(StoredKey row) {
+    keys.put(row.subject(), row);
+    return completedFuture(null);
+  }
 }

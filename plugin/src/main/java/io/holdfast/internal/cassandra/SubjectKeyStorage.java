@@ -30,7 +30,7 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
     this.executor = system.classicSystem().dispatcher();
   }
 
-  /** A conditional write. It succeeds only if no command has locked the store before it. */
+  /** A write succeeds only if no command has locked the store before it. */
   private <T> CompletionStage<T> write(Function<SubjectKeysTable, CompletionStage<T>> write) {
     return Stages.on(executor, connection.guarded(tables -> write.apply(tables.subjectKeys())));
   }
@@ -48,8 +48,7 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
 
   @Override
   public CompletionStage<Boolean> erase(String subject) {
-    // An erasure takes several requests. As a "change", it makes a shutdown wait for them.
-    return connection.change(() -> write(table -> table.erase(subject)));
+    return write(table -> table.erase(subject));
   }
 
   @Override
@@ -62,5 +61,15 @@ public final class SubjectKeyStorage implements SubjectKeyStore {
     CompletionStage<TableScan<StoredKey>> scan =
         connection.tables().thenApply(tables -> tables.subjectKeys().scan(TokenRange.part(0, 1)));
     return () -> Stages.on(executor, scan.thenCompose(TableScan::next));
+  }
+
+  @Override
+  public CompletionStage<Void> overwrite(StoredKey row) {
+    return write(table -> table.overwrite(row));
+  }
+
+  @Override
+  public <T> CompletionStage<T> asOneChange(Supplier<CompletionStage<T>> operations) {
+    return connection.change(operations);
   }
 }

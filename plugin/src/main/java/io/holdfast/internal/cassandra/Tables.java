@@ -103,7 +103,7 @@ public record Tables(
         new SnapshotLoads(snapshots, chunks, reads),
         new StreamSnapshotsTable(requests, statements, reads, settings),
         new DurableStatesTable(requests, statements, settings.consistency(), reads),
-        new SubjectKeysTable(requests, statements),
+        new SubjectKeysTable(requests, statements, settings, writes),
         new SubscriptionsTable(requests, statements),
         new SubscriptionInstancesTable(requests, statements),
         new ParkedEventsTable(requests, statements),

@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.GroupCommit;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongPredicate;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -19,13 +21,19 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>The log is stored in the table of keys. Its rows look like erased subjects, so that earlier
  * releases skip them. A row's value stands in place of the encrypted key. If {@code anna} is the
- * seventh erasure, these rows are written in order, each with the {@link #PREFIX}:
+ * seventh erasure, it has these rows, each with the {@link #PREFIX}:
  *
- * <ol>
- *   <li>{@code 7 = anna}, the entry. If another subject has that number, the next one is tried;
- *   <li>{@code of:anna = 7}, with which a retry finds the entry;
+ * <ul>
+ *   <li>{@code 7 = anna}, the entry. The first conditional write wins a number;
+ *   <li>{@code of:anna = 7}, with which a retry finds the entry. It counts only if that entry names
+ *       the subject, so a plain write is enough;
  *   <li>{@code last = 7}, up to which readers follow the log. It never decreases.
- * </ol>
+ * </ul>
+ *
+ * <p>Concurrent erasures share a round, which writes its entries side by side. If it fails, 7 may
+ * exist without 6. A reader that passed 6 would miss the subject that takes this number later. So
+ * <em>a number is stored in another row only when all entries up to it exist.</em> That includes
+ * {@code of:anna}, because a retry raises {@code last} to it.
  */
 public final class ErasureLog {
   /** Earlier releases reserved no prefix. The random part keeps it clear of their subjects. */
@@ -56,9 +64,9 @@ public final class ErasureLog {
 
   private final SubjectKeyStore rows;
 
-  /** Runs one append at a time, because several would compete for the next number. */
+  /** Runs one round at a time, because several would compete for the next numbers. */
   private final GroupCommit<String> appends =
-      new GroupCommit<>(/* maxOverlapping= */ 1, /* maxEntries= */ 100, this::append);
+      new GroupCommit<>(/* maxOverlapping= */ 1, /* maxEntries= */ 500, this::append);
 
   public ErasureLog(SubjectKeyStore rows) {
     this.rows = rows;
@@ -66,11 +74,23 @@ public final class ErasureLog {
 
   /** Destroys a key, and logs that. Returns whether there was a key. May be retried. */
   public CompletionStage<Boolean> erase(String subject) {
-    return rows.erase(subject).thenCompose(hadKey -> add(subject).thenApply(logged -> hadKey));
+    return erase(subject, () -> {});
+  }
+
+  /** The same, with an action that runs once the key is destroyed, even if logging then fails. */
+  public CompletionStage<Boolean> erase(String subject, Runnable onDestroyed) {
+    return rows.asOneChange(
+        () ->
+            rows.erase(subject)
+                .thenCompose(
+                    hadKey -> {
+                      onDestroyed.run();
+                      return add(subject).thenApply(logged -> hadKey);
+                    }));
   }
 
   /** Logs a subject whose key is destroyed, unless it has an entry. */
-  public CompletionStage<Void> add(String subject) {
+  private CompletionStage<Void> add(String subject) {
     return StorageException.ofUnknownEffect(
         find(subject)
             .thenCompose(
@@ -81,40 +101,63 @@ public final class ErasureLog {
   }
 
   private CompletionStage<Void> append(List<String> subjects) {
-    // Inside thenCompose, an exception of the read fails the stage instead of being thrown.
-    CompletionStage<Long> last = completedFuture(LAST).thenCompose(this::readNumber);
-    for (String subject : subjects) {
-      last = last.thenCompose(before -> insert(subject, before + 1));
-    }
-    return last.thenCompose(this::raiseLast);
+    List<String> distinct = subjects.stream().distinct().toList();
+    Map<String, Long> numbers = new HashMap<>();
+    return insert(distinct, /* filledTo= */ 0, numbers)
+        .thenCompose(
+            filledTo -> Stages.all(List.of(raiseLast(filledTo), storeNumbers(distinct, numbers))));
   }
 
-  /** Takes the first free number from this one on. {@code create} returns the row that won. */
-  private CompletionStage<Long> insert(String subject, long number) {
-    return rows.create(row(PREFIX + number, subject))
-        .thenCompose(
-            stored ->
-                stored.encrypted().utf8String().equals(subject)
-                    ? storeNumber(OF_SUBJECT + subject, number, found -> found == number)
-                        .thenApply(indexed -> number)
-                    : insert(subject, number + 1));
+  /**
+   * Gives each subject an entry. Those that lose their numbers to another writer try the next ones.
+   * Returns a number up to which all entries exist.
+   *
+   * @param numbers gets the entries that have won, by subject
+   */
+  private CompletionStage<Long> insert(
+      List<String> subjects, long filledTo, Map<String, Long> numbers) {
+    List<String> left = subjects.stream().filter(subject -> !numbers.containsKey(subject)).toList();
+    if (left.isEmpty()) {
+      return completedFuture(filledTo);
+    }
+    return completedFuture(LAST) // If the store throws, the stage fails.
+        .thenCompose(this::readNumber)
+        .thenCompose(last -> fill(Math.max(last, filledTo) + 1, left, numbers))
+        .thenCompose(end -> insert(left, end, numbers));
+  }
+
+  /** Offers consecutive numbers to the subjects, notes the winners, and returns the last number. */
+  private CompletionStage<Long> fill(long first, List<String> subjects, Map<String, Long> numbers) {
+    return Stages.results(
+            subjects.size(), i -> rows.create(row(PREFIX + (first + i), subjects.get(i))))
+        .thenApply(
+            winners -> {
+              for (int i = 0; i < winners.size(); i++) {
+                numbers.put(winners.get(i).encrypted().utf8String(), first + i);
+              }
+              return first + winners.size() - 1;
+            });
+  }
+
+  private CompletionStage<Void> storeNumbers(List<String> subjects, Map<String, Long> numbers) {
+    return Stages.all(
+        subjects,
+        subject ->
+            rows.overwrite(
+                row(OF_SUBJECT + subject, requireNonNull(numbers.get(subject)).toString())));
   }
 
   private CompletionStage<Void> raiseLast(long number) {
-    return storeNumber(LAST, number, found -> found >= number);
-  }
-
-  /** Sets a row by compare-and-set, with retries, unless its present number may stay. */
-  private CompletionStage<Void> storeNumber(String name, long number, LongPredicate mayStay) {
-    StoredKey wanted = row(name, Long.toString(number));
-    return rows.create(wanted)
+    StoredKey wanted = row(LAST, Long.toString(number));
+    return rows.read(LAST)
+        .thenCompose(
+            found -> found.isPresent() ? completedFuture(found.get()) : rows.create(wanted))
         .thenCompose(
             found ->
-                mayStay.test(numberIn(found))
+                numberIn(found) >= number
                     ? completedFuture(true)
                     : rows.replace(found, wanted.encrypted()))
-        .thenCompose(
-            isStored -> isStored ? completedFuture(null) : storeNumber(name, number, mayStay));
+        .thenCompose(isStored -> isStored ? completedFuture(null) : raiseLast(number));
   }
 
   private static StoredKey row(String name, String value) {

@@ -36,4 +36,15 @@ public interface SubjectKeyStore {
 
   /** Reads everything that is stored. Each call returns the next part; the end is empty. */
   Supplier<CompletionStage<List<StoredKey>>> readAll();
+
+  /**
+   * Stores a row of the {@link ErasureLog} without a condition. Of several such writes, any may
+   * stay. Never use it for a key.
+   */
+  CompletionStage<Void> overwrite(StoredKey row);
+
+  /** Begins several operations that belong together. A graceful shutdown waits for their end. */
+  default <T> CompletionStage<T> asOneChange(Supplier<CompletionStage<T>> operations) {
+    return operations.get();
+  }
 }

@@ -8,6 +8,7 @@ import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Parameters;
         "Destroys the keys of subjects, so that nobody can read the payloads any more that are"
             + " encrypted for them. Erase them again after a backup was restored.")
 public final class EraseCommand extends KeyspaceCommand {
+  private static final int SUBJECTS_AT_ONCE = 100;
+
   /**
    * The result, for other programs.
    *
@@ -50,9 +53,14 @@ public final class EraseCommand extends KeyspaceCommand {
         this::tell);
     Erased result = new Erased(new ArrayList<>(), new ArrayList<>());
     try (LocalNode node = LocalNode.start(keyspace)) {
-      for (String subject : subjects) {
-        boolean hadKey = Answers.get(new ErasureLog(node.subjectKeys()).erase(subject));
-        (hadKey ? result.erased() : result.unknown()).add(subject);
+      ErasureLog log = new ErasureLog(node.subjectKeys());
+      for (int from = 0; from < subjects.size(); from += SUBJECTS_AT_ONCE) {
+        List<String> some =
+            subjects.subList(from, Math.min(from + SUBJECTS_AT_ONCE, subjects.size()));
+        List<Boolean> hadKeys = Answers.get(Stages.results(some, subject -> log.erase(subject)));
+        for (int i = 0; i < some.size(); i++) {
+          (hadKeys.get(i) ? result.erased() : result.unknown()).add(some.get(i));
+        }
       }
     }
     print(

@@ -172,7 +172,7 @@ public final class StreamsTable {
       boolean birthsNeedClaim) {
     this.requests = requests;
     this.statements = statements;
-    this.reads = new GroupedReads(requests, statements.get(SELECT), settings);
+    this.reads = new GroupedReads(requests, statements.get(SELECT), settings, "owner", "stream");
     this.writes = writes;
     this.birthsNeedClaim = birthsNeedClaim;
   }

@@ -23,24 +23,35 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads rows of the table {@code streams}, several in one request if they {@linkplain RequestGroups
- * have the same replicas}. Cassandra reads and repairs each partition as if it were asked for it
- * alone. Thread-safe.
+ * Reads rows of a table whose key is one string, several in one request if they {@linkplain
+ * RequestGroups have the same replicas}. Cassandra reads and repairs each partition as if it were
+ * asked for it alone. Thread-safe.
  */
 public final class GroupedReads {
   private static final TypeCodec<List<String>> IDS = TypeCodecs.listOf(TypeCodecs.TEXT);
 
-  private record Read(String persistenceId, CompletableFuture<Optional<Row>> row) {}
+  private record Read(String id, CompletableFuture<Optional<Row>> row) {}
 
   private final Requests requests;
   private final PreparedStatement select;
+  private final String content;
+  private final String kind;
   private final RequestGroups<Read> groups;
 
   /**
-   * @param select the statement; its values are a list of persistence ids and a limit, and its
-   *     first column is the persistence id
+   * @param select the statement; its values are a list of ids and a limit, and its first column is
+   *     the id
+   * @param content names a row's content in errors, such as "owner"
+   * @param kind names the thing that has the id, such as "stream"
    */
-  public GroupedReads(Requests requests, PreparedStatement select, CassandraSettings settings) {
+  public GroupedReads(
+      Requests requests,
+      PreparedStatement select,
+      CassandraSettings settings,
+      String content,
+      String kind) {
+    this.content = content;
+    this.kind = kind;
     this.requests = requests;
     this.select = select;
     int maxPartitions = Math.min(settings.maxRequestPartitions(), requests.inLimits().partitions());
@@ -48,9 +59,9 @@ public final class GroupedReads {
   }
 
   /** Reads one row. The read begins after this call. */
-  public CompletionStage<Optional<Row>> read(String persistenceId) {
-    Read read = new Read(persistenceId, new CompletableFuture<>());
-    Set<Node> replicas = requests.replicas(routingKey(persistenceId));
+  public CompletionStage<Optional<Row>> read(String id) {
+    Read read = new Read(id, new CompletableFuture<>());
+    Set<Node> replicas = requests.replicas(routingKey(id));
     if (replicas.isEmpty()) { // The driver does not know them, so the read goes alone.
       send(List.of(read), () -> {});
     } else {
@@ -60,14 +71,14 @@ public final class GroupedReads {
   }
 
   private void send(List<Read> reads, Runnable onRequestEnd) {
-    String first = reads.get(0).persistenceId;
+    String first = reads.get(0).id;
     requests
         .readAll(
             statement(reads),
             () ->
                 reads.size() == 1
-                    ? "read the owner of stream '%s'".formatted(first)
-                    : "read the owners of %s streams".formatted(reads.size()))
+                    ? "read the %s of %s '%s'".formatted(content, kind, first)
+                    : "read the %ss of %s %ss".formatted(content, reads.size(), kind))
         .whenComplete(
             (rows, failure) -> {
               onRequestEnd.run();
@@ -81,7 +92,7 @@ public final class GroupedReads {
    * partitions in parallel. Otherwise it would read them one after the other.
    */
   private BoundStatement statement(List<Read> reads) {
-    List<String> ids = reads.stream().map(read -> read.persistenceId).toList();
+    List<String> ids = reads.stream().map(read -> read.id).toList();
     return select
         .boundStatementBuilder()
         .set(0, ids, IDS)
@@ -92,8 +103,8 @@ public final class GroupedReads {
         .build();
   }
 
-  private @Nullable ByteBuffer routingKey(String persistenceId) {
-    return TypeCodecs.TEXT.encode(persistenceId, requests.protocol());
+  private @Nullable ByteBuffer routingKey(String id) {
+    return TypeCodecs.TEXT.encode(id, requests.protocol());
   }
 
   private static void answer(
@@ -104,6 +115,6 @@ public final class GroupedReads {
     }
     Map<String, Row> byId = new HashMap<>();
     requireNonNull(rows).forEach(row -> byId.put(row.getString(0), row));
-    reads.forEach(read -> read.row.complete(Optional.ofNullable(byId.get(read.persistenceId))));
+    reads.forEach(read -> read.row.complete(Optional.ofNullable(byId.get(read.id))));
   }
 }

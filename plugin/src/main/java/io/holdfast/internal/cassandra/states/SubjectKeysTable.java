@@ -7,8 +7,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.requests.GroupedReads;
+import io.holdfast.internal.cassandra.requests.GroupedWrites;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.retries.Attempts;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.table.LargestLately;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
 import io.holdfast.internal.cassandra.table.Statements;
@@ -18,6 +21,7 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.serialization.StoredKey;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.util.ByteString;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code subject_keys}: the encrypted keys with which payloads are encrypted. Only
- * conditional statements write it, and no row is ever deleted. See {@code SubjectKeyStore}.
+ * conditional statements write keys, and no row is ever deleted. See {@code SubjectKeyStore}.
  *
  * <p>An erasure replaces the key by an empty value. A deleted value would come back if a replica
  * that was down for long had missed its deletion. A replaced value never does.
@@ -45,7 +49,7 @@ public final class SubjectKeysTable {
   private static final TableStatement SELECT =
       DEFINITION.statement(
           "SELECT subject, encrypted_key, created_at, erased_at FROM %s.subject_keys"
-              + " WHERE subject = ?");
+              + " WHERE subject IN ? LIMIT ?");
   private static final TableStatement CREATE =
       DEFINITION.statement(
           "INSERT INTO %s.subject_keys (subject, encrypted_key, created_at) VALUES (?, ?, ?)"
@@ -56,6 +60,10 @@ public final class SubjectKeysTable {
       DEFINITION.statement(
           "INSERT INTO %s.subject_keys (subject, encrypted_key, erased_at) VALUES (?, ?, ?)"
               + " IF NOT EXISTS");
+
+  private static final TableStatement OVERWRITE =
+      DEFINITION.statement(
+          "UPDATE %s.subject_keys SET encrypted_key = ?, erased_at = ? WHERE subject = ?");
 
   /** The condition also holds if there is no row. */
   private static final TableStatement ERASE =
@@ -82,16 +90,28 @@ public final class SubjectKeysTable {
 
   private final Requests requests;
   private final Statements statements;
+  private final GroupedReads reads;
+  private final GroupedWrites writes;
 
-  public SubjectKeysTable(Requests requests, Statements statements) {
+  public SubjectKeysTable(
+      Requests requests, Statements statements, CassandraSettings settings, GroupedWrites writes) {
     this.requests = requests;
     this.statements = statements;
+    this.reads = new GroupedReads(requests, statements.get(SELECT), settings, "key", "subject");
+    this.writes = writes;
   }
 
   public CompletionStage<Optional<StoredKey>> read(String subject) {
-    return requests
-        .send(statements.get(SELECT).bind(subject), "read the key of subject '%s'", subject)
-        .thenApply(result -> Optional.ofNullable(result.one()).map(SubjectKeysTable::key));
+    return reads.read(subject).thenApply(found -> found.map(SubjectKeysTable::key));
+  }
+
+  /** A plain write of a row that looks erased. */
+  public CompletionStage<Void> overwrite(StoredKey row) {
+    var update =
+        statements
+            .get(OVERWRITE)
+            .bind(row.encrypted().asByteBuffer(), row.erasedAt(), row.subject());
+    return writes.write(List.of(update), () -> "store the row '%s'".formatted(row.subject()));
   }
 
   /** Returns the key that is stored afterwards: this one, or an earlier one. */

@@ -149,16 +149,13 @@ public final class SubjectKeys {
 
   /** See {@link io.holdfast.eventstore.Subjects#erase}. */
   public CompletionStage<Boolean> erase(String subject) {
-    return store
-        .erase(subject)
-        .thenCompose(
-            hadKey -> {
-              synchronized (known) {
-                known.put(
-                    subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
-              }
-              return erasures.add(subject).thenApply(logged -> hadKey);
-            });
+    return erasures.erase(
+        subject,
+        () -> {
+          synchronized (known) {
+            known.put(subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
+          }
+        });
   }
 
   public ErasureLog erasures() {

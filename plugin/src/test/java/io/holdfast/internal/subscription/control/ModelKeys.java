@@ -102,6 +102,13 @@ final class ModelKeys {
     }
 
     @Override
+    public CompletionStage<Void> overwrite(StoredKey row) {
+      return machine
+          .request(() -> rows.merge(row.subject(), row, (first, later) -> later))
+          .thenRun(() -> {});
+    }
+
+    @Override
     public Supplier<CompletionStage<List<StoredKey>>> readAll() {
       throw new AssertionError("subscriptions must not scan the keys");
     }
