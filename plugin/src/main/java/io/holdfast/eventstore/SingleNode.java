@@ -10,6 +10,8 @@ import io.holdfast.internal.NoCassandraException;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.json.JacksonVersions;
+import io.holdfast.internal.settings.ApplicationSettings;
+import io.holdfast.internal.settings.LoneNode;
 import io.holdfast.internal.settings.ReferenceFiles;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
@@ -159,6 +161,7 @@ public final class SingleNode implements AutoCloseable {
     public SingleNode start() {
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "holdfast", config());
       try {
+        LoneNode.stopQuietly(system.classicSystem());
         Cluster cluster = Cluster.get(system);
         cluster.manager().tell(Join.create(cluster.selfMember().address()));
         EventStoreBuilder builder = EventStore.builder(system);
@@ -211,7 +214,7 @@ public final class SingleNode implements AutoCloseable {
                 .formatted(seeds));
       }
       JacksonVersions.check(config);
-      return config;
+      return LoneNode.withLogFilter(ApplicationSettings.withTimeForTasks(config));
     }
   }
 }

@@ -4,6 +4,8 @@ package io.holdfast.spring;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.holdfast.internal.settings.ApplicationSettings;
+import io.holdfast.internal.settings.LoneNode;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +15,7 @@ import java.util.stream.Stream;
  * each library.
  *
  * <p>{@code defaults.conf} has a section for each situation: {@code always}; {@code alone} and
- * {@code quiet}, for a node that forms its own cluster; {@code patient}, the long timeouts of
+ * {@code quick}, for a node that forms its own cluster; {@code patient}, the long timeouts of
  * tests; and {@code memory}. For a test, {@code alone} or {@code memory} overrides even the
  * application's settings, so that the node joins no real cluster.
  */
@@ -28,6 +30,11 @@ final class ActorSystemConfig {
    * @param given the settings of Spring's environment
    */
   static Config create(StoreType store, Config given, ClassLoader loader) {
+    Config config = ApplicationSettings.withTimeForTasks(merge(store, given, loader));
+    return isAlone(config) ? LoneNode.withLogFilter(config) : config;
+  }
+
+  private static Config merge(StoreType store, Config given, ClassLoader loader) {
     Config defaults = ConfigFactory.parseResources(ActorSystemConfig.class, "defaults.conf");
     Config reference = ConfigFactory.defaultReferenceUnresolved(loader);
     Config explicit =
@@ -36,14 +43,14 @@ final class ActorSystemConfig {
             .withFallback(applicationConf(loader));
     Config always = defaults.getConfig("always");
     Config resolved = explicit.withFallback(always).withFallback(reference).resolve();
-    Config quiet = explicit.withFallback(defaults.getConfig("quiet")).withFallback(always);
+    Config quick = explicit.withFallback(defaults.getConfig("quick")).withFallback(always);
     return switch (store) {
       case CASSANDRA ->
           isAlone(resolved)
-              ? quiet.withFallback(defaults.getConfig("alone")).withFallback(reference).resolve()
+              ? quick.withFallback(defaults.getConfig("alone")).withFallback(reference).resolve()
               : resolved;
       case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
-      case TEST_CASSANDRA -> forTestCassandra(quiet, defaults, reference, loader);
+      case TEST_CASSANDRA -> forTestCassandra(quick, defaults, reference, loader);
     };
   }
 

@@ -8,6 +8,7 @@ import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
+import io.holdfast.internal.settings.LoneNode;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.MasterKey;
 import java.time.InstantSource;
@@ -190,6 +191,7 @@ public final class HoldfastAutoConfiguration {
       LOG.info(
           "This node forms a cluster of its own. If the application has several nodes, set"
               + " pekko.cluster.seed-nodes");
+      LoneNode.stopQuietly(system.classicSystem());
       joinItself(system);
     }
     return system;

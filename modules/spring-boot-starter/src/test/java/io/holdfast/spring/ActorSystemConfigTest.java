@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActorSystemConfigTest {
   private static final String PORT = "pekko.remote.artery.canonical.port";
@@ -92,5 +93,44 @@ class ActorSystemConfigTest {
       assertThat(holdfast.getString("feed.poll-interval")).isEqualTo("1 s");
       assertThat(holdfast.getString("query.refresh-interval")).isEqualTo("1 s");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "loglevel = INFO",
+        "cluster.log-info = on",
+        "remote.artery.log-frame-size-exceeding = 10 KiB"
+      })
+  void hidesNoLinesIfTheApplicationConfiguresLogging(String setting) {
+    String filter = "pekko.logging-filter";
+    assertThat(create(StoreType.CASSANDRA, "").getString(filter)).endsWith("LoneNodeLogFilter");
+    assertThat(create(StoreType.CASSANDRA, "pekko." + setting).getString(filter))
+        .endsWith("Slf4jLoggingFilter");
+  }
+
+  @Test
+  void neitherSkipsNorShortensAPhaseOfTheShutdown() {
+    String own =
+        """
+        pekko.coordinated-shutdown {
+          default-phase-timeout = 3 minutes
+          phases.before-cluster-shutdown.timeout = 1 s
+        }
+        """;
+    Config phases = create(StoreType.CASSANDRA, own).getConfig("pekko.coordinated-shutdown.phases");
+
+    assertThat(phases.getDuration("service-stop.timeout")).hasMinutes(3);
+    assertThat(phases.getDuration("before-service-unbind.timeout")).hasMinutes(3);
+    assertThat(phases.getDuration("before-cluster-shutdown.timeout")).hasSeconds(1);
+    assertThat(phases.entrySet()).noneMatch(setting -> setting.getKey().endsWith(".enabled"));
+  }
+
+  @Test
+  @Tag("slow")
+  void keepsTheApplicationsTimersInTests() {
+    String gossip = "pekko.cluster.gossip-interval";
+    assertThat(create(StoreType.TEST_CASSANDRA, gossip + " = 2 s").getDuration(gossip))
+        .hasSeconds(2);
   }
 }

@@ -3,6 +3,7 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.failover.Handoffs;
+import io.holdfast.internal.failover.OptionalTask;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -115,7 +116,8 @@ final class StreamAccess {
           return CompletableFuture.completedFuture(Done.getInstance());
         });
     String exiting = CoordinatedShutdown.PhaseClusterExiting();
-    shutdown.addTask(exiting, task, () -> endWhenQuiet(calls, System.nanoTime()));
+    OptionalTask.add(
+        system.classicSystem(), exiting, task, () -> endWhenQuiet(calls, System.nanoTime()));
     systemEnd.await(system, this::end); // only registers the callback
   }
 

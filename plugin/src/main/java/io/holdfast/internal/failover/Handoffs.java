@@ -72,11 +72,11 @@ public final class Handoffs {
             Props.create(Watcher.class, () -> new Watcher())
                 .withDispatcher("pekko.actor.internal-dispatcher"),
             failover.settings.handoffsName());
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseServiceStop(),
-            failover.settings.handoffsName(),
-            this::giveShardsAway);
+    OptionalTask.add(
+        system,
+        CoordinatedShutdown.PhaseServiceStop(),
+        failover.settings.handoffsName(),
+        this::giveShardsAway);
   }
 
   /**

@@ -10,7 +10,7 @@ import org.apache.pekko.event.slf4j.Slf4jLoggingFilter;
 
 /**
  * For a node that forms a cluster of its own: leaves out Pekko's INFO lines on that cluster, unless
- * {@code pekko.loglevel} is DEBUG. Pekko creates it by name.
+ * the level is DEBUG. {@link LoneNode} decides whether it is used, and Pekko creates it by name.
  */
 public final class LoneNodeLogFilter extends Slf4jLoggingFilter {
   private static final Pattern CLUSTER =

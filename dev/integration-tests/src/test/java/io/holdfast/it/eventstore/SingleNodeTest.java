@@ -3,8 +3,10 @@ package io.holdfast.it.eventstore;
 
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -22,6 +24,10 @@ import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -117,5 +123,39 @@ class SingleNodeTest {
     assertThatThrownBy(() -> node("shop").settings(seeds).start())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("EventStore.start");
+  }
+
+  @Test
+  void runsTheApplicationsTasksInEveryPhaseOfTheShutdown() {
+    Set<String> phases =
+        ConfigFactory.defaultReference().getObject("pekko.coordinated-shutdown.phases").keySet();
+    Set<String> ran = ConcurrentHashMap.newKeySet();
+    try (SingleNode node = node(KEYSPACES.empty()).start()) {
+      for (String phase : phases) {
+        CoordinatedShutdown.get(node.system())
+            .addTask(
+                phase,
+                "note",
+                () -> {
+                  ran.add(phase);
+                  return completedFuture(Done.getInstance());
+                });
+      }
+    }
+    await().untilAsserted(() -> assertThat(ran).hasSameElementsAs(phases));
+  }
+
+  @Test
+  @Tag("slow")
+  void keepsTheApplicationsLoggingAndTimeForTasks() {
+    Config own =
+        ConfigFactory.parseString(
+            "pekko { use-slf4j = off, coordinated-shutdown.default-phase-timeout = 3 minutes }");
+    try (SingleNode node = node(KEYSPACES.empty()).settings(own).start()) {
+      assertThat(node.system().settings().config().getString("pekko.logging-filter"))
+          .endsWith("DefaultLoggingFilter");
+      assertThat(CoordinatedShutdown.get(node.system()).timeout("service-stop").toMinutes())
+          .isEqualTo(3);
+    }
   }
 }

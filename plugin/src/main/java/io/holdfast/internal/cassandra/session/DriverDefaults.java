@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.session;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.internal.settings.ApplicationSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ public final class DriverDefaults {
   private static final String THROTTLER = "advanced.throttler.";
   private static final String RECONNECTION = "advanced.reconnection-policy.";
   private static final String CONNECT_TIMEOUT = "advanced.connection.connect-timeout";
+  private static final String DAEMON = "advanced.netty.daemon";
   private static final String KEYSPACES = "advanced.metadata.schema.refreshed-keyspaces";
   private static final String SCHEMA_WINDOW = "advanced.metadata.schema.debouncer.window";
 
@@ -31,8 +33,10 @@ public final class DriverDefaults {
     // Holdfast retries by itself. The driver would retry forever without reporting
     // anything.
     ours.put("advanced.reconnect-on-init", false);
-    // The actor system keeps the JVM alive. After its end, these threads would do so for seconds.
-    ours.put("advanced.netty.daemon", true);
+    if (!ApplicationSettings.isChosen(driver.getValue(DAEMON))) {
+      // The actor system keeps the JVM alive. After its end, these threads would do so for seconds.
+      ours.put(DAEMON, true);
+    }
     if (driver.getString(THROTTLER + "class").equals("PassThroughRequestThrottler")) {
       // Requests must queue in the driver. Without a throttler, it fails every request above the
       // capacity of a connection, which is 1,024 at a time.

@@ -73,4 +73,11 @@ class DriverDefaultsTest {
                 .getBoolean("advanced.reconnect-on-init"))
         .isFalse();
   }
+
+  @Test
+  void hasDaemonThreadsUnlessTheApplicationWantsOthers() {
+    String daemon = "advanced.netty.daemon";
+    assertThat(driver("").getBoolean(daemon)).isTrue();
+    assertThat(driver("datastax-java-driver." + daemon + " = false").getBoolean(daemon)).isFalse();
+  }
 }
