@@ -11,8 +11,8 @@ import java.util.Optional;
  * The work of one transaction of a {@link TransactionalFeedHandler}.
  *
  * @param events the events to handle, in the order of the feed. Empty if only the offset changes,
- *     because an event was parked or deleted, because none came for a long time, or because the
- *     number of instances changes
+ *     because an event was parked, replayed, discarded or deleted, because none came for a long
+ *     time, or because the number of instances changes
  * @param offset the change of the stored offset that belongs to the transaction. Empty when parked
  *     events are replayed: the stored offset then stays as it is. But see {@link
  *     TransactionalFeedHandler#allowsOffsetsInReplays}. The events that {@link

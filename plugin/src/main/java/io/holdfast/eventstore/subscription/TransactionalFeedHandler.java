@@ -33,9 +33,10 @@ public interface TransactionalFeedHandler {
    * database, it asks again in each poll interval. {@code status} and the waits of the subscription
    * ask, too.
    *
-   * <p>After a restore, the subscription repeats the lost events. Rebuild instead in two cases: the
-   * backup is older than a rescale; or an event was parked or set aside at the time of the backup,
-   * and has been handled since.
+   * <p>After a restore, the subscription repeats the lost events. That includes events which were
+   * parked or set aside at the time of the backup, because the offset names them, in up to 3,000
+   * characters. Rebuild instead if the backup is older than a rescale, or than the replay of a
+   * parked event that its offset had no room for. See also {@link #allowsOffsetsInReplays}.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the
@@ -85,9 +86,13 @@ public interface TransactionalFeedHandler {
    * it records the replay, and a crash after the commit does not repeat the event. By default they
    * have no offset. Return true unless the handler recognizes replays by the missing offset.
    *
-   * <p>If the event's instance is busy on another node, such a replay may lose the race for the
-   * offset, and count as failed: pause the subscription, and replay again. The retries of {@code
-   * parkStream()} always have an offset.
+   * <p>Without an offset, the instance records the replay some poll intervals later, in a
+   * transaction without events. If the database loses the replay before that, rebuild. If it loses
+   * only that record, the event comes again.
+   *
+   * <p>If the event's instance is busy on another node, a replay with an offset may lose the race
+   * for the offset, and count as failed: pause the subscription, and replay again. The retries of
+   * {@code parkStream()} always have an offset.
    */
   default boolean allowsOffsetsInReplays() {
     return false;

@@ -59,6 +59,11 @@ final class Handled implements DurableSubscriptionTest.View {
     return CompletableFuture.completedFuture(null);
   }
 
+  synchronized void restore(List<String> saved) {
+    events.clear();
+    events.addAll(saved);
+  }
+
   /** The first deliveries of a stream's events. */
   List<String> ofStream(String stream) {
     return once().stream().filter(event -> event.startsWith(stream + "@")).toList();

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,13 @@ final class Ledger implements TransactionalFeedHandler {
 
   /** Each transaction with events begins when the stage for its batch has completed. */
   volatile Function<FeedBatch, CompletionStage<?>> delay = batch -> completedFuture(null);
+
+  volatile boolean allowsOffsetsInReplays;
+
+  @Override
+  public boolean allowsOffsetsInReplays() {
+    return allowsOffsetsInReplays;
+  }
 
   @Override
   public synchronized CompletionStage<Optional<String>> offset(int instance) {
@@ -47,6 +55,19 @@ final class Ledger implements TransactionalFeedHandler {
     batch.events().forEach(event -> events.check(event.event()));
     batch.events().forEach(event -> events.update(event.event()));
     change.ifPresent(offset -> offsets.put(offset.instance(), offset.after()));
+  }
+
+  /** Returns the action that restores the present state. */
+  synchronized Runnable backUp() {
+    Map<Integer, String> savedOffsets = Map.copyOf(offsets);
+    List<String> savedEvents = events.all();
+    return () -> restore(savedOffsets, savedEvents);
+  }
+
+  private synchronized void restore(Map<Integer, String> savedOffsets, List<String> savedEvents) {
+    offsets.clear();
+    offsets.putAll(savedOffsets);
+    events.restore(savedEvents);
   }
 
   synchronized void clear() {

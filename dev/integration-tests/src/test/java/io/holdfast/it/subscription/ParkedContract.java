@@ -109,6 +109,24 @@ interface ParkedContract {
   }
 
   @Test
+  default void repeatsAReplayThatARestoreHasUndone() {
+    String name = newName();
+    String stream = name + "-1";
+    Ledger ledger = new Ledger();
+    ledger.allowsOffsetsInReplays = true;
+    DurableSubscription subscription = parkOne(name, ledger, true).get(0);
+    Runnable restore = ledger.backUp();
+    ledger.events.accept(stream + "@2");
+    get(subscription.replayParked());
+    pay(stream, 1);
+    get(subscription.awaitHandled(stream, 4, Patience.LIMIT));
+
+    restore.run();
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    assertThat(ledger.events.all()).hasSize(4).doesNotHaveDuplicates();
+  }
+
+  @Test
   default void replaysOnceAtTheSameTimeAndFromAnOldList() {
     String name = newName();
     Ledger ledger = new Ledger();

@@ -15,6 +15,7 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedBatch;
+import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
@@ -170,6 +171,43 @@ class PoisonEventTest {
         .isEqualTo(NotHandledException.Reason.PARKED);
     assertThat(attempts).hasValue(3);
     assertThat(get(subscription.parked())).extracting(ParkedEvent::attempts).containsExactly(3, 0);
+  }
+
+  /** Programs empty their tables as soon as all instances are paused. */
+  @Test
+  void pausesAfterTheRetryInFlightAndCallsTheHandlerNoMore() {
+    configure("min-backoff = 1001 ms, poll-interval = 50 ms");
+    append("bad", "bad", "bad");
+    CompletableFuture<Void> retry = new CompletableFuture<>();
+    DurableSubscription subscription =
+        payments()
+            .instances(2)
+            .start(
+                system,
+                store,
+                event ->
+                    attempts.incrementAndGet() == 1
+                        ? CompletableFuture.failedFuture(new IllegalStateException("not now"))
+                        : retry);
+    await().until(() -> attempts.get() == 2);
+
+    get(subscription.pause());
+    await().until(() -> pausedInstances(subscription) > 0);
+    long pausedDuringRetry = pausedInstances(subscription);
+    retry.complete(null);
+    await().until(() -> pausedInstances(subscription) == 2);
+    assertThat(attempts).hasValue(2);
+    assertThat(pausedDuringRetry).isEqualTo(1);
+
+    get(subscription.resume());
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    assertThat(attempts).hasValue(4);
+  }
+
+  private static long pausedInstances(DurableSubscription subscription) {
+    return get(subscription.status()).instances().stream()
+        .filter(instance -> instance.state() == State.PAUSED)
+        .count();
   }
 
   /** The subscription cannot tell this from a crash just after the commit. */

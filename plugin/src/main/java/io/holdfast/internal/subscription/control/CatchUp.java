@@ -17,10 +17,11 @@ import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.handler.FailureText;
-import io.holdfast.internal.subscription.instance.WaitReason;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore.Position;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
+import io.holdfast.internal.subscription.node.WaitReason;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -182,10 +183,12 @@ public final class CatchUp {
           rows.orElse(List.of()).stream()
               .filter(row -> !definition.paused() || ParkedRows.isRetried(row))
               .toList();
-      // If a restore has undone a replay, the ledger lists an event that has no row yet.
-      boolean isRowMissing = rows.isPresent() && !from.isCoveredBy(rows.get());
+      // If a restore has undone a replay, the store lists an event that has no row yet.
+      OwedEvents lacking =
+          rows.map(all -> OwedEvents.of(from.lacking(all))).orElse(OwedEvents.NONE);
       return WaitReason.dueQueues(counted, local.build().keepsOrder(), local.selection(definition))
-          .thenApply(due -> !due.isEmpty() || isRowMissing);
+          .thenCompose(
+              due -> due.isEmpty() ? local.progress().awaitsRows(lacking) : completedFuture(true));
     }
 
     private CompletionStage<Optional<Duration>> checkErasures() {

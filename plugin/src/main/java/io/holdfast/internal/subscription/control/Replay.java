@@ -92,11 +92,15 @@ final class Replay {
   }
 
   /**
-   * Stops if the builds or the generation have changed. A node with too narrow a filter would find
-   * no event, and remove its row. After a reset, a replay could overtake earlier events.
+   * Stops if the builds or the generation have changed, and retries also at a pause. A node with
+   * too narrow a filter would find no event, and remove its row. After a reset, a replay could
+   * overtake earlier events.
    */
   private void requireMayGoOn(Subscription now) {
     lease.check();
+    if (isAutomatic && now.paused()) {
+      throw lease.unavailable("it is paused; the retries go on after resume()");
+    }
     boolean rowNamesAnotherBuild = !local.build().countsIn(now);
     if (rowNamesAnotherBuild) {
       Build.Stored stored = local.storedBuild(now).orElseThrow();
@@ -180,6 +184,13 @@ final class Replay {
   }
 
   private CompletionStage<ReplayedEvents> handle(ParkedEvent parked, List<ParkedEvent> ownRows) {
+    return isAutomatic
+        ? local.retries().run(parked.instance(), () -> readAndCall(parked, ownRows))
+        : readAndCall(parked, ownRows);
+  }
+
+  private CompletionStage<ReplayedEvents> readAndCall(
+      ParkedEvent parked, List<ParkedEvent> ownRows) {
     return readUnerased(parked)
         .thenCombine(
             local.read(), // the subscription's row

@@ -66,7 +66,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
   }
 
   /** The part before the slash. */
-  String head() {
+  private String head() {
     return instances + (erased.equals(Mark.NONE) ? "" : "#erased:" + erased.text());
   }
 }

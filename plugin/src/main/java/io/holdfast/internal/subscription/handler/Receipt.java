@@ -33,10 +33,10 @@ public record Receipt(String stream, long version, OptionalInt part) {
   private static final String UNNUMBERED = "u";
   private static final String ABSENT = "a";
 
-  /** The head is that of the {@link OffsetText}: the instances, and the last handled erasure. */
+  /** The head has the instances, the last handled erasure, and the {@link OwedEvents}. */
   private static final Pattern NOTED =
       Pattern.compile(
-          "(?<head>\\d+(?:#erased:\\d+:\\d+)?)#parked:(?<form>[nua])"
+          "(?<head>\\d+(?:#erased:\\d+:\\d+)?(?:#owed:[^#/]*)?)#parked:(?<form>[nua])"
               + ":(?<version>\\d+):(?<part>\\d*):(?<stream>[^/]*)/(?<offset>.*)");
 
   public static Optional<Receipt> in(Optional<String> stored) {
@@ -70,7 +70,7 @@ public record Receipt(String stream, long version, OptionalInt part) {
     String formIfPresent = isUnnumbered ? UNNUMBERED : NUMBERED;
     return "%s#parked:%s:%s:%s:%s/%s"
         .formatted(
-            isUnnumbered ? String.valueOf(instances) : parsed.head(),
+            isUnnumbered ? String.valueOf(instances) : text.substring(0, text.indexOf('/')),
             offset.isEmpty() ? ABSENT : formIfPresent,
             version,
             part.isPresent() ? String.valueOf(part.getAsInt()) : "",

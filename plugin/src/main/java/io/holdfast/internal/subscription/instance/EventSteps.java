@@ -21,6 +21,7 @@ import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore;
 import io.holdfast.internal.subscription.node.ProgressStore.Commit;
 import io.holdfast.internal.subscription.node.ProgressStore.Session;
+import io.holdfast.internal.subscription.node.WaitReason;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -68,6 +69,9 @@ final class EventSteps {
   /** The offset at the last inspection. */
   private @Nullable FeedOffset inspectedAt;
 
+  /** An event that has a row, but that the store refuses to pass. A replay would wait for it. */
+  private Optional<Delivery> unpassed = Optional.empty();
+
   EventSteps(
       LocalSubscription local,
       Subscription definition,
@@ -105,6 +109,7 @@ final class EventSteps {
    * retracts its report of the erasures that it has handled.
    */
   CompletionStage<InstanceInput> open(FeedOffset reported, UUID generation) {
+    unpassed = Optional.empty();
     Supplier<CompletionStage<Boolean>> retract =
         () -> erasures.map(steps -> steps.retract(generation)).orElse(completedFuture(true));
     return session
@@ -175,6 +180,7 @@ final class EventSteps {
                       .filter(queue -> isReached.test(queue.get(0)))
                       .filter(queue -> isBackoffOver.test(queue.get(0)))
                       .flatMap(List::stream)
+                      .filter(row -> unpassed.filter(event -> event.isParkedAs(row)).isEmpty())
                       .toList();
               if (!events.isEmpty()) {
                 replayUnlessBusy(() -> completedFuture(events));
@@ -405,6 +411,7 @@ final class EventSteps {
   }
 
   private CompletionStage<InstanceInput> passParked(List<Delivery> event) {
+    unpassed = Optional.empty();
     return session
         .park(Backlog.last(event))
         .handle(
@@ -412,6 +419,7 @@ final class EventSteps {
               if (failure != null) {
                 return unknownOutcome(event, failure);
               } else if (commit instanceof Commit.Refused refused) {
+                unpassed = Optional.of(Backlog.last(event));
                 return refused(event, refused.error());
               }
               return commit instanceof Commit.Committed

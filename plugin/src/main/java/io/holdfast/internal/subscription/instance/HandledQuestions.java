@@ -13,8 +13,10 @@ import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.handler.FailureText;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore;
+import io.holdfast.internal.subscription.node.WaitReason;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -196,22 +199,26 @@ final class HandledQuestions {
             addWaiter(events, local.settings().heartbeatInterval(), reply);
             readAheadAfter(local.settings().pollInterval());
           } else {
-            boolean isListed =
-                position.get().lists(events.streamId(), events.fromVersion(), events.toVersion());
-            answerWhetherParked(events, isListed, reply);
+            answerWhetherParked(events, listedAmong(events, position.get()), reply);
           }
         });
+  }
+
+  private static OwedEvents listedAmong(AwaitedEvents events, ProgressStore.Position position) {
+    String stream = events.streamId();
+    return OwedEvents.of(Map.of(stream, position.parked().getOrDefault(stream, Set.of())))
+        .filter((id, version) -> version >= events.fromVersion() && version <= events.toVersion());
   }
 
   /**
    * Tells handled events from parked ones. If that fails, the caller gets no reply, and asks again.
    *
-   * @param isListed whether the handler's database lists one of them as parked. Its row in
-   *     Cassandra may be missing, and then there is no reply either
+   * @param listed those that the handler's database lists as parked. A restore may have left one
+   *     without a row in Cassandra, and then there is no reply either
    */
   private void answerWhetherParked(
-      AwaitedEvents events, boolean isListed, Consumer<HandledAnswer> reply) {
-    if (!isListed && passedVersions.includeHandled(events)) {
+      AwaitedEvents events, OwedEvents listed, Consumer<HandledAnswer> reply) {
+    if (listed.isEmpty() && passedVersions.includeHandled(events)) {
       reply.accept(new HandledAnswer.Handled());
       return;
     }
@@ -223,8 +230,20 @@ final class HandledQuestions {
             LOG.debug("Cannot tell whether {} are parked", events, failure);
           } else if (!parked.isEmpty()) {
             answerForQueue(parked.get(0), reply);
-          } else if (!isListed) {
+          } else if (listed.isEmpty()) {
             passedVersions.addHandled(events);
+            reply.accept(new HandledAnswer.Handled());
+          } else {
+            answerUnlessLost(listed, reply);
+          }
+        });
+  }
+
+  private void answerUnlessLost(OwedEvents listed, Consumer<HandledAnswer> reply) {
+    loop.whenComplete(
+        local.progress().awaitsRows(listed),
+        (mustWait, failure) -> {
+          if (Boolean.FALSE.equals(mustWait)) {
             reply.accept(new HandledAnswer.Handled());
           }
         });

@@ -177,16 +177,25 @@ public final class InstanceRunner {
         local.read(), // Refreshes the definition that Orders.of uses.
         (read, failure) -> {
           if (failure == null) {
-            accept(new InstanceInput.Defined(Orders.of(local)));
+            accept(new InstanceInput.Defined(orders()));
             questions.ask(events, waitTime, reply);
           }
         });
   }
 
+  /** A pause waits for a retry in flight, as for a step: a paused instance handles no event. */
+  private Orders orders() {
+    Orders latest = Orders.of(local);
+    Orders known = state.wanted();
+    return known != null && latest.definition().paused() && local.retries().isInFlight(number)
+        ? latest.pausedAs(known)
+        : latest;
+  }
+
   private void pollUntilClosed() {
     if (!isClosed) {
       watch.look(state, steps.parkedCount(), loop.now());
-      accept(new InstanceInput.Defined(Orders.of(local)));
+      accept(new InstanceInput.Defined(orders()));
       accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);
       loop.whenComplete(local.nextPoll(), (polled, failure) -> pollUntilClosed());

@@ -18,6 +18,22 @@ record Orders(Subscription definition, boolean isOurs, Selection selection) {
     return new Orders(now, local.build().countsIn(now), local.selection(now));
   }
 
+  /** These orders, without any pause or resume since the earlier ones. */
+  Orders pausedAs(Orders earlier) {
+    Subscription row =
+        new Subscription(
+            definition.instances(),
+            definition.generation(),
+            definition.beginning(),
+            earlier.definition.paused(),
+            definition.firstInstances(),
+            definition.nextInstances(),
+            definition.build(),
+            definition.interruption(),
+            earlier.definition.pauseStamp());
+    return new Orders(row, isOurs, selection);
+  }
+
   UUID generation() {
     return definition.generation();
   }

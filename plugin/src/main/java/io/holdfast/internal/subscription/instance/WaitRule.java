@@ -5,6 +5,7 @@ import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscription.node.WaitReason;
 import io.holdfast.internal.subscription.reading.Delivery;
 import java.time.Duration;
 import java.util.Optional;

@@ -10,6 +10,7 @@ import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetWitnesses;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
@@ -138,7 +139,12 @@ public interface ProgressStore {
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */
   boolean storesOffsets();
 
-  /** Whether the store lists parked events, too. Removing a row then does not discard one. */
+  /** Whether callers must wait for the instance because of these listed events, which lack rows. */
+  default CompletionStage<Boolean> awaitsRows(OwedEvents listed) {
+    return CompletableFuture.completedFuture(!listed.isEmpty());
+  }
+
+  /** Whether the store is a ledger, which has a table of all parked events. */
   default boolean listsParked() {
     return false;
   }

@@ -6,7 +6,12 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.RecentEntries;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 
 /**
  * Counts the failures of events that are <em>set aside</em>: stored like parked ones, so that other
@@ -24,6 +29,9 @@ public final class Retries {
   @GuardedBy("this")
   private final Map<UUID, Failure> failures = new RecentEntries<>(MAX_EVENTS);
 
+  /** The instance of each retry in flight. */
+  private final Queue<Integer> inFlight = new ConcurrentLinkedQueue<>();
+
   Retries(SubscriptionNode node) {
     this.node = node;
   }
@@ -31,6 +39,21 @@ public final class Retries {
   private synchronized Failure last(ParkedEvent row) {
     return failures.computeIfAbsent(
         row.generation(), id -> new Failure(-row.attempts(), row.error(), node.clocks().now()));
+  }
+
+  /**
+   * Runs a retry, which must itself read that the subscription is not paused. So it either sees a
+   * pause, or its instance sees the retry.
+   */
+  public <T> CompletionStage<T> run(int instance, Supplier<CompletionStage<T>> retry) {
+    inFlight.add(instance);
+    return CompletableFuture.completedFuture(instance)
+        .thenCompose(noted -> retry.get())
+        .whenComplete((result, failure) -> inFlight.remove(instance));
+  }
+
+  public boolean isInFlight(int instance) {
+    return inFlight.contains(instance);
   }
 
   public int attempts(ParkedEvent row) {

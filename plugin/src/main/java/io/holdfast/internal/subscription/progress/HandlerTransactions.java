@@ -10,16 +10,15 @@ import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
+import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
-import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,8 @@ import java.util.function.Supplier;
 
 /**
  * Calls a {@link TransactionalFeedHandler} for {@link TransactionalProgress}, so that a parked
- * event takes effect once. Callers see the offsets without receipts. Thread-safe.
+ * event takes effect once. A change names offsets without notes; this class adds the {@link
+ * OwedEvents} and the receipt. Thread-safe.
  *
  * <p>A parked event has rows in Cassandra, which cannot change together with the handler's
  * database. So the transaction adds a {@link Receipt} ("event 7 is applied") to the offset, and
@@ -43,19 +43,24 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>Node A replays event 7, and changes the offset from X to "X with a receipt for 7".
  *   <li>The instance on node B tries to go from X to Y. The handler refuses, since X is not stored.
- *   <li>B reads the offset, sees that only the receipt is new, removes the rows of 7, and retries.
+ *   <li>B reads the offset, sees that only the notes differ, removes the rows of 7, and retries.
  * </ol>
  */
 final class HandlerTransactions {
-  /** A replay gives up if an instance on another node is faster this often. */
-  private static final int MAX_RACES = 20;
+  /** Changes the owed events. It is repeated if a replay or a restore has changed them first. */
+  @FunctionalInterface
+  interface Edit {
+    Edit NONE = CompletableFuture::completedFuture;
+
+    CompletionStage<OwedEvents> apply(OwedEvents before);
+  }
 
   private final LocalSubscription local;
   private final TransactionalFeedHandler handler;
   private final HandlerCalls calls;
   private final boolean allowsOverlap;
 
-  /** The offsets as they were last seen, with their receipts. */
+  /** The offsets as they were last seen, with their notes. */
   private final Map<Integer, Optional<String>> seen = new ConcurrentHashMap<>();
 
   /** Queues this node's changes of each offset, or a replay would always lose to its instance. */
@@ -74,34 +79,40 @@ final class HandlerTransactions {
     return allowsOverlap ? Turn.NONE : new Turn(instance, /* awaitsReturn= */ true);
   }
 
-  private CompletionStage<Optional<String>> readStored(int instance) {
+  /** The offset with its notes. A slow read does not replace the memory of a later commit. */
+  CompletionStage<Optional<String>> readStored(int instance) {
+    Optional<String> before = seen.computeIfAbsent(instance, first -> Optional.empty());
     return calls
         .<Optional<String>>ask(turn(instance), () -> handler.offset(instance))
-        .thenApply(stored -> remember(instance, stored));
+        .thenApply(
+            stored -> {
+              seen.replace(instance, before, stored);
+              return stored;
+            });
   }
 
-  private Optional<String> remember(int instance, Optional<String> stored) {
-    seen.put(instance, stored);
-    return stored;
-  }
-
-  private CompletionStage<Void> handle(
+  CompletionStage<Void> handle(
       int instance, List<FeedEvent> events, Optional<OffsetChange> change) {
     return calls
         .<Object>call(turn(instance), () -> handler.handle(new FeedBatch(events, change)))
-        .thenRun(() -> change.ifPresent(made -> remember(instance, Optional.of(made.after()))));
+        .thenRun(() -> change.ifPresent(made -> seen.put(instance, Optional.of(made.after()))));
   }
 
-  /** The offset. Unlike {@link #open}, it removes no rows. */
+  /** The offset without notes. */
   CompletionStage<Optional<String>> offset(int instance) {
-    return readStored(instance).thenApply(Receipt::without);
+    return readStored(instance).thenApply(OwedEvents::withoutNotes);
   }
 
-  /** The offset, after the rows of its receipt are removed. */
+  /** The offset with its notes, after the rows of its receipt are removed. */
   CompletionStage<Optional<String>> open(int instance) {
-    return readStored(instance)
-        .thenCompose(stored -> removeAppliedRows(instance, stored))
-        .thenApply(Receipt::without);
+    return readStored(instance).thenCompose(stored -> removeAppliedRows(instance, stored));
+  }
+
+  /** Those of some events that the offset names now. */
+  CompletionStage<OwedEvents> stillOwed(int instance, OwedEvents events) {
+    return events.isEmpty()
+        ? completedFuture(events)
+        : readStored(instance).thenApply(now -> events.filter(OwedEvents.in(now)::has));
   }
 
   /**
@@ -136,7 +147,7 @@ final class HandlerTransactions {
             named -> Stages.oneByOne(named, event -> rows.rowsOf(event).thenAccept(into::addAll)));
   }
 
-  private CompletionStage<Void> queued(int instance, Supplier<CompletionStage<Void>> change) {
+  <T> CompletionStage<T> queued(int instance, Supplier<CompletionStage<T>> change) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     CompletionStage<?> before = changes.put(instance, over);
     return (before == null ? completedFuture(true) : before)
@@ -147,146 +158,112 @@ final class HandlerTransactions {
   /** Replaces an offset. If a receipt names a parked event, removes its rows after the commit. */
   CompletionStage<Void> commit(
       OffsetChange change, List<FeedEvent> events, Optional<Receipt> receipt) {
-    return replace(change, made -> handle(change.instance(), events, Optional.of(made)), receipt);
+    return replace(
+        change,
+        made -> handle(change.instance(), events, Optional.of(made)),
+        owed -> completedFuture(afterApplying(events, owed)),
+        receipt);
+  }
+
+  /** Replaces an offset in a transaction without events. */
+  CompletionStage<Void> commit(OffsetChange change, Edit edit) {
+    return replace(
+        change,
+        made -> handle(change.instance(), List.of(), Optional.of(made)),
+        edit,
+        Optional.empty());
+  }
+
+  /** Fails if an event would overtake an owed one, which a restore may have just brought back. */
+  private OwedEvents afterApplying(List<FeedEvent> events, OwedEvents before) {
+    OwedEvents owed = before;
+    for (FeedEvent given : events) {
+      String stream = given.event().streamId();
+      long version = given.event().version();
+      if (local.build().keepsOrder() && owed.versionsOf(stream).lower(version) != null) {
+        throw new EarlierEventParkedException(stream, owed.versionsOf(stream).first());
+      } else if (owed.has(stream, version)) {
+        owed = owed.minus(OwedEvents.of(stream, version));
+      }
+    }
+    return owed;
   }
 
   /** Replaces an offset in the transaction of the callback for an erasure. */
   CompletionStage<Void> erase(String subject, OffsetChange change) {
-    return replace(change, made -> callForErasure(subject, made), /* receipt= */ Optional.empty());
+    return replace(
+        change, made -> callForErasure(subject, made), Edit.NONE, /* receipt= */ Optional.empty());
   }
 
   private CompletionStage<Void> callForErasure(String subject, OffsetChange change) {
     return local
         .handling()
         .erase(turn(change.instance()), subject, Optional.of(change))
-        .thenRun(() -> remember(change.instance(), Optional.of(change.after())));
+        .thenRun(() -> seen.put(change.instance(), Optional.of(change.after())));
   }
 
   private CompletionStage<Void> replace(
       OffsetChange change,
       Function<OffsetChange, CompletionStage<Void>> transaction,
+      Edit edit,
       Optional<Receipt> receipt) {
-    int instance = change.instance();
-    String after =
-        receipt
-            .map(note -> note.addTo(Optional.of(change.after()), local.definition().instances()))
-            .orElse(change.after());
-    return queued(instance, () -> tryCommit(change, transaction, beforeWithReceipt(change), after))
-        .thenCompose(done -> removeAppliedRows(instance, Optional.of(after)))
+    Replacement replacement = new Replacement(change, transaction, edit, receipt);
+    return queued(change.instance(), () -> tryCommit(replacement, beforeWithNotes(change)))
+        .thenCompose(after -> removeAppliedRows(change.instance(), Optional.of(after)))
         .thenAccept(cleared -> {});
   }
 
-  /** The handler compares whole strings, so this puts back the receipt that the caller lacks. */
-  private Optional<String> beforeWithReceipt(OffsetChange change) {
-    Optional<String> last = seen.getOrDefault(change.instance(), Optional.empty());
-    return Receipt.without(last).equals(change.before()) ? last : change.before();
-  }
-
-  /**
-   * Commits the caller's {@code change}, whose offsets with their receipts are {@code before} and
-   * {@code after}. Retries if a replay has changed only the receipt meanwhile (step 3 above).
-   */
-  private CompletionStage<Void> tryCommit(
+  private record Replacement(
       OffsetChange change,
       Function<OffsetChange, CompletionStage<Void>> transaction,
-      Optional<String> before,
-      String after) {
-    int instance = change.instance();
-    CompletionStage<Void> committed =
-        removeAppliedRows(instance, before)
-            .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-            .thenCompose(cleared -> transaction.apply(new OffsetChange(instance, before, after)));
-    if (!handler.allowsOffsetsInReplays()) {
-      // Only this instance writes receipts, and its caller reads the offset after a failure.
-      return committed;
+      Edit edit,
+      Optional<Receipt> receipt) {
+    String after(OwedEvents owed, int instances) {
+      String offset = owed.addTo(change.after(), instances);
+      return receipt.map(note -> note.addTo(Optional.of(offset), instances)).orElse(offset);
     }
-    Predicate<Optional<String>> hasOnlyAnotherReceipt =
+  }
+
+  /** The handler compares whole strings, so this puts back the notes that the caller lacks. */
+  private Optional<String> beforeWithNotes(OffsetChange change) {
+    Optional<String> last = seen.getOrDefault(change.instance(), Optional.empty());
+    return OwedEvents.withoutNotes(last).equals(change.before()) ? last : change.before();
+  }
+
+  /** Returns the offset that it has stored, with its notes. */
+  private CompletionStage<String> tryCommit(Replacement wanted, Optional<String> before) {
+    int instance = wanted.change().instance();
+    return removeAppliedRows(instance, before)
+        .exceptionallyCompose(failure -> failedFuture(outage(failure)))
+        .thenCompose(cleared -> wanted.edit().apply(OwedEvents.in(before)))
+        .thenApply(owed -> wanted.after(owed, local.definition().instances()))
+        .thenCompose(after -> commitOrRetry(wanted, new OffsetChange(instance, before, after)));
+  }
+
+  /** Retries if only the notes have changed meanwhile (step 3 above). */
+  private CompletionStage<String> commitOrRetry(Replacement wanted, OffsetChange noted) {
+    Predicate<Optional<String>> hasOnlyOtherNotes =
         now ->
-            !now.equals(before)
-                && !now.equals(Optional.of(after))
-                && Receipt.without(now).equals(change.before());
-    return committed.exceptionallyCompose(
-        failure ->
-            readStored(instance)
-                .exceptionally(unread -> before) // Counts as unchanged, so the failure stands.
-                .thenCompose(
-                    now ->
-                        hasOnlyAnotherReceipt.test(now)
-                            ? tryCommit(change, transaction, now, after)
-                            : failedFuture(failure)));
+            !now.equals(noted.before())
+                && !now.equals(Optional.of(noted.after()))
+                && OwedEvents.withoutNotes(now).equals(wanted.change().before());
+    return wanted
+        .transaction()
+        .apply(noted)
+        .thenApply(done -> noted.after())
+        .exceptionallyCompose(
+            failure ->
+                readStored(noted.instance())
+                    .exceptionally(unread -> noted.before()) // So the failure stands.
+                    .thenCompose(
+                        now ->
+                            hasOnlyOtherNotes.test(now)
+                                ? tryCommit(wanted, now)
+                                : failedFuture(failure)));
   }
 
   /** Marks a failure that is not the event's fault: the call is retried, and nothing is parked. */
-  private static OutageException outage(Throwable failure) {
+  static OutageException outage(Throwable failure) {
     return new OutageException(HandlerException.of(failure).toString(), failure);
-  }
-
-  /**
-   * Applies a parked event, unless a receipt shows that this is done.
-   *
-   * @param withOffset whether the handler may get an offset, and so stores a receipt
-   */
-  CompletionStage<Void> replay(ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
-    Subscription definition = local.definition();
-    int instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
-    return withOffset
-        ? queued(instance, () -> replayWithReceipt(definition, instance, event, parts, MAX_RACES))
-        : ifStillParked(instance, event, stored -> handle(instance, parts, Optional.empty()));
-  }
-
-  /** Applies the event and notes a receipt. Tries again if the offset has moved meanwhile. */
-  private CompletionStage<Void> replayWithReceipt(
-      Subscription definition,
-      int instance,
-      ParkedEvent event,
-      List<FeedEvent> parts,
-      int racesLeft) {
-    Supplier<CompletionStage<Void>> retry =
-        () -> replayWithReceipt(definition, instance, event, parts, racesLeft - 1);
-    return ifStillParked(
-        instance,
-        event,
-        stored -> {
-          // of() is empty after a rescale: the offset is for another number of instances.
-          if (racesLeft == 0 || OffsetText.parse(stored).of(definition, instance).isEmpty()) {
-            throw new OutageException(
-                "the offset of instance %s keeps changing; pause the subscription, and replay again"
-                    .formatted(instance),
-                null);
-          }
-          Receipt receipt = new Receipt(event.streamId(), event.version(), event.part());
-          String after = receipt.addTo(Receipt.without(stored), definition.instances());
-          OffsetChange change = new OffsetChange(instance, stored, after);
-          return local
-              .handling()
-              .requireUnerased(parts) // Fails if the callback for their erasure may have run.
-              .thenCompose(unerased -> handle(instance, parts, Optional.of(change)))
-              .exceptionallyCompose(failure -> retryIfOffsetMoved(change, failure, retry));
-        });
-  }
-
-  private CompletionStage<Void> retryIfOffsetMoved(
-      OffsetChange tried, Throwable failure, Supplier<CompletionStage<Void>> retry) {
-    return readStored(tried.instance())
-        .exceptionallyCompose(unread -> failedFuture(outage(unread)))
-        .thenCompose(now -> now.equals(tried.before()) ? failedFuture(failure) : retry.get());
-  }
-
-  /**
-   * Reads the offset, and applies the event only if it then still has rows. In the other order, a
-   * caller could apply the event and replace its receipt between the reads, and go unnoticed.
-   */
-  private CompletionStage<Void> ifStillParked(
-      int instance, ParkedEvent event, Function<Optional<String>, CompletionStage<Void>> apply) {
-    record Found(Optional<String> offset, boolean isParked) {}
-    return readStored(instance)
-        .thenCompose(stored -> removeAppliedRows(instance, stored))
-        .thenCompose(
-            stored -> {
-              ParkedRows parked = local.parked(local.definition());
-              return parked.rowsOf(event).thenApply(rows -> new Found(stored, !rows.isEmpty()));
-            })
-        .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-        .thenCompose(now -> now.isParked() ? apply.apply(now.offset()) : completedFuture(null));
   }
 }

@@ -30,6 +30,8 @@ import java.util.function.Supplier;
  * 7 as parked. The instance opens the ledger again, and {@link #reconcile} gives 7 a new row.
  */
 record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
+  static final String LOST = "waits for a replay, because the database lacks it";
+
   private ParkedRows rows() {
     return local.parked(local.definition());
   }
@@ -75,7 +77,6 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
 
   /** Adds a row unless the event has one or is discarded. With 0 attempts, it needs no operator. */
   private CompletionStage<Void> parkAgain(String stream, long version, FeedOffset offset) {
-    String reason = "waits for a replay, because the database lacks it";
     return rows()
         .ofStream(stream, version, version)
         .thenCompose(
@@ -84,8 +85,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
             needsNoRow ->
                 needsNoRow
                     ? completedFuture(null)
-                    : rows()
-                        .park(local.newRow(stream, version, offset, /* attempts= */ 0, reason)));
+                    : rows().park(local.newRow(stream, version, offset, /* attempts= */ 0, LOST)));
   }
 
   /** Removes an event from the ledger if an operator has discarded it. Returns whether it did. */

@@ -9,16 +9,19 @@ import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
 import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore;
 import io.holdfast.internal.subscription.node.ProgressStore.Position;
+import io.holdfast.internal.subscription.progress.HandlerTransactions.Edit;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -32,7 +35,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The progress of an application's own {@link TransactionalFeedHandler}. The handler stores one
- * string for each instance, an {@link OffsetText}, in the same transaction as its effects.
+ * string for each instance, an {@link OffsetText}, in the same transaction as its effects. It names
+ * the {@link OwedEvents}, so a restore loses no parked event.
  *
  * <p>In a <em>handover</em> from 2 to 4 instances, {@link #freeze} rewrites both strings as meant
  * for {@code NONE} instances, so that a late transaction fails its comparison. Then {@link #assign}
@@ -78,9 +82,9 @@ record TransactionalProgress(
 
   private CompletionStage<Optional<String>> readStoredText(int instance) {
     return allowsOverlap
-        ? transactions.offset(instance)
+        ? transactions.readStored(instance)
         : waitingReads
-            .computeIfAbsent(instance, one -> new SharedRead<>(() -> transactions.offset(one)))
+            .computeIfAbsent(instance, one -> new SharedRead<>(() -> transactions.readStored(one)))
             .get();
   }
 
@@ -96,7 +100,17 @@ record TransactionalProgress(
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
     return readStoredText(instance)
-        .thenApply(text -> OffsetText.parse(text).of(definition, instance).map(Position::new));
+        .thenApply(
+            text -> OffsetText.parse(text).of(definition, instance).map(at -> position(at, text)));
+  }
+
+  private static Position position(FeedOffset offset, Optional<String> stored) {
+    return new Position(offset, OwedEvents.in(stored).byStream());
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitsRows(OwedEvents listed) {
+    return new OwedRows(local).withoutMarks(listed).thenApply(lost -> !lost.isEmpty());
   }
 
   @Override
@@ -112,18 +126,23 @@ record TransactionalProgress(
   public Session session(Subscription definition, int instance) {
     OffsetChain chain = new OffsetChain(instance, () -> transactions.offset(instance));
     SharedRead<Optional<String>> reads =
-        new SharedRead<>(() -> chain.discreet(transactions.offset(instance)));
+        new SharedRead<>(() -> chain.discreet(transactions.readStored(instance)));
     return new Session() {
       @Override
       public CompletionStage<Optional<FeedOffset>> open(FeedOffset reported) {
         return chain
             .discreet(transactions.open(instance))
             .thenCompose(
-                text -> {
+                stored -> {
+                  Optional<String> text = OwedEvents.withoutNotes(stored);
                   OffsetText found = OffsetText.parse(text);
                   chain.beginAt(text, found.instances(), markIn(text, definition));
                   Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
-                  return offset.isPresent() ? completedFuture(offset) : requireRescaled(definition);
+                  return offset.isPresent()
+                      ? chain
+                          .discreet(reconcile(instance, stored, offset.get()))
+                          .thenApply(done -> offset)
+                      : requireRescaled(definition);
                 });
       }
 
@@ -132,8 +151,11 @@ record TransactionalProgress(
         OffsetChain.Link beforeRead = chain.last();
         return reads
             .get()
-            .thenApply(beforeRead::leadsTo) // The string is unchanged, or this session wrote it.
-            .thenApply(isOwn -> isOwn ? Optional.of(new Position(reported)) : Optional.empty());
+            .thenApply(
+                stored -> // The string must be unchanged, or one that this session wrote.
+                beforeRead.leadsTo(OwedEvents.withoutNotes(stored))
+                        ? Optional.of(position(reported, stored))
+                        : Optional.empty());
       }
 
       @Override
@@ -163,9 +185,37 @@ record TransactionalProgress(
 
       @Override
       public CompletionStage<Commit> park(Delivery event) {
-        return handle(List.of(), event.offset()); // Its row is stored, so only the offset moves.
+        Edit add = owed -> new OwedRows(local).add(owed, event.streamId(), event.version());
+        return chain.commit(List.of(), event.offset(), change -> transactions.commit(change, add));
       }
     };
+  }
+
+  /** Each owed event that has no row gets a new one, or leaves the offset if it has a mark. */
+  private CompletionStage<Void> reconcile(int instance, Optional<String> stored, FeedOffset at) {
+    OwedRows rows = new OwedRows(local);
+    return rows.withoutRows(OwedEvents.in(stored))
+        .thenCompose(
+            lacking ->
+                rows.marksOf(lacking)
+                    .thenCompose(marks -> dropMarked(instance, stored, marks))
+                    .thenApply(lacking::minus))
+        .thenCompose(unmarked -> transactions.stillOwed(instance, unmarked)) // or just replayed
+        .thenCompose(lost -> rows.parkAgain(lost, at));
+  }
+
+  private CompletionStage<OwedEvents> dropMarked(
+      int instance, Optional<String> stored, List<ParkedEvent> marks) {
+    if (marks.isEmpty()) {
+      return completedFuture(OwedEvents.NONE);
+    }
+    OwedEvents marked = OwedEvents.of(marks);
+    Optional<String> offset = OwedEvents.withoutNotes(stored);
+    OffsetChange inPlace = new OffsetChange(instance, offset, offset.orElseThrow());
+    return transactions
+        .commit(inPlace, owed -> completedFuture(owed.minus(marked)))
+        .thenCompose(done -> new OwedRows(local).marks().unmarkReplayed(marks))
+        .thenApply(done -> marked);
   }
 
   /** Fails unless a rescaling explains the foreign offset that was found. */
@@ -199,12 +249,9 @@ record TransactionalProgress(
   /** With {@code withOffset}, the offset gets a {@link Receipt} that prevents a second replay. */
   private CompletionStage<Commit> replay(
       ParkedEvent event, List<FeedEvent> parts, boolean withOffset) {
-    if (parts.isEmpty()) {
-      return completedFuture(new Commit.Committed());
-    }
+    HandlerReplay replay = new HandlerReplay(local, transactions, event, parts);
     Blame forTimeout = Blame.OUTAGE; // A timeout does not count against the event.
-    return transactions
-        .replay(event, parts, withOffset)
+    return (withOffset && !parts.isEmpty() ? replay.withOffset() : replay.withoutOffset())
         .handle(
             (done, failure) ->
                 failure == null
@@ -244,7 +291,7 @@ record TransactionalProgress(
           boolean isForeign = !isFrozen && found.of(old, instance).isEmpty();
           return isForeign ? ifForeign.get() : new OffsetText(OffsetText.NONE, found.offset());
         };
-    return replaceInHandover(old, instance, toFrozen)
+    return replaceInHandover(old, instance, toFrozen, Edit.NONE)
         .thenApply(
             stored -> stored.map(text -> text.offset().orElseGet(() -> old.beginningOf(instance))));
   }
@@ -256,13 +303,29 @@ record TransactionalProgress(
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isHandoverOn = completedFuture(true);
     for (int i = 0; i < newOffsets.size(); i++) {
-      int instance = i;
+      // In this order, no string is replaced before all its owed events are in the new ones.
+      int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
+      Edit inherit = any -> inherited(old, instance);
       UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
-          () -> replaceInHandover(old, instance, toNewOffset).thenApply(Optional::isPresent);
+          () ->
+              replaceInHandover(old, instance, toNewOffset, inherit).thenApply(Optional::isPresent);
       isHandoverOn = isHandoverOn.thenCompose(on -> on ? replace.get() : completedFuture(false));
     }
     return isHandoverOn.thenApply(on -> on ? Optional.of(old.beginning()) : Optional.empty());
+  }
+
+  /** The owed events of a new instance, from the frozen offsets that have its slices. */
+  private CompletionStage<OwedEvents> inherited(Subscription old, int instance) {
+    int next = old.nextInstances();
+    int first = instance * old.instances() / next;
+    return Stages.results(
+            Math.max(1, old.instances() / next), i -> transactions.readStored(first + i))
+        .thenApply(
+            texts -> texts.stream().map(OwedEvents::in).reduce(OwedEvents.NONE, OwedEvents::plus))
+        .thenApply(
+            all -> all.filter((id, version) -> InstanceSlices.instanceOf(id, next) == instance))
+        .thenCompose(own -> new OwedRows(local).shorten(own, own.streams()));
   }
 
   /**
@@ -270,7 +333,7 @@ record TransactionalProgress(
    * never replaces an offset that the next generation has stored.
    */
   private CompletionStage<Optional<OffsetText>> replaceInHandover(
-      Subscription old, int instance, UnaryOperator<OffsetText> change) {
+      Subscription old, int instance, UnaryOperator<OffsetText> change, Edit edit) {
     record Found(Optional<String> text, Subscription row) {}
     return transactions
         .offset(instance)
@@ -278,16 +341,17 @@ record TransactionalProgress(
         .thenCompose(
             found ->
                 found.row().isHandoverOf(old)
-                    ? store(instance, found.text(), change.apply(OffsetText.parse(found.text())))
+                    ? store(
+                        instance, found.text(), change.apply(OffsetText.parse(found.text())), edit)
                     : completedFuture(Optional.empty()));
   }
 
   private CompletionStage<Optional<OffsetText>> store(
-      int instance, Optional<String> before, OffsetText after) {
+      int instance, Optional<String> before, OffsetText after, Edit edit) {
     return before.equals(Optional.of(after.text()))
         ? completedFuture(Optional.of(after))
         : transactions
-            .commit(new OffsetChange(instance, before, after.text()), List.of(), Optional.empty())
+            .commit(new OffsetChange(instance, before, after.text()), edit)
             .thenApply(done -> Optional.of(after));
   }
 }

@@ -9,12 +9,15 @@ import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedEvents;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,6 +107,9 @@ final class ModelDatabase {
 
   boolean hasOffsetsInReplays;
 
+  /** The number of instances for which an offset without a number is meant. */
+  int firstInstances;
+
   /** From then on, a node may give up a call at any time. */
   boolean wasInterrupted;
 
@@ -156,6 +162,11 @@ final class ModelDatabase {
             });
   }
 
+  /** Whether a transaction that applies a parked event also records that. */
+  boolean recordsReplays() {
+    return kind == Kind.LEDGER || hasOffsetsInReplays;
+  }
+
   void backUp() {
     backup = tables.copy();
   }
@@ -186,6 +197,7 @@ final class ModelDatabase {
         event.isParkedAnew = false;
       }
     }
+    draft.offsets().keySet().forEach(instance -> checkOwed(instance, draft));
     tables = draft;
     remembered = null;
     return true;
@@ -207,19 +219,44 @@ final class ModelDatabase {
     }
   }
 
+  /** Any state may be restored. So it has each event before its offsets, or records it as owed. */
+  private void checkOwed(int instance, Tables draft) {
+    String text = requireNonNull(draft.offsets().get(instance));
+    if (text.equals(tables.offsets().get(instance))) {
+      return;
+    }
+    OffsetText stored = OffsetText.parse(Optional.of(text));
+    if (stored.instances() == OffsetText.NONE || stored.offset().isEmpty()) {
+      return;
+    }
+    int instances = stored.instances() == OffsetText.ANY ? firstInstances : stored.instances();
+    Map<String, Set<Long>> owed = new HashMap<>(draft.parked());
+    owed.putAll(OwedEvents.in(Optional.of(text)).byStream());
+    for (Event event :
+        log.before(stored.offset().get(), InstanceSlices.slicesOf(instance, instances))) {
+      world.require(
+          !log.isRequired(event)
+              || draft.effects().contains(event)
+              || owed.getOrDefault(event.stream, Set.of()).contains(event.version),
+          Rule.RECORDS_WHAT_IS_OWED,
+          () -> "the offset %s has passed %s".formatted(text, event));
+    }
+  }
+
   private void compareAndSet(Tables draft, OffsetChange change) {
     if (!change.before().equals(Optional.ofNullable(draft.offsets().get(change.instance())))
         && bug != PlantedBug.OVERWRITES_OFFSET) {
       throw outage("another offset is stored");
     }
     world.trace(change::toString);
-    draft
-        .offsets()
-        .put(
-            change.instance(),
-            bug == PlantedBug.DROPS_RECEIPTS
-                ? change.after().replaceFirst("\\d+#parked:u[^/]*/", "")
-                : change.after());
+    String stored =
+        switch (bug) {
+          case DROPS_RECEIPTS ->
+              change.after().replaceFirst("\\d+#parked:u[^/]*/|#parked:n[^/]*", "");
+          case RECORDS_NOTHING_OWED -> change.after().replaceFirst("\\d+#owed:u[^/]*/", "");
+          default -> change.after();
+        };
+    draft.offsets().put(change.instance(), stored);
   }
 
   private void apply(World.Machine machine, Tables draft, FeedEvent given) {

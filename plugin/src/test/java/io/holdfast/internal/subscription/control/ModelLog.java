@@ -185,6 +185,22 @@ final class ModelLog {
     return FeedPosition.of(offset).positionInSingleLog().orElseThrow();
   }
 
+  /** The events of some slices that a reader at an offset has passed. */
+  List<Event> before(FeedOffset offset, SliceRange slices) {
+    List<Event> passed = new ArrayList<>();
+    for (String stream : streams.keySet()) {
+      int slice = FeedFilter.sliceOf(stream);
+      if (slice >= slices.min() && slice <= slices.max()) {
+        long next = position(InstanceSlices.within(offset, new SliceRange(slice, slice)));
+        entries.stream()
+            .limit(Math.max(0, next - 1))
+            .filter(event -> event.stream.equals(stream))
+            .forEach(passed::add);
+      }
+    }
+    return passed;
+  }
+
   /** The events that a reader gets from some entries of the log. */
   private List<List<Delivery>> read(
       World.Machine machine,

@@ -46,6 +46,8 @@ enum PlantedBug {
   PARKS_AT_ONCE(Rule.GIVES_ALL_ATTEMPTS),
   /** The database stores an offset without its receipt for a parked event. */
   DROPS_RECEIPTS(Rule.REPLAYS_ONCE),
+  /** The transaction that passes a parked event does not record that it is owed. */
+  RECORDS_NOTHING_OWED(Rule.RECORDS_WHAT_IS_OWED),
   /** A renaming does not copy the parked events. */
   RENAMES_WITHOUT_ROWS(Rule.KEEPS_ORDER),
   /** A node does not see that its subscription is deleted or renamed. */

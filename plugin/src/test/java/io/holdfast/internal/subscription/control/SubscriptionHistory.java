@@ -114,6 +114,7 @@ final class SubscriptionHistory {
     this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
     database.hasOffsetsInReplays = seed % 5 != 0 || erases;
+    database.firstInstances = rows.definition().instances();
     this.tool = rows.from(world.outside);
     this.backedUpIn = rows.definition().generation();
     world.trace(
@@ -262,19 +263,19 @@ final class SubscriptionHistory {
   /** A backup from the middle of a handover does not say whose final offsets it has. */
   private void backUp() {
     if (!rows.definition().isRescaling()
-        && (database.kind == Kind.LEDGER || rows.parked().isEmpty())) {
+        && (database.recordsReplays() || rows.parked().isEmpty())) {
       database.backUp();
       backedUpAt = world.millis();
       backedUpIn = rows.definition().generation();
     }
   }
 
-  /** Only a ledger knows the replays and the numbers of instances that a restore undoes. */
+  /** Only a ledger knows the numbers of instances that a restore undoes. */
   private void restore() {
     Subscription now = rows.definition();
     if (database.kind == Kind.LEDGER
         || (database.kind == Kind.TRANSACTIONS
-            && rows.parkedAt < backedUpAt
+            && (database.recordsReplays() || rows.parkedAt < backedUpAt)
             && !now.isRescaling()
             && now.generation().equals(backedUpIn))) {
       world.trace(() -> "restores");

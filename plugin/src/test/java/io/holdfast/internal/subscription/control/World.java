@@ -25,6 +25,7 @@ final class World {
   /** The rules that a history must keep. */
   enum Rule {
     SKIPS_NO_EVENT,
+    RECORDS_WHAT_IS_OWED,
     KEEPS_ORDER,
     COMMITS_ONCE,
     AWAITS_HANDLED,

@@ -157,7 +157,7 @@ class TransactionalInstanceTest {
     instance.run();
     carryOutAll(instance, SECOND);
     assertThat(store.parked()).extracting(ParkedEvent::version).containsExactly(1L);
-    assertThat(database.offset).contains(MemoryFeed.after(1).toString());
+    assertThat(database.offset).contains("1#owed:u,s:1/" + MemoryFeed.after(1));
   }
 
   @Test
@@ -168,7 +168,7 @@ class TransactionalInstanceTest {
     TestInstance successor = start(feed);
 
     carryOutAll(successor, SECOND);
-    assertThat(database.offset).contains(MemoryFeed.after(1).toString());
+    assertThat(database.offset).contains("1#owed:u,s:1/" + MemoryFeed.after(1));
     assertThat(database.effects).isEmpty();
     assertThat(store.parked()).extracting(ParkedEvent::version).contains(1L);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.internal.subscription.instance;
+package io.holdfast.internal.subscription.node;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.progress;
+
+import static io.holdfast.internal.subscription.progress.HandlerTransactions.outage;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedFilter.SliceRange;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.feed.offset.PassedOffsets;
+import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.Receipt;
+import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.RangeReads;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * The replay of one parked event for a transactional handler. The database may be restored at any
+ * moment, so the replay decides by the offset that its transaction replaces: that must be past the
+ * event, and must not be owed an event that has to come first.
+ */
+final class HandlerReplay {
+  /** A replay gives up if an instance on another node is faster this often. */
+  private static final int MAX_RACES = 20;
+
+  private final LocalSubscription local;
+  private final HandlerTransactions transactions;
+  private final OwedRows rows;
+  private final Subscription definition;
+  private final int instance;
+  private final ParkedEvent event;
+  private final List<FeedEvent> parts;
+
+  HandlerReplay(
+      LocalSubscription local,
+      HandlerTransactions transactions,
+      ParkedEvent event,
+      List<FeedEvent> parts) {
+    this.local = local;
+    this.transactions = transactions;
+    this.rows = new OwedRows(local);
+    this.definition = local.definition();
+    this.instance = InstanceSlices.instanceOf(event.streamId(), definition.instances());
+    this.event = event;
+    this.parts = parts;
+  }
+
+  /** The transaction takes the event out of those owed, and notes a {@link Receipt}. */
+  CompletionStage<Void> withOffset() {
+    return transactions
+        .queued(instance, () -> ifDue(stored -> commit(stored, MAX_RACES)))
+        .thenCompose(done -> asOutage(rows.marks().unmark(event.streamId(), event.version())));
+  }
+
+  /** The offset stays, so a mark asks the instance to take the event out of those owed. */
+  CompletionStage<Void> withoutOffset() {
+    return ifDue(
+        stored -> {
+          CompletionStage<Void> applied =
+              parts.isEmpty()
+                  ? completedFuture(null)
+                  : transactions.handle(instance, parts, Optional.empty());
+          boolean mayBeOwed = isOwed(stored) || placeIn(stored).isEmpty();
+          return mayBeOwed
+              ? applied.thenCompose(done -> asOutage(rows.marks().markReplayed(event)))
+              : applied;
+        });
+  }
+
+  private static <T> CompletionStage<T> asOutage(CompletionStage<T> step) {
+    return step.exceptionallyCompose(failure -> failedFuture(outage(failure)));
+  }
+
+  private boolean isOwed(Optional<String> stored) {
+    return OwedEvents.in(stored).has(event.streamId(), event.version());
+  }
+
+  /** Empty during or after a rescale: the offset is for another number of instances. */
+  private Optional<FeedOffset> placeIn(Optional<String> stored) {
+    return OffsetText.parse(stored).of(definition, instance);
+  }
+
+  private CompletionStage<Void> commit(Optional<String> stored, int racesLeft) {
+    if (racesLeft == 0 || placeIn(stored).isEmpty()) {
+      throw new OutageException(
+          "the offset of instance %s keeps changing; pause the subscription, and replay again"
+              .formatted(instance),
+          null);
+    }
+    int instances = definition.instances();
+    OwedEvents left = OwedEvents.in(stored).minus(OwedEvents.of(List.of(event)));
+    String after =
+        new Receipt(event.streamId(), event.version(), event.part())
+            .addTo(OwedEvents.withoutNotes(stored).map(at -> left.addTo(at, instances)), instances);
+    OffsetChange change = new OffsetChange(instance, stored, after);
+    return local
+        .handling()
+        .requireUnerased(parts) // Fails if the callback for their erasure may have run.
+        .thenCompose(unerased -> transactions.handle(instance, parts, Optional.of(change)))
+        .exceptionallyCompose(failure -> retryIfOffsetMoved(stored, failure, racesLeft - 1));
+  }
+
+  private CompletionStage<Void> retryIfOffsetMoved(
+      Optional<String> before, Throwable failure, int racesLeft) {
+    return asOutage(transactions.readStored(instance))
+        .thenCompose(
+            now ->
+                now.equals(before)
+                    ? failedFuture(failure)
+                    : ifDue(stored -> commit(stored, racesLeft)));
+  }
+
+  /**
+   * Reads the offset, and applies the event only if it then still has rows. In the other order, a
+   * caller could apply the event and replace its receipt between the reads, and go unnoticed.
+   */
+  private CompletionStage<Void> ifDue(Function<Optional<String>, CompletionStage<Void>> apply) {
+    return asOutage(transactions.open(instance))
+        .thenCompose(
+            stored ->
+                asOutage(local.parked(local.definition()).rowsOf(event))
+                    .thenCompose(
+                        own ->
+                            own.isEmpty()
+                                ? completedFuture(null)
+                                : requireTurn(stored).thenCompose(due -> apply.apply(stored))));
+  }
+
+  private CompletionStage<Void> requireTurn(Optional<String> stored) {
+    return asOutage(isAhead(stored).thenCombine(wouldOvertake(stored), Boolean::logicalOr))
+        .thenAccept(
+            isEarly -> {
+              if (isEarly) {
+                throw new OutageException(
+                    "the database has fallen back, so instance %s must first repeat earlier events"
+                        .formatted(instance),
+                    null);
+              }
+            });
+  }
+
+  /** Whether the instance will get the event again. If the offsets do not tell, the feed does. */
+  private CompletionStage<Boolean> isAhead(Optional<String> stored) {
+    FeedOffset place = placeIn(stored).orElse(null);
+    if (place == null || isOwed(stored) || PassedOffsets.hasPassed(place, event)) {
+      return completedFuture(false);
+    }
+    int slice = FeedFilter.sliceOf(event.streamId());
+    AtomicBoolean isFound = new AtomicBoolean();
+    return new RangeReads(local, local.selection(definition), new SliceRange(slice, slice))
+        .scan(
+            place,
+            delivery -> {
+              isFound.compareAndSet(false, delivery.isParkedAs(event));
+              return !isFound.get();
+            })
+        .thenApply(done -> isFound.get());
+  }
+
+  /** The instance removes a mark after it has changed the offset, so that is read again. */
+  private CompletionStage<Boolean> wouldOvertake(Optional<String> stored) {
+    if (!local.build().keepsOrder()) {
+      return completedFuture(false);
+    }
+    OwedEvents earlier =
+        OwedEvents.in(stored)
+            .filter((id, version) -> id.equals(event.streamId()) && version < event.version());
+    return rows.withoutMarks(earlier)
+        .thenCompose(unmarked -> transactions.stillOwed(instance, unmarked))
+        .thenApply(lost -> !lost.isEmpty());
+  }
+}
