@@ -533,8 +533,13 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
-    return with(tables -> tables.revocations().revoke(owner, streams));
+  public CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> streams) {
+    return with(tables -> tables.revocations().insert(owner, streams));
+  }
+
+  @Override
+  public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> streams) {
+    return with(tables -> tables.revocations().insertCopies(owner, streams));
   }
 
   @Override

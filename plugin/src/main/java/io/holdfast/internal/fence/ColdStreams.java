@@ -162,10 +162,6 @@ final class ColdStreams {
 
   private CompletionStage<Boolean> judgeLastBatch(
       LastBatch batch, StreamOwnership row, boolean isSealed) {
-    // A seal says nothing about the batch of another writer.
-    if (!row.owners().contains(new Owner(batch.writer(), batch.epoch()))) {
-      return completedFuture(false);
-    }
     return batch
         .readEvidence(storage, isSealed)
         .thenApply(found -> batch.verdictIfUnchanged(row, found) == Verdict.SETTLED);

@@ -21,6 +21,9 @@ import java.util.concurrent.CompletionStage;
  *       cannot acknowledge an event that arrives from now on.
  *   <li>It reads the stream again. Only if event 5 is still missing is the entry void.
  * </ol>
+ *
+ * <p>Another node's revocation saves step 2. This class sees only its copy, so it relies on {@link
+ * FenceStorage#revoke} to write to A's inbox first.
  */
 public final class EntryResolver {
   /** Whether readers deliver an entry's batch, skip it, or must ask again. */
@@ -52,7 +55,10 @@ public final class EntryResolver {
     this.reads = new SettledReads(storage);
   }
 
-  /** A durable state's entry is always valid: its reader checks whether the write was made. */
+  /**
+   * A durable state's entry is always valid: its reader checks whether the write was made. Fails
+   * with damage while a suspected loss keeps the entry's place unsettled.
+   */
   public CompletionStage<Verdict> decide(UUID writer, LogEntry entry) {
     if (entry.isState()) {
       return completedFuture(Verdict.VALID);
@@ -73,7 +79,7 @@ public final class EntryResolver {
                     .thenApply(stands -> stands ? Verdict.VALID : Verdict.VOID);
               }
               // During a claim, the last batch is in doubt. It may be the entry's batch.
-              StoredBatch last = settled.inDoubt();
+              StoredBatch last = settled.requireNoSuspectedLoss().inDoubt();
               boolean endsBefore =
                   settled.complete() // no batch is in doubt
                       || (last != null && last.entry().lastSequenceNr() < entry.firstSequenceNr());

@@ -174,8 +174,27 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Void> fill(
       String persistenceId, long first, long last, long epoch, UUID writer, long logPosition);
 
-  /** Writes a revocation of these streams and epochs to a writer's inbox. */
-  CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams);
+  /**
+   * Revokes these streams and epochs in two steps: first in the writer's inbox, then in a copy for
+   * each stream. The writer reads only its inbox, and readers of a stream only the copy. They rely
+   * on two rules:
+   *
+   * <ul>
+   *   <li>A copy is sent only after the inbox has the revocation. So an {@link EntryResolver} that
+   *       finds a copy knows that the writer cannot acknowledge a batch that is still missing.
+   *   <li>The stage completes only after the copies are stored. So if {@link LastBatch} finds no
+   *       copy, no claim has read the tail yet.
+   * </ul>
+   */
+  default CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
+    return insertRevocation(owner, streams).thenCompose(told -> copyRevocation(owner, streams));
+  }
+
+  /** The first step of {@link #revoke}: writes to the writer's inbox. */
+  CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> streams);
+
+  /** The second step of {@link #revoke}: writes the copy for each stream. */
+  CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> streams);
 
   /**
    * Reads a writer's inbox. The result has all revocations whose write was complete before this
@@ -184,8 +203,9 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<List<Revocation>> readRevocations(UUID writer);
 
   /**
-   * Reads the revocations of one stream, with the same guarantee, without reading a long inbox. The
-   * result may contain revocations that were deleted from the writer's inbox.
+   * Reads the copies for one stream, with the same guarantee, without reading a long inbox. The
+   * result may contain revocations that were deleted from the writer's inbox, and lack those whose
+   * {@link #revoke} has not completed.
    */
   CompletionStage<List<Revocation>> readRevocations(UUID writer, String persistenceId);
 

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Invariant;
 import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.List;
 import java.util.Optional;
@@ -29,12 +30,18 @@ import org.jspecify.annotations.Nullable;
  *   <li>every row of the last batch, which makes the batch readable at quorum;
  *   <li>the {@link Evidence}. If the batch's epoch is not revoked, each claimer will read the tail
  *       after step 2, and keep the batch;
- *   <li>the stream's row again. An owner removes a revocation when it sees a later epoch, so if
+ *   <li>the stream's row again. A revocation may be gone once the stream has a later epoch, so if
  *       step 3 came too late, this read shows that epoch.
  * </ol>
  *
+ * <p>Both rows must name the batch's writer together with its epoch, because a claim may draw the
+ * epoch of a bid that has lost.
+ *
  * <p>For a part of a transaction, the evidence is the decision instead. A transaction is committed
  * only after all its parts have passed the fence, so every claim finds them.
+ *
+ * <p>If these steps leave a doubt, or the batch lacks data, only {@linkplain #verdictByOutcome its
+ * recorded outcome} can settle it.
  *
  * <p><b>An example.</b> B revokes A, and finds event 4 as the tail. Then A's event 5 arrives. A
  * reader that finds event 5 also finds the revocation, or B's epoch. It delivers the events up to
@@ -67,6 +74,12 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
     return new LastBatch(entry.persistenceId(), whole.writer(), entry.epoch(), whole.transaction());
   }
 
+  static LastBatch of(LostBatches.Lost lost) {
+    LogEntry entry = lost.batch();
+    return new LastBatch(
+        entry.persistenceId(), lost.writer(), entry.epoch(), /* transaction= */ null);
+  }
+
   /** Judges the answers of steps 1, 3 and 4. */
   Verdict verdict(StreamOwnership before, Evidence evidence, Optional<StreamOwnership> after) {
     if (transaction != null && !evidence.committed().contains(transaction)) {
@@ -75,8 +88,22 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
     boolean isRevoked =
         transaction == null
             && evidence.revocations().stream().anyMatch(one -> one.covers(persistenceId, epoch));
-    boolean epochLasts = before.hasEpoch(epoch) && after.isPresent() && after.get().hasEpoch(epoch);
+    boolean epochLasts = isOfOwner(before) && after.filter(this::isOfOwner).isPresent();
     return epochLasts && !isRevoked ? Verdict.SETTLED : Verdict.IN_DOUBT;
+  }
+
+  /**
+   * Judges by the outcome in the log, or by a transaction's decision. No claim clears a batch that
+   * was acknowledged. An open entry proves nothing: its batch may have come too late for a claim.
+   */
+  Verdict verdictByOutcome(StreamOwnership before, Outcome outcome) {
+    return outcome == Outcome.ACKNOWLEDGED && isOfOwner(before)
+        ? Verdict.SETTLED
+        : Verdict.IN_DOUBT;
+  }
+
+  private boolean isOfOwner(StreamOwnership row) {
+    return row.owners().contains(new Owner(writer, epoch));
   }
 
   /** The best verdict that step 4 can lead to. A reader saves that step if it cannot help. */

@@ -26,10 +26,15 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>The log, or the transaction's decision. A batch is logged or committed only after it was
- *       stored whole. Only a single row, which cannot be stored in part, may be logged earlier.
+ *       stored whole. Only a single row may be logged earlier.
  *   <li>The batch again, because it may have been in flight before.
  *   <li>The stream's row again, which records each claim and deletion before rows vanish.
  * </ol>
+ *
+ * <p>If the log does not show the batch's outcome, the loss is only <em>suspected</em>. The batch
+ * may be acknowledged. But it may also be a write in flight, of which another program's read has
+ * spread half a row. A claim that meets it fails, while one that has read the tail earlier clears
+ * it.
  *
  * <p>{@link #judge} weighs the first read, and calls {@link #isLost} for the others. A row's
  * <em>header</em> names its batch, writer and log position. Changes nothing. Thread-safe.
@@ -39,8 +44,10 @@ public final class LostBatches {
    * A batch that may have been acknowledged, and is no longer whole.
    *
    * @param logged its entry; empty if the writer's log has none, or has expired
+   * @param outcome {@code ACKNOWLEDGED}, also for a committed part; {@code OPEN} for a suspected
+   *     loss
    */
-  public record Lost(LogEntry batch, UUID writer, Optional<Found> logged) {}
+  public record Lost(LogEntry batch, UUID writer, Optional<Found> logged, Outcome outcome) {}
 
   /** Rows without a header as one owner's batch, and the traces that this batch has left. */
   private record Guess(StoredBatch batch, Optional<Found> logged, boolean isUnlogged) {}
@@ -74,29 +81,42 @@ public final class LostBatches {
         .thenCompose(
             batch ->
                 batch.isPresent() && row.hasEpoch(batch.get().entry().epoch())
-                    ? logs.find(batch.get()).thenCompose(found -> judge(row, batch.get(), found))
+                    ? logs.find(batch.get())
+                        .thenCompose(found -> judge(row, batch.get(), found, Outcome.ACKNOWLEDGED))
                     : none());
   }
 
+  /**
+   * Finds the loss, unless the batch is void.
+   *
+   * @param ifExpired the outcome if the log has expired at the batch's position, and no failure is
+   *     recorded. That proves an acknowledgement only if the position is not a guess
+   */
   private CompletionStage<Optional<Lost>> judge(
-      StreamOwnership row, StoredBatch batch, Optional<Found> found) {
-    UUID transaction = batch.transaction();
-    CompletionStage<Boolean> wasWhole;
-    if (transaction != null) {
-      wasWhole =
-          storage
-              .readDecision(transaction)
-              .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
-    } else if (found.isPresent()) {
-      wasWhole = completedFuture(found.get().outcome() != Outcome.VOID);
-    } else {
-      wasWhole = logs.wasInDeletedRows(batch); // acknowledged in a part of the log that has expired
-    }
+      StreamOwnership row, StoredBatch batch, Optional<Found> found, Outcome ifExpired) {
     LogEntry entry = found.map(Found::entry).orElse(batch.entry());
-    return wasWhole
-        .thenCompose(whole -> whole ? isLost(row, entry) : completedFuture(false))
-        .thenApply(
-            lost -> lost ? Optional.of(new Lost(entry, batch.writer(), found)) : Optional.empty());
+    return readOutcome(batch, found, ifExpired)
+        .thenApply(outcome -> new Lost(entry, batch.writer(), found, outcome))
+        .thenCompose(
+            loss ->
+                loss.outcome() == Outcome.VOID
+                    ? none()
+                    : isLost(row, entry)
+                        .thenApply(lost -> lost ? Optional.of(loss) : Optional.empty()));
+  }
+
+  private CompletionStage<Outcome> readOutcome(
+      StoredBatch batch, Optional<Found> found, Outcome ifExpired) {
+    UUID transaction = batch.transaction();
+    if (transaction != null) {
+      return storage
+          .readDecision(transaction)
+          .thenApply(Optional.of(Decision.COMMIT)::equals)
+          .thenApply(committed -> committed ? Outcome.ACKNOWLEDGED : Outcome.VOID);
+    }
+    return found.isPresent()
+        ? completedFuture(found.get().outcome())
+        : logs.wasInDeletedRows(batch).thenApply(expired -> expired ? ifExpired : Outcome.VOID);
   }
 
   /**
@@ -111,7 +131,9 @@ public final class LostBatches {
         .thenApply(before -> batchesOfOwners(id, row, before, end + 1, tail.headerlessTo()))
         .thenCompose(batches -> Stages.results(batches, this::findTraces))
         .thenApply(all -> matchingOrAll(all, one -> one.logged.isPresent() || one.isUnlogged))
-        .thenCompose(guesses -> Stages.results(guesses, one -> judge(row, one.batch, one.logged)))
+        .thenCompose(
+            guesses ->
+                Stages.results(guesses, one -> judge(row, one.batch, one.logged, Outcome.OPEN)))
         .thenApply(lost -> lost.stream().flatMap(Optional::stream).findFirst());
   }
 
@@ -147,7 +169,7 @@ public final class LostBatches {
         .thenCombine(storage.isUnlogged(guess), (found, failed) -> new Guess(batch, found, failed));
   }
 
-  /** Whether a batch that was stored whole lacks data now, and no claim or deletion explains it. */
+  /** Whether a batch lacks data now, and no claim or deletion explains it. */
   CompletionStage<Boolean> isLost(StreamOwnership row, LogEntry batch) {
     String persistenceId = batch.persistenceId();
     Predicate<StreamOwnership> isUnchanged =
@@ -166,12 +188,22 @@ public final class LostBatches {
 
   /** The failure of a claim that would clear the batch. */
   static DamageException refusal(LogEntry batch) {
+    return damage(batch, "was stored whole and now lacks rows or columns. Nothing was cleared");
+  }
+
+  /** The failure of a reader that can neither deliver the batch nor leave it out. */
+  static DamageException suspicion(LogEntry batch) {
+    return damage(batch, "is incomplete, and may have been acknowledged. Nothing was skipped");
+  }
+
+  private static DamageException damage(LogEntry batch, String what) {
     return new DamageException(
         batch.persistenceId(),
-        ("the last batch of '%s', events %s to %s, was stored whole and now lacks rows or columns. Nothing was cleared."
+        ("the last batch of '%s', events %s to %s, %s."
                 + " Run 'nodetool repair --full' on every node, or restore the rows from a backup. If they are lost for good,"
                 + " run 'holdfast repair --stopped --give-up-events ID' (docs/recovery.md, Damaged streams)")
-            .formatted(batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr()));
+            .formatted(
+                batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr(), what));
   }
 
   private static CompletionStage<Optional<Lost>> none() {

@@ -27,8 +27,9 @@ import java.util.function.Supplier;
  *       result is not <em>complete</em>: the caller must ask again.
  * </ul>
  *
- * <p>A last batch that has {@linkplain LostBatches lost data} is settled, because no claim clears
- * it. The read of its events reports the damage.
+ * <p>A last batch that has {@linkplain LostBatches lost data} is settled only if it is known to be
+ * acknowledged. The read of its events then reports the damage. If the loss is only suspected, the
+ * result ends before that batch, and is not complete.
  *
  * <p>Read the events only after this check, and only up to the settled sequence number: what is
  * settled is readable at quorum.
@@ -83,13 +84,13 @@ public final class SettledReads {
     return readLogOutcome(batch, continuesInLogs)
         .thenApply(
             outcome -> {
-              if (outcome == Outcome.ACKNOWLEDGED) {
-                return upTo(row, batch.entry().lastSequenceNr(), /* complete= */ true);
+              if (LastBatch.of(batch).verdictByOutcome(row, outcome) == Verdict.SETTLED) {
+                return settled.resolvedAt(batch.entry().lastSequenceNr());
               }
               // Lets this node's journal claim the stream, in case the claimer has died.
               storage.reportUnsettled(batch.entry().persistenceId(), batch.entry().epoch());
               return continuesInLogs && outcome == Outcome.VOID
-                  ? upTo(row, settled.sequenceNr(), /* complete= */ true)
+                  ? settled.resolvedAt(settled.sequenceNr())
                   : settled;
             });
   }
@@ -158,7 +159,7 @@ public final class SettledReads {
     return endAt(id, row, row.settledTo()); // the head, or the last deleted event
   }
 
-  /** If the last batch has lost data, it is settled. Only if not, {@code otherwise} decides. */
+  /** Lets {@code otherwise} find the end, unless an acknowledged last batch has lost data. */
   private CompletionStage<SettledStream> unlessLost(
       String id,
       StreamOwnership row,
@@ -168,11 +169,16 @@ public final class SettledReads {
     return losses
         .find(id, row, tail, isWhole)
         .thenCompose(
-            lost ->
-                lost.isPresent()
-                    ? completedFuture(
-                        upTo(row, lost.get().batch().lastSequenceNr(), /* complete= */ true))
-                    : otherwise.get());
+            lost -> lost.isPresent() ? endAtLoss(row, lost.get(), otherwise) : otherwise.get());
+  }
+
+  private static CompletionStage<SettledStream> endAtLoss(
+      StreamOwnership row,
+      LostBatches.Lost lost,
+      Supplier<CompletionStage<SettledStream>> endBefore) {
+    return LastBatch.of(lost).verdictByOutcome(row, lost.outcome()) == Verdict.SETTLED
+        ? completedFuture(upTo(row, lost.batch().lastSequenceNr(), /* complete= */ true))
+        : endBefore.get().thenApply(settled -> settled.withSuspectedLoss(lost.batch()));
   }
 
   private CompletionStage<SettledStream> checkTail(String id, StreamOwnership row, Tail tail) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
 import org.jspecify.annotations.Nullable;
 
@@ -10,16 +12,54 @@ import org.jspecify.annotations.Nullable;
  * @param deletedTo events up to here are deleted; 0 for none
  * @param sequenceNr the highest sequence number that is settled; 0 for none
  * @param complete whether this includes everything that was acknowledged before the read began. If
- *     not, the stream is being claimed and its last batch is in doubt: read again later
+ *     not, a claim or a suspected loss leaves the last batch in doubt: read again later
  * @param properties the data that the stream's actor keeps with the stream; {@code null} for
  *     nothing
  * @param inDoubt the last batch, if it is whole and in doubt; {@code null} otherwise
+ * @param suspectedLoss a batch after the settled part that lacks data, and may or may not have been
+ *     acknowledged; {@code null} for none
  */
 public record SettledStream(
     long deletedTo,
     long sequenceNr,
     boolean complete,
     @Nullable String properties,
-    @Nullable StoredBatch inDoubt) {
+    @Nullable StoredBatch inDoubt,
+    @Nullable LogEntry suspectedLoss) {
   static final SettledStream NOTHING = new SettledStream(0, 0, true, null, null);
+
+  /** A stream without a suspected loss. */
+  public SettledStream(
+      long deletedTo,
+      long sequenceNr,
+      boolean complete,
+      @Nullable String properties,
+      @Nullable StoredBatch inDoubt) {
+    this(deletedTo, sequenceNr, complete, properties, inDoubt, /* suspectedLoss= */ null);
+  }
+
+  SettledStream withSuspectedLoss(LogEntry batch) {
+    return new SettledStream(
+        deletedTo, sequenceNr, /* complete= */ false, properties, inDoubt, batch);
+  }
+
+  /** The stream after the log has shown where it ends: before the batch in doubt, or with it. */
+  SettledStream resolvedAt(long end) {
+    boolean isComplete = suspectedLoss == null;
+    return new SettledStream(
+        deletedTo, end, isComplete, properties, /* inDoubt= */ null, suspectedLoss);
+  }
+
+  /**
+   * Returns this, for a reader that needs more than the settled part. Such a reader must not wait
+   * for ever, because a new claim fails at a suspected loss.
+   *
+   * @throws DamageException if a loss is suspected
+   */
+  public SettledStream requireNoSuspectedLoss() {
+    if (suspectedLoss != null) {
+      throw LostBatches.suspicion(suspectedLoss);
+    }
+    return this;
+  }
 }

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * in the stream's history. Thread-safe. Each run of a source reads the events again.
  *
  * <p>Each read first finds where the settled events end. That {@link SettledStream} is
- * <em>complete</em>, unless a claim in progress leaves the last batch unsettled.
+ * <em>complete</em>, unless a claim in progress or a suspected loss leaves the last batch
+ * unsettled. A suspicion that outlasts the settle timeout is reported as damage.
  */
 public final class SettledEvents {
   /** The delay before the next look at a stream that is being claimed. */
@@ -201,6 +203,7 @@ public final class SettledEvents {
     if (isEnough(settled, to)) {
       return settled;
     }
+    settled.requireNoSuspectedLoss();
     throw new QueryUnavailableException(
         String.format(
             Locale.ROOT,
@@ -213,10 +216,21 @@ public final class SettledEvents {
             settled.sequenceNr()));
   }
 
-  /** After the timeout, returns the last result, even if that is not enough. */
   private CompletionStage<SettledStream> awaitSettled(String persistenceId, long to) {
+    return readUntil(persistenceId, settled -> isEnough(settled, to));
+  }
+
+  /** Waits, and finally fails, only while a suspected loss holds up the event {@code next}. */
+  private CompletionStage<SettledStream> readPastSuspicion(String persistenceId, long next) {
+    return readUntil(persistenceId, one -> isEnough(one, next) || one.suspectedLoss() == null)
+        .thenApply(last -> isEnough(last, next) ? last : last.requireNoSuspectedLoss());
+  }
+
+  /** After the timeout, returns the last result, even if that is not the wanted one. */
+  private CompletionStage<SettledStream> readUntil(
+      String persistenceId, Predicate<SettledStream> isWanted) {
     return new Polling(clocks, PAUSES, settings.settleTimeout(), system.dispatcher())
-        .until(clocks.now(), () -> reads.read(persistenceId), settled -> isEnough(settled, to));
+        .until(clocks.now(), () -> reads.read(persistenceId), isWanted);
   }
 
   /**
@@ -227,8 +241,7 @@ public final class SettledEvents {
   private CompletionStage<SettledStream> poll(String persistenceId, long next) {
     // Listen before the read, or a write between the two would be noticed an interval later.
     CompletableFuture<Void> wakeUp = storage.nextWrite(persistenceId);
-    return reads
-        .read(persistenceId)
+    return readPastSuspicion(persistenceId, next)
         .whenComplete(
             (settled, failure) -> {
               if (failure != null) {

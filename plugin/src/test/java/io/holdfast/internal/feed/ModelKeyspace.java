@@ -204,8 +204,14 @@ class ModelKeyspace extends ModelLogs implements FenceStorage<String> {
     return completedFuture(List.of());
   }
 
+  /** The inbox serves as the copies. {@code FencingSearchTest} has both writes. */
   @Override
-  public CompletionStage<Void> revoke(UUID owner, Map<String, Long> lost) {
+  public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> lost) {
+    return completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> lost) {
     // One stream in each, because the order of an immutable map differs between runs.
     new TreeMap<>(lost)
         .forEach(

@@ -59,6 +59,8 @@ final class Bounds {
   private int coldReads;
   private boolean hedge;
   private boolean resend;
+  private boolean revocationCopies;
+  private boolean halfRows;
   private List<String> firstSteps = List.of();
 
   private Bounds(int writers, int activations, int writes, String description) {
@@ -125,6 +127,8 @@ final class Bounds {
     copy.coldReads = coldReads;
     copy.hedge = hedge;
     copy.resend = resend;
+    copy.revocationCopies = revocationCopies;
+    copy.halfRows = halfRows;
     copy.firstSteps = firstSteps;
     change.accept(copy);
     return copy;
@@ -397,6 +401,30 @@ final class Bounds {
 
   boolean resend() {
     return resend;
+  }
+
+  /**
+   * A revocation takes two writes, as in production: to the writer's inbox, and to the copy that
+   * readers ask. Otherwise the inbox serves as both, which saves states.
+   */
+  Bounds withRevocationCopies() {
+    return with("copies of revocations", copy -> copy.revocationCopies = true);
+  }
+
+  boolean revocationCopies() {
+    return revocationCopies;
+  }
+
+  /**
+   * The header or the content of one event in flight may become readable alone, as after another
+   * program's read. Claims and readers may then report damage. Needs a feed, and one replica.
+   */
+  Bounds withHalfARow() {
+    return with("half a row", copy -> copy.halfRows = true);
+  }
+
+  boolean halfRows() {
+    return halfRows;
   }
 
   int coldReadsOf(int writer) {

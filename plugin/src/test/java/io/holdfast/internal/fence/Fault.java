@@ -25,6 +25,10 @@ enum Fault {
   OWN_BIRTHS_TAKEN_FOR_ONE,
   /** The previous owner is told after the claim's conditional update. */
   REVOCATION_AFTER_TAKING,
+  /** The readers' copy of a revocation is stored before the one in the writer's inbox. */
+  REVOCATION_COPIED_FIRST,
+  /** A claim goes on while the readers' copy of its revocation is in flight. */
+  REVOCATION_COPY_NOT_AWAITED,
   /** Writes are acknowledged without a look at the inbox. */
   NO_FENCE_READ,
   /** A batch is acknowledged by a fence read that began before its rows were stored. */
@@ -183,6 +187,8 @@ enum Fault {
   LATE_BATCH_TAKEN_FOR_DAMAGED,
   /** The stream's row is not read again before a batch counts as damaged. */
   DELETION_TAKEN_FOR_DAMAGE,
+  /** A reader takes an incomplete last batch for settled although its entry is open. */
+  SUSPECTED_LOSS_TAKEN_FOR_SETTLED,
   /** A reader takes a revoked last batch for acknowledged although its entry is void. */
   READER_TRUSTS_VOID_ENTRY,
   /** A claimer takes an undecided transaction for committed. */

@@ -193,6 +193,44 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  static List<Bounds> revocationBounds() {
+    return List.of(
+        early(1, 1, 1).withRevocationCopies(),
+        takeover(Bounds.of(2, 1, 1)).withReader().withRevocationCopies());
+  }
+
+  @ParameterizedTest
+  @MethodSource("revocationBounds")
+  void aRevocationTakesTwoWrites(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
+  private static Bounds halfARow() {
+    return takeover(early(2, 1, 1)).withQuietWriter().withHalfARow();
+  }
+
+  private static Bounds halfARowDuringAClaim() {
+    return halfARow()
+        .withReader()
+        .after(
+            "a claim has missed a logged event",
+            "W0 recovers",
+            "W0 writes 1",
+            "W0 announce 0.0 e11",
+            "W0 owner",
+            "W0 log 0.0 1:1-1e11<1",
+            "W1 recovers",
+            "W1 owner after owner+mark",
+            "W1 revoke 0.0 {s=11}",
+            "W1 tail");
+  }
+
+  @Test
+  @Tag("slow")
+  void halfARowSettlesNothing() {
+    findsNoViolation(halfARow());
+  }
+
   @Test
   @Tag("slow")
   void aRecordedAdoptionProvesItsBatch() {
@@ -293,8 +331,42 @@ class FencingSearchTest {
             "W2 owner after owner+mark");
   }
 
+  /**
+   * W0 itself claims in the epoch of its late birth, and replaces the tail that a reader has found.
+   * Neither epoch nor writer shows that.
+   */
+  private static Bounds ownLateBirth() {
+    return Bounds.of(2, 2, 3)
+        .withStoppedClocks()
+        .withReader()
+        .withFailures(1)
+        .after(
+            "a lost birth of the claimer",
+            "W0 recovers",
+            "W1 recovers",
+            "W0 writes 1",
+            "W0 announce 0.0 e11: no answer",
+            "W1 writes 1",
+            "W1 announce 1.0 e9",
+            "W1 owner",
+            "W0 recovers",
+            "W0 owner",
+            "W0 owner after owner+mark",
+            "W0 revoke 1.0 {s=9}",
+            "W0 tail",
+            "late: announce 0.0 e11",
+            "W1 insert [w1.1] at 1 in e9",
+            "W1 fence read",
+            "R reads",
+            "R epoch after 0",
+            "R tail",
+            "W0 create 0.0 e11 head 0",
+            "W0 clear after 0 to e10",
+            "W0 writes 2");
+  }
+
   static List<Bounds> lateBirthBounds() {
-    return List.of(lateBirth(2).withReader(), lateBirth(2).withScanner());
+    return List.of(lateBirth(2).withReader(), lateBirth(2).withScanner(), ownLateBirth());
   }
 
   @ParameterizedTest
@@ -472,6 +544,29 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  static List<Bounds> largerReaderBounds() {
+    Bounds copied = Bounds.of(2, 1, 1).withRevocationCopies();
+    return List.of(
+        copied.withReader().withCleanUps(1),
+        copied.withScanner(),
+        coldReads(3, 1).withQuietWriter().withRevocationCopies(),
+        early(1, 1, 2).withRevocationCopies(),
+        early(1, 1, 1).withNewcomer().withRevocationCopies(),
+        early(1, 1, 1).withClosing().withRevocationCopies(),
+        takeover(early(2, 1, 1)).withRevocationCopies(),
+        early(1, 1, 2).withHalfARow(),
+        halfARow().withNewcomer(),
+        halfARow().withFailures(1).withRevocationCopies(),
+        halfARow().withReader());
+  }
+
+  @ParameterizedTest
+  @MethodSource("largerReaderBounds")
+  @Tag("exhaustive")
+  void readersMeetHalfARevocationOrHalfARow(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
   static List<Arguments> faults() {
     Bounds once = Bounds.of(2, 1, 1);
     Bounds twice = Bounds.of(2, 2, 1);
@@ -487,6 +582,9 @@ class FencingSearchTest {
             Fault.OWN_BIRTHS_TAKEN_FOR_ONE, Bounds.of(1, 2, 1).withEarlyBirths().forgetful()),
         Arguments.of(Fault.EVENTS_BEFORE_LOOK, once),
         Arguments.of(Fault.REVOCATION_AFTER_TAKING, once),
+        Arguments.of(Fault.REVOCATION_COPIED_FIRST, early(1, 1, 1).withRevocationCopies()),
+        Arguments.of(
+            Fault.REVOCATION_COPY_NOT_AWAITED, takeover(once).withReader().withRevocationCopies()),
         Arguments.of(Fault.NO_FENCE_READ, once),
         Arguments.of(Fault.STALE_FENCE_READ, once),
         Arguments.of(Fault.MEMORY_TRUSTED, twice),
@@ -512,7 +610,7 @@ class FencingSearchTest {
         Arguments.of(Fault.READER_CHECKS_INBOX_LAST, once.withReader().withCleanUps(1)),
         Arguments.of(Fault.READER_TAKES_TAIL_FOR_WHOLE, Bounds.of(1, 1, 3).withReader()),
         Arguments.of(Fault.READER_TRUSTS_LATE_ROWS, once.withReader()),
-        Arguments.of(Fault.READER_TRUSTS_REPLACED_TAIL, lateBirth(2).withReader()),
+        Arguments.of(Fault.READER_TRUSTS_REPLACED_TAIL, ownLateBirth()),
         Arguments.of(Fault.READER_WITHOUT_REVOCATIONS, once.withScanner()),
         Arguments.of(Fault.READER_CHECKS_INBOX_LAST, once.withScanner().withCleanUps(1)),
         Arguments.of(Fault.READER_TAKES_TAIL_FOR_WHOLE, Bounds.of(1, 1, 3).withScanner()),
@@ -535,7 +633,7 @@ class FencingSearchTest {
         Arguments.of(Fault.NO_DEPENDENCIES, takeover(early(2, 1, 1))),
         Arguments.of(Fault.CLOSED_WITHOUT_NOTICE, earlyClosing()),
         Arguments.of(Fault.POSITIONS_AFTER_OPEN_ROWS, early(1, 1, 1).withNewcomer()),
-        Arguments.of(Fault.SEVERAL_ROWS_LOGGED_EARLY, damaged().withEarlyEntries()),
+        Arguments.of(Fault.SEVERAL_ROWS_LOGGED_EARLY, takeover(damaged().withEarlyEntries())),
         Arguments.of(Fault.STALE_FENCE_READ, early(1, 1, 1)),
         Arguments.of(Fault.VOID_NOT_PUBLISHED, once.withFeed(1)),
         Arguments.of(Fault.DELIVERY_BEFORE_FINAL, once.withFeed(1)),
@@ -597,6 +695,7 @@ class FencingSearchTest {
         Arguments.of(Fault.HEADERLESS_ROWS_IGNORED, damaged()),
         Arguments.of(Fault.LATE_BATCH_TAKEN_FOR_DAMAGED, damaged()),
         Arguments.of(Fault.DELETION_TAKEN_FOR_DAMAGE, damaged().withDeletions(1)),
+        Arguments.of(Fault.SUSPECTED_LOSS_TAKEN_FOR_SETTLED, halfARowDuringAClaim()),
         Arguments.of(Fault.READER_TRUSTS_VOID_ENTRY, readerOfLogs()),
         Arguments.of(Fault.CLAIM_DOES_NOT_DECIDE, once.withParts(1)),
         Arguments.of(Fault.CLAIM_DOES_NOT_DECIDE, once.withChecks(1)),
@@ -643,6 +742,7 @@ class FencingSearchTest {
         Bounds.of(1, 2, 1).withEarlyBirths().forgetful(),
         Bounds.of(1, 1, 2).withReplicas().withHints().withReplacement().withPartReads(1),
         early(1, 1, 1),
+        early(1, 1, 1).withRevocationCopies().withHalfARow().withFailures(1),
         Bounds.of(1, 1, 2).withFeed(1),
         closing(1, 1, 1),
         Bounds.of(1, 1, 2).withFeed(1).withLogDeletions(1),

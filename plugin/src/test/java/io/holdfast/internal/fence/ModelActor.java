@@ -107,7 +107,7 @@ final class ModelActor {
         view,
         clocks(),
         settings,
-        ModelDamage.falseAlarms(world),
+        bounds.halfRows() ? WriterListener.NONE : ModelDamage.falseAlarms(world),
         predecessor);
   }
 
@@ -120,7 +120,7 @@ final class ModelActor {
 
   /** Of two births of one writer, the second may have the later epoch or the earlier one. */
   private Duration skew() {
-    int starts = bounds.stoppedClocks() ? 0 : bounds.activationsOf(index) - activations;
+    int starts = bounds.stoppedClocks() ? 1 : bounds.activationsOf(index) - activations;
     return Duration.ofNanos(1_000L * (index == 0 ? starts : -starts));
   }
 

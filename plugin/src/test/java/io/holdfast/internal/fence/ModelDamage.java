@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An acknowledged last batch may lose data in any state. Then no reader may end before it, and a
- * claim must fail. No other claim may report damage.
+ * An acknowledged last batch may lose data in any state. Then no reader may end before it without
+ * reporting damage, and a claim must fail. No other claim may report damage.
  */
 final class ModelDamage {
   private final World world;
@@ -90,7 +90,8 @@ final class ModelDamage {
         .getNow(false)) {
       throw new Violation("a claim clears an acknowledged batch that is damaged");
     }
-    if (shown.sequenceNr() < world.acknowledged()) {
+    if (shown.sequenceNr() < world.acknowledged()
+        && (shown.complete() || shown.suspectedLoss() == null)) {
       throw new Violation("a reader ends before an acknowledged batch that is damaged");
     }
   }

@@ -257,6 +257,10 @@ final class ModelEvents {
     replicas.get(replica).put(key(partition(row), row.sequenceNr()), Cells.of(row));
   }
 
+  void write(int replica, Row row, Part part) {
+    replicas.get(replica).put(key(partition(row), row.sequenceNr()), part.of(Cells.of(row)));
+  }
+
   void clear(int replica, Clearing clearing) {
     replicas.get(replica).clear(clearing);
   }

@@ -3,6 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.DamageException;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.search.Model.Violation;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,7 @@ final class ModelFeedReader {
   private final Fault fault;
   private final boolean earlyEntries;
   private final boolean cleanUps;
+  private final boolean halfRows;
   private final Progress eager = new Progress();
   private final @Nullable ModelFreeReader free;
   private final @Nullable ModelNewcomer newcomer;
@@ -112,6 +115,9 @@ final class ModelFeedReader {
   /** The revocations that the eager reader has sent. Each may arrive at any later time. */
   private final Set<Owner> revocations = new TreeSet<>();
 
+  /** Those whose second write is not answered. It may still arrive, so a retry adds nothing. */
+  private final Set<Owner> halfRevoked = new TreeSet<>();
+
   private boolean isReadingOn;
 
   ModelFeedReader(ModelStorage storage, World world, Bounds bounds, Fault fault) {
@@ -119,6 +125,7 @@ final class ModelFeedReader {
     this.fault = fault;
     this.earlyEntries = bounds.earlyEntries();
     this.cleanUps = bounds.cleanUps() > 0 || bounds.closing() || bounds.weeks() > 0;
+    this.halfRows = bounds.halfRows();
     this.free = bounds.freeFeedReader() ? new ModelFreeReader(new Progress()) : null;
     this.newcomer = bounds.newcomer() ? new ModelNewcomer(storage, world, bounds, fault) : null;
     this.deletion = new ModelLogDeletion(storage, bounds, this);
@@ -133,11 +140,12 @@ final class ModelFeedReader {
             }
             if (isReadingOn) {
               streams.values().forEach(epoch -> revocations.add(new Owner(owner, epoch)));
+              revocations.removeAll(halfRevoked);
             }
             return new CompletableFuture<>();
           }
         };
-    revoker.immediate = true;
+    revoker.immediate = !bounds.revocationCopies();
     view.immediate = true;
   }
 
@@ -170,20 +178,38 @@ final class ModelFeedReader {
 
   void addChoices(List<Choice> choices) {
     for (Owner owner : revocations) {
-      choices.add(
-          new Choice(
-              () -> "F revokes e" + owner.epoch(),
-              () -> {
-                revocations.remove(owner);
-                revoker
-                    .revoke(owner.writer(), Map.of(World.STREAM, owner.epoch()))
-                    .toCompletableFuture()
-                    .join();
-              }));
+      choices.add(new Choice(() -> "F revokes e" + owner.epoch(), () -> revoke(owner)));
     }
     deletion.addChoices(choices);
     if (newcomer != null) {
       newcomer.addChoices(choices);
+    }
+  }
+
+  /** The first write of a revocation takes effect. */
+  private void revoke(Owner owner) {
+    revocations.remove(owner);
+    halfRevoked.add(owner);
+    revoker
+        .revoke(owner.writer(), Map.of(World.STREAM, owner.epoch()))
+        .thenRun(() -> halfRevoked.remove(owner));
+    if (!revoker.immediate) {
+      storage.answerLastRequest();
+    }
+  }
+
+  /** Damage counts as a doubt, because a reader that has failed asks again later. */
+  static EntryResolver.Verdict verdictNow(
+      CompletionStage<EntryResolver.Verdict> asked, boolean mayMeetDamage) {
+    try {
+      return asked.toCompletableFuture().getNow(EntryResolver.Verdict.MISSING);
+    } catch (CompletionException failure) {
+      if (DamageException.in(failure).isEmpty()) {
+        throw failure;
+      } else if (!mayMeetDamage) {
+        throw new Violation("a reader of the feed takes an intact stream for damaged");
+      }
+      return EntryResolver.Verdict.IN_DOUBT;
     }
   }
 
@@ -249,6 +275,7 @@ final class ModelFeedReader {
   void describe(StringBuilder state) {
     state.append(eager.describe());
     revocations.forEach(state::append);
+    halfRevoked.forEach(owner -> state.append('/').append(owner));
     if (free != null) {
       free.descriptions().forEach(state::append);
     }
@@ -316,10 +343,8 @@ final class ModelFeedReader {
       Set<Integer> voided = new TreeSet<>();
       for (int i = 0; i < row.entries().size() && fault != Fault.DELIVERY_BEFORE_FINAL; i++) {
         EntryResolver.Verdict verdict =
-            new EntryResolver(view, true)
-                .decide(writer, row.entries().get(i))
-                .toCompletableFuture()
-                .getNow(EntryResolver.Verdict.MISSING);
+            verdictNow(
+                new EntryResolver(view, true).decide(writer, row.entries().get(i)), halfRows);
         if (!verdict.isFinal()) {
           return Optional.empty();
         } else if (verdict == EntryResolver.Verdict.VOID) {

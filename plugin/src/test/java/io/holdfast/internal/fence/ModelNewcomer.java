@@ -85,7 +85,8 @@ final class ModelNewcomer {
           .flatMap(row -> row.entries().stream())
           .anyMatch(
               entry ->
-                  resolver.decide(writer, entry).toCompletableFuture().join()
+                  ModelFeedReader.verdictNow(
+                          resolver.decide(writer, entry), /* mayMeetDamage= */ true)
                       == EntryResolver.Verdict.MISSING)) {
         return true;
       }

@@ -56,7 +56,10 @@ final class ModelReader {
     view.beginning = scanner == null;
     CompletionStage<Void> read =
         scanner == null
-            ? reads.read(World.STREAM).thenCompose(settled -> readRows(settled, view::rows))
+            ? reads
+                .read(World.STREAM)
+                .thenApply(this::withLossIfPlanted)
+                .thenCompose(settled -> readRows(settled, view::rows))
             : scanner
                 .read()
                 .thenCompose(
@@ -125,6 +128,13 @@ final class ModelReader {
                 });
   }
 
+  private SettledStream withLossIfPlanted(SettledStream settled) {
+    LogEntry loss = settled.suspectedLoss();
+    return fault == Fault.SUSPECTED_LOSS_TAKEN_FOR_SETTLED && loss != null
+        ? settled.resolvedAt(loss.lastSequenceNr())
+        : settled;
+  }
+
   private LogRow withoutVoidsIfPlanted(LogRow row) {
     return fault == Fault.READER_TRUSTS_VOID_ENTRY
         ? new LogRow(
@@ -182,7 +192,7 @@ final class ModelReader {
     }
     return fault == Fault.READER_WITHOUT_CHECK || fault == Fault.READER_WITHOUT_REVOCATIONS
         ? completedFuture(List.of())
-        : view.readRevocations(owner);
+        : view.readRevocations(owner, World.STREAM);
   }
 
   private CompletionStage<Optional<StreamOwnership>> readOwnership() {

@@ -306,6 +306,11 @@ final class ModelStorage {
   private final boolean imports;
   private final boolean sealing;
   private final boolean earlyEntries;
+  private final boolean revocationCopies;
+
+  /** Whether a read of a log must be remembered, because it decides steps much later. */
+  private final boolean notesLogReads;
+
   private final Fault fault;
 
   /** The cells of the stream's row that conditional writes set. */
@@ -319,6 +324,9 @@ final class ModelStorage {
   private final TreeMap<UUID, TreeMap<UUID, Map<String, Long>>> inboxes = new TreeMap<>();
   private final TreeMap<UUID, TreeMap<Long, LogRow>> logs = new TreeMap<>();
   private final TreeMap<UUID, Decision> decisions = new TreeMap<>();
+
+  /** The highest revoked epoch of each writer, as readers find it. No clean-up removes it. */
+  private final TreeMap<UUID, Long> copies = new TreeMap<>();
 
   /** Where the logs begin of which rows were deleted. */
   private final TreeMap<UUID, Long> logBegins = new TreeMap<>();
@@ -355,7 +363,9 @@ final class ModelStorage {
     this.logDeletions = bounds.logDeletions() > 0;
     this.sweep = bounds.sweep();
     this.closing = bounds.closing();
-    this.damage = bounds.damage();
+    this.damage = bounds.damage() || bounds.halfRows();
+    this.revocationCopies = bounds.revocationCopies();
+    this.notesLogReads = logDeletions || bounds.halfRows();
     this.imports = bounds.imports();
     this.sealing = bounds.seals();
     this.earlyEntries = bounds.earlyEntries();
@@ -513,6 +523,19 @@ final class ModelStorage {
         : List.of();
   }
 
+  /** The rows of the batches of one event that may still arrive. */
+  List<Row> singleRowsInFlight() {
+    return java.util.stream.Stream.concat(requests.stream(), orphans.stream())
+        .filter(one -> one.effect instanceof Insert insert && !insert.hasMany() && !one.isSpent())
+        .map(one -> ((Insert) one.effect).batch.get(0))
+        .toList();
+  }
+
+  /** Makes some cells of a row readable. */
+  void show(Row row, ModelEvents.Part part) {
+    events.write(0, row, part);
+  }
+
   /** Runs a check while the rows lack some of their cells. */
   void without(List<Row> rows, ModelEvents.Part part, Runnable check) {
     rows.forEach(row -> events.lose(row, part));
@@ -536,6 +559,7 @@ final class ModelStorage {
    */
   void expire() {
     inboxes.clear();
+    copies.clear();
     if (fault == Fault.DECISION_EXPIRES) {
       decisions.clear();
     }
@@ -1030,10 +1054,19 @@ final class ModelStorage {
   /** Whether somebody has revoked the stream from its owner, or from one that may be it. */
   boolean isBeingClaimed() {
     StreamOwnership row = ownership();
-    return row != null && row.owners().stream().anyMatch(this::isRevoked);
+    return row != null && row.owners().stream().anyMatch(one -> isInInbox(one) || isCopied(one));
   }
 
+  /** Whether both the writer and the readers find a revocation. */
   boolean isRevoked(Owner owner) {
+    return isInInbox(owner) && (!revocationCopies || isCopied(owner));
+  }
+
+  private boolean isCopied(Owner owner) {
+    return copies.getOrDefault(owner.writer(), 0L) >= owner.epoch();
+  }
+
+  private boolean isInInbox(Owner owner) {
     return inbox(owner.writer()).stream().anyMatch(r -> r.covers(World.STREAM, owner.epoch()));
   }
 
@@ -1058,6 +1091,30 @@ final class ModelStorage {
     public boolean isSpent() {
       return !cleanUps && inboxes.getOrDefault(owner, new TreeMap<>()).containsKey(revocation);
     }
+  }
+
+  private final class CopyRevocation implements Effectful<Boolean> {
+    private final Owner owner;
+
+    CopyRevocation(Owner owner) {
+      this.owner = owner;
+    }
+
+    @Override
+    public Boolean takeEffect() {
+      copies.merge(owner.writer(), owner.epoch(), Math::max);
+      return true;
+    }
+
+    @Override
+    public boolean isSpent() {
+      return isCopied(owner);
+    }
+  }
+
+  private List<Revocation> copiesOf(UUID writer) {
+    Long epoch = copies.get(writer);
+    return epoch == null ? List.of() : List.of(new Revocation(NOBODY, Map.of(World.STREAM, epoch)));
   }
 
   private final class Forget implements Effectful<Boolean> {
@@ -1108,6 +1165,7 @@ final class ModelStorage {
       state.append(limits).append(closedAt);
     }
     inboxes.forEach((writer, all) -> state.append(shortened(writer)).append(all));
+    copies.forEach((writer, epoch) -> state.append(shortened(writer)).append('c').append(epoch));
     if (logDeletions) {
       logBegins.forEach(
           (writer, begin) -> state.append(shortened(writer)).append('^').append(begin));
@@ -1627,7 +1685,7 @@ final class ModelStorage {
     // Where rows of logs are deleted, a claim reads separately whether that was so.
 
     private <T> CompletionStage<T> atOnce(String label, T result) {
-      if (logDeletions && !immediate) {
+      if (notesLogReads && !immediate) {
         answers.add(label + "=" + result);
       }
       return completedFuture(result);
@@ -1653,7 +1711,7 @@ final class ModelStorage {
     public CompletionStage<List<LogRow>> readLog(UUID logger, long from, int maxRows) {
       List<LogRow> all = log(logger, from);
       List<LogRow> rows = all.subList(0, Math.min(maxRows, all.size()));
-      if (logDeletions && !immediate) { // Without the rows' times, as storage is described.
+      if (notesLogReads && !immediate) { // Without the rows' times, as storage is described.
         answers.add("log from " + from + rows.stream().map(ModelStorage::shortened).toList());
       }
       return completedFuture(rows);
@@ -2040,6 +2098,28 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
+      return fault == Fault.REVOCATION_COPIED_FIRST
+          ? copyRevocation(owner, streams).thenCompose(copied -> insertRevocation(owner, streams))
+          : FenceStorage.super.revoke(owner, streams);
+    }
+
+    @Override
+    public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> streams) {
+      Long epoch = streams.get(World.STREAM);
+      if (!revocationCopies || epoch == null) {
+        return completedFuture(null);
+      }
+      String label = "copy revocation of " + shortened(owner) + " e" + epoch;
+      CopyRevocation copy = new CopyRevocation(new Owner(owner, epoch));
+      if (fault == Fault.REVOCATION_COPY_NOT_AWAITED) {
+        orphans.add(new Request(writer, label, true, false, copy));
+        return completedFuture(null);
+      }
+      return done(write(label, copy));
+    }
+
+    @Override
+    public CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> streams) {
       toAdopt.clear();
       earlyTail = null;
       deletedBefore = List.copyOf(deletedEntries);
@@ -2087,8 +2167,11 @@ final class ModelStorage {
     /** There is one stream. */
     @Override
     public CompletionStage<List<Revocation>> readRevocations(UUID writerId, String persistenceId) {
-      return fault == Fault.COLD_READ_WITHOUT_REVOCATIONS
-          ? completedFuture(List.of())
+      if (fault == Fault.COLD_READ_WITHOUT_REVOCATIONS) {
+        return completedFuture(List.of());
+      }
+      return revocationCopies
+          ? read("copies of revocations", () -> copiesOf(writerId))
           : readRevocations(writerId);
     }
 

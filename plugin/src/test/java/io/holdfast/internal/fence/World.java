@@ -52,6 +52,7 @@ final class World implements Model {
   private int failures;
   private boolean mayHedge;
   private boolean mayResend;
+  private boolean mayShowHalfARow;
   private boolean hasForgotten;
 
   /** The batches that were issued, as far as they have more than one event. */
@@ -77,6 +78,7 @@ final class World implements Model {
     this.failures = bounds.failures();
     this.mayHedge = bounds.hedge();
     this.mayResend = bounds.resend();
+    this.mayShowHalfARow = bounds.halfRows();
     bounds.firstSteps().forEach(label -> take(choiceNamed(label)));
   }
 
@@ -143,8 +145,23 @@ final class World implements Model {
       closer.addChoices(choices);
     }
     addReplicasChoices(choices, replicas);
+    if (mayShowHalfARow) {
+      storage.singleRowsInFlight().forEach(row -> addHalves(choices, row));
+    }
     addReadersChoices(choices);
     return choices;
+  }
+
+  private void addHalves(List<Choice> choices, ModelEvents.Row row) {
+    for (ModelEvents.Part part : List.of(ModelEvents.Part.HEADER, ModelEvents.Part.CONTENT)) {
+      choices.add(
+          new Choice(
+              () -> "the " + part + " of " + row.event() + " appears",
+              () -> {
+                mayShowHalfARow = false;
+                storage.show(row, part);
+              }));
+    }
   }
 
   private boolean awaitsEvents() {
@@ -539,7 +556,8 @@ final class World implements Model {
         .append(snapshots)
         .append(shown)
         .append(mayHedge ? "h" : "")
-        .append(mayResend ? "r" : "");
+        .append(mayResend ? "r" : "")
+        .append(mayShowHalfARow ? "half" : "");
     state.append(hasForgotten ? "forgotten" : "").append(failures).append(awaitsEvents());
     transactions.describe(state);
     if (closer != null) {

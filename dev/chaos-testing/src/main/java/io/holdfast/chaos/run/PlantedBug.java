@@ -18,7 +18,7 @@ public enum PlantedBug {
       EnumSet.of(FaultSort.STALE_OWNERS),
       new ChangedMethod(
           "io.holdfast.internal.cassandra.CassandraStorage",
-          "revoke",
+          "insertRevocation",
           PlantedCode.NothingDone.class)),
   /** Writers keep no log, from which the feed is read. */
   LOG_OFF("holdfast.journal.feed = off", FaultSort.USUAL),

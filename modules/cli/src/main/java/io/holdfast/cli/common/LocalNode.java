@@ -128,9 +128,14 @@ public final class LocalNode implements AutoCloseable {
 
   /**
    * How far a stream is settled. If it is being taken over, the answer is still incomplete after a
-   * few seconds.
+   * few seconds. A suspected loss fails as damage, so that no copy silently lacks a batch.
    */
   public SettledStream settled(String streamId) {
+    return settledPart(streamId).requireNoSuspectedLoss();
+  }
+
+  /** Like {@link #settled}, but ends before a suspected loss. */
+  public SettledStream settledPart(String streamId) {
     SettledReads settledReads = new SettledReads(storage());
     SettledStream stream = Answers.get(settledReads.read(streamId));
     for (int i = 1; i < ATTEMPTS && !stream.complete(); i++) {

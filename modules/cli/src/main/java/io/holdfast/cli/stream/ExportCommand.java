@@ -42,7 +42,7 @@ final class ExportCommand extends OneStreamCommand {
 
   @Override
   int run(LocalNode node, StreamOwnership owner) {
-    StreamReply.Info info = StreamSummary.info(node.settled(id()));
+    StreamReply.Info info = StreamSummary.info(node.settledPart(id()));
     long oldestMillis = KeptEvents.oldestMillis(info.metadata(), Instant.now());
     EventLines lines = new EventLines();
     AtomicLong lastPrinted = new AtomicLong();

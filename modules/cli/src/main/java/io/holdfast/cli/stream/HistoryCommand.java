@@ -51,7 +51,7 @@ final class HistoryCommand extends OneStreamCommand {
 
   private List<Tenure> read(LocalNode node, StreamOwnership present) {
     ShownOwner.Writers writers = ShownOwner.Writers.read(node.reads());
-    SettledStream settled = node.settled(id());
+    SettledStream settled = node.settledPart(id());
     List<Tenure> tenures = new ArrayList<>();
     long epoch = 0;
     if (settled.sequenceNr() > settled.deletedTo()) {

@@ -70,17 +70,11 @@ public final class RevocationsTable {
     this.statements = statements;
   }
 
-  /**
-   * Writes to the writer's inbox first. Otherwise readers could wait for a claim that the writer
-   * never sees.
-   */
-  public CompletionStage<Void> revoke(UUID owner, Map<String, Long> streams) {
-    return insert(owner, streams)
-        .thenCompose(
-            stored ->
-                Stages.all(
-                    streams.entrySet(),
-                    stream -> insert(inboxOf(owner, stream.getKey()), Map.ofEntries(stream))));
+  /** Writes a revocation to the inbox of each of its streams. */
+  public CompletionStage<Void> insertCopies(UUID owner, Map<String, Long> streams) {
+    return Stages.all(
+        streams.entrySet(),
+        stream -> insert(inboxOf(owner, stream.getKey()), Map.ofEntries(stream)));
   }
 
   /** The statement for a revocation without streams, which fails all later fence reads. */
@@ -90,11 +84,14 @@ public final class RevocationsTable {
         .setPositionalValues(List.of(writer, Uuids.timeBased(), Map.of(), TTL_SECONDS));
   }
 
-  private CompletionStage<AsyncResultSet> insert(UUID inbox, Map<String, Long> streams) {
-    return requests.send(
-        statements.get(INSERT).bind(inbox, Uuids.timeBased(), streams, TTL_SECONDS),
-        "revoke streams of writer %s",
-        inbox);
+  /** Writes a revocation to one inbox. A writer's own inbox has the writer's id. */
+  public CompletionStage<Void> insert(UUID inbox, Map<String, Long> streams) {
+    return requests
+        .send(
+            statements.get(INSERT).bind(inbox, Uuids.timeBased(), streams, TTL_SECONDS),
+            "revoke streams of writer %s",
+            inbox)
+        .thenApply(stored -> null);
   }
 
   /** The inbox of a stream that a writer loses: a hash, in the form of the column's time UUIDs. */

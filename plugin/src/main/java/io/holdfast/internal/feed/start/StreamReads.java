@@ -140,6 +140,7 @@ public final class StreamReads {
       String persistenceId, Stalls stalls, CompletableFuture<SettledStream> result) {
     settledReads
         .readBeforeLogs(persistenceId)
+        .thenApply(SettledStream::requireNoSuspectedLoss)
         .whenComplete(
             (settled, failure) -> {
               if (failure != null || settled.complete()) {
