@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With {@code recover = off}, Pekko skips all later phases if a task outlasts its own. */
 @Tag("slow")
+@Tag("store")
 class StrictShutdownTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
