@@ -49,10 +49,11 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>{@link #streams} gives shorter calls and typed events for the streams of one type of entities.
  *
- * <p>A decorator should also delegate {@link #config}, {@link #withTimeout}, {@link #ready}, {@link
- * #appendAll}, {@link #tryAppendAll}, {@link #findOffset}, {@link #findLatest}, {@link
- * #saveSnapshot}, {@link #readSnapshot} and {@link #subjects}. Their defaults name the store {@code
- * holdfast}, keep no snapshots, and refuse all other calls.
+ * <p>To wrap a store, extend {@link ForwardingEventStore}. Any other wrapper should also delegate
+ * {@link #config}, {@link #withTimeout}, {@link #ready}, {@link #appendAll}, {@link #tryAppendAll},
+ * {@link #findOffset}, {@link #findLatest}, {@link #saveSnapshot}, {@link #readSnapshot} and {@link
+ * #subjects}. Their defaults name the store {@code holdfast}, keep no snapshots, and refuse all
+ * other calls.
  */
 public interface EventStore {
   /** Starts an event store that reads every payload as a {@code JsonNode}. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call that waits for its decision.
  *
- * @param view the caller's store, with its timeout and tracing
+ * @param view the caller's store, with its timeout and wrappers
  * @param decision returns the new events by stream id
  * @param tag marks the events of a command that has an id; see {@link CommandIds}
  * @param <S> the type of the state of all its streams

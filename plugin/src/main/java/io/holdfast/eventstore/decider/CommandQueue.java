@@ -6,6 +6,7 @@ import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,10 +48,13 @@ final class CommandQueue<S> {
     final Supplier<Scope<S>> newScope;
     boolean hasTimer;
     boolean hasTimedOut;
+    int maxGroup; // The size of a group that begins with this command.
+    @Nullable Throwable sharedFailure; // Of the last group that was divided.
 
     Entry(Command<S> command, Supplier<Scope<S>> newScope) {
       this.command = command;
       this.newScope = newScope;
+      this.maxGroup = command.view().sender() == null ? 1 : MAX_GROUP;
     }
   }
 
@@ -64,7 +68,7 @@ final class CommandQueue<S> {
     synchronized (lines) {
       Line line = lines.get(streamId);
       if (line == null) {
-        Line opened = new Line(streamId, new StreamLock(streamId, command.view()));
+        Line opened = new Line(streamId, new Destination(command.view().store(), streamId));
         lines.put(streamId, opened);
         start = () -> opened.run(List.of(entry));
       } else {
@@ -77,14 +81,19 @@ final class CommandQueue<S> {
   /** The commands of one stream. It exists while there are some. */
   private final class Line {
     private final String streamId;
+    private final Destination destination;
     private final StreamLock lock;
     private final Deque<Entry> waiting = new ArrayDeque<>();
     private volatile @Nullable Group<S> running;
     private int groupsWithLock;
 
-    Line(String streamId, StreamLock lock) {
+    /** When the decisions of a group have last counted. */
+    private volatile long progressNanos = System.nanoTime();
+
+    Line(String streamId, Destination destination) {
       this.streamId = streamId;
-      this.lock = lock;
+      this.destination = destination;
+      this.lock = new StreamLock(destination);
     }
 
     /** Queues a command, or refuses it. Returns an action to run after leaving the monitor. */
@@ -113,9 +122,28 @@ final class CommandQueue<S> {
         }
         entry.hasTimer = true;
       }
+      startTimer(entry, timeoutOf(entry));
+    }
+
+    private Duration timeoutOf(Entry entry) {
+      return entry.command.view().timeout().orElseGet(destination::configuredTimeout);
+    }
+
+    private void startTimer(Entry entry, Duration delay) {
       var reply = entry.command.reply().stage();
-      Duration timeout = entry.command.view().timeout();
-      var unused = Stages.unlessDone(reply, timeout, () -> expire(entry), SharedThreads.workers());
+      var unused = Stages.unlessDone(reply, delay, () -> onTimer(entry), SharedThreads.workers());
+    }
+
+    /**
+     * A burst through a wrapper takes an append per command, so only a standstill ends its wait.
+     */
+    private void onTimer(Entry entry) {
+      Duration left = timeoutOf(entry).minusNanos(System.nanoTime() - progressNanos);
+      if (entry.command.view().sender() == null && !left.isNegative()) {
+        startTimer(entry, left);
+      } else {
+        expire(entry);
+      }
     }
 
     /** Fails a command that still waits. One in the running group fails if it returns undecided. */
@@ -126,14 +154,20 @@ final class CommandQueue<S> {
           return;
         }
       }
-      Duration timeout = entry.command.view().timeout();
       String message =
           String.format(
               Locale.ROOT,
               "a command has waited %,d ms behind others to stream '%s', which is its timeout; nothing was stored, try again",
-              timeout.toMillis(),
+              timeoutOf(entry).toMillis(),
               streamId);
-      entry.command.reply().fail(new UnavailableException(streamId, message));
+      Throwable earlier = entry.sharedFailure; // In an outage, it tells more than the wait does.
+      entry
+          .command
+          .reply()
+          .fail(
+              earlier instanceof UnavailableException
+                  ? earlier
+                  : new UnavailableException(streamId, message, earlier));
     }
 
     void run(List<Entry> entries) {
@@ -156,6 +190,14 @@ final class CommandQueue<S> {
     /** Requeues the commands that need a new decision, answers the others, and goes on. */
     private void ended(List<Entry> entries, Group.End<S> end, boolean hasAppendedEnough) {
       running = null;
+      if (end.hasProgressed()) {
+        progressNanos = System.nanoTime();
+      } else if (end.sharedFailure() != null) {
+        for (Entry entry : entries) {
+          entry.maxGroup = entries.size() / 2;
+          entry.sharedFailure = end.sharedFailure();
+        }
+      }
       boolean anyWaits = queueAgain(entriesOf(entries, end.undecided()));
       boolean isBusy = entries.size() > 1 || anyWaits;
       CompletableFuture<Void> turn = askForLockIfDue(isBusy || hasAppendedEnough);
@@ -229,7 +271,8 @@ final class CommandQueue<S> {
         }
         synchronized (lines) {
           Iterator<Entry> each = waiting.iterator();
-          while (each.hasNext() && entries.size() < MAX_GROUP) {
+          while (each.hasNext()
+              && (entries.isEmpty() || entries.size() < entries.get(0).maxGroup)) {
             Entry entry = each.next();
             if (entries.isEmpty() || entry.command.fits(entries.get(0).command)) {
               entries.add(entry);

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * without a {@link StatePolicy}, or to a stream that limits its events, get an append each.
  * Services on different nodes take turns.
  *
+ * <p>Commands through a wrapper of the store get an append each, unless it {@linkplain
+ * io.holdfast.eventstore.ForwardingEventStore#allowsSharedAppends allows shared ones}. They wait
+ * for as long as the commands before them make progress.
+ *
  * <p>With a {@link ModelDecider}, no command waits for another. The service reads the events on
  * which the command depends, and appends the new events if no further event of this kind was
  * stored. It remembers nothing. It does not notice a deletion between the read and the append.

@@ -10,11 +10,10 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
@@ -48,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Folding<S, E> {
   static final int PAGE_EVENTS = 1_000;
+
+  final Destination destination;
 
   private final CommandService<?, S, E> service;
   private final EventStore store;
@@ -83,6 +84,7 @@ final class Folding<S, E> {
     this.service = service;
     this.store = store;
     this.streamId = streamId;
+    this.destination = new Destination(store, streamId);
     this.initial = initial;
     this.folded = FoldedState.unread(initial.get());
     this.query = folded.model().query();
@@ -305,17 +307,6 @@ final class Folding<S, E> {
     }
     decidedEvents += batch.size();
     return batch;
-  }
-
-  /** Rejects personal data that the store of the transaction's first stream would not encrypt. */
-  void requireEncryptedBy(StoreView writer, List<NewEvent<?>> events) {
-    StoreView own = StoreView.of(store);
-    if (events.stream().anyMatch(event -> own.aloneEncrypts(event, writer))) {
-      throw new RejectedException(
-          streamId,
-          "an event of stream '%s' has a subject, but the store of the transaction's first stream would not encrypt it; create the services on the same store"
-              .formatted(streamId));
-    }
   }
 
   /** The result of a decision without events. */

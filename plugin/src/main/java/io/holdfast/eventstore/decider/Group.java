@@ -7,7 +7,8 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.eventstore.OverloadedException;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All decisions rest on the state before the group, and on each other. So none counts before the
  * append is stored, not even a refusal. If the append fails, so do the commands that have events in
- * it. The others stay undecided, as do those for which the group has no room.
+ * it. The others stay undecided, as do those for which the group has no room. If nothing was
+ * stored, and a single command may be the cause, all are tried again in smaller groups.
  *
  * <p>For example, an account has 50, and two commands each withdraw 30. The first yields an event,
  * and the second is refused. If the append then fails, the account may still have 50, so the second
@@ -36,8 +38,21 @@ import org.jspecify.annotations.Nullable;
  * then {@link #stored} or {@link #notStored}.
  */
 final class Group<S> {
-  /** How a group has ended. Running the replies completes the callers' stages. */
-  record End<S>(List<Runnable> replies, List<Command<S>> undecided) {}
+  /**
+   * How a group has ended. Running the replies completes the callers' stages.
+   *
+   * @param hasProgressed whether its decisions count
+   * @param sharedFailure if present, the undecided commands need smaller groups to find its cause
+   */
+  record End<S>(
+      List<Runnable> replies,
+      List<Command<S>> undecided,
+      boolean hasProgressed,
+      @Nullable Throwable sharedFailure) {
+    End(List<Runnable> replies, List<Command<S>> undecided) {
+      this(replies, undecided, /* hasProgressed= */ false, null);
+    }
+  }
 
   /**
    * The decision on one command.
@@ -59,6 +74,9 @@ final class Group<S> {
 
   /** The decisions so far: step i belongs to command i. Later commands are undecided. */
   private final List<Step<S>> steps = new ArrayList<>();
+
+  /** The failures of the wrappers in a shared append, by the index of the step. */
+  private final Map<Integer, Throwable> wrapperFailures = new ConcurrentHashMap<>();
 
   private int maxSteps; // how many commands may be decided; halve() lowers it
 
@@ -87,6 +105,7 @@ final class Group<S> {
   /** Decides the commands anew. Returns whether there are events to append. */
   boolean decide() {
     steps.clear();
+    wrapperFailures.clear();
     scope.streams().values().forEach(Folding::dropDecisions);
     Set<String> tagsInAppend = new HashSet<>();
     deciding = Thread.currentThread();
@@ -105,7 +124,7 @@ final class Group<S> {
     } finally {
       deciding = null;
     }
-    return stepsWithEvents() > 0;
+    return !stepsWithEvents().isEmpty();
   }
 
   /**
@@ -168,7 +187,8 @@ final class Group<S> {
           } else if (!ofStream.isEmpty()) {
             List<NewEvent<?>> batch = stream.decided(ofStream, command.metadata(), tags);
             if (scope.streams().size() > 1) { // The first stream's store writes all batches.
-              stream.requireEncryptedBy(command.view(), batch);
+              Destination writer = scope.streams().values().iterator().next().destination;
+              stream.destination.requireEncryptedBy(writer, batch);
             }
             events.put(id, batch);
           }
@@ -176,8 +196,13 @@ final class Group<S> {
     return events;
   }
 
-  private long stepsWithEvents() {
-    return steps.stream().filter(step -> !step.events().isEmpty()).count();
+  private List<Step<S>> stepsWithEvents() {
+    return steps.stream().filter(step -> !step.events().isEmpty()).toList();
+  }
+
+  /** Whether the append has the events of several commands. */
+  boolean isShared() {
+    return stepsWithEvents().size() > 1;
   }
 
   /**
@@ -185,7 +210,7 @@ final class Group<S> {
    * rejects a batch as a whole, so halving finds a size that fits, or the command that is invalid.
    */
   boolean halve() {
-    if (stepsWithEvents() < 2) {
+    if (!isShared()) {
       return false;
     }
     maxSteps = steps.size() / 2;
@@ -197,69 +222,55 @@ final class Group<S> {
    * one stream can have several steps, so the first step has all batches of a transaction.
    */
   CompletionStage<Map<String, AppendBatchResult>> append() {
+    Step<S> step = stepsWithEvents().get(0);
     List<AppendBatchInput> batches = new ArrayList<>();
     for (var stream : scope.streams().entrySet()) {
-      List<NewEvent<?>> events = steps.get(0).events().getOrDefault(stream.getKey(), List.of());
+      List<NewEvent<?>> events = step.events().getOrDefault(stream.getKey(), List.of());
       batches.add(new AppendBatchInput(stream.getKey(), events, stream.getValue().unchanged()));
     }
-    StoreView view = first().view(); // the caller's store, with its timeout and its tracing
+    StoreView view = step.command().view(); // the caller's store, with its timeout and its wrappers
     if (batches.size() > 1) {
       return view.store().appendAll(new AppendToStreams(batches, Map.of()));
     }
     AppendBatchInput batch = batches.get(0);
-    return (steps.size() == 1 ? view.store().appendBatch(batch) : appendTogether(batch))
+    return (isShared() ? appendTogether(batch) : view.store().appendBatch(batch))
         .thenApply(appended -> Map.of(batch.streamId(), appended));
   }
 
-  /**
-   * Sends the events of all commands as one batch. Each command keeps its own span: its tracing
-   * wraps {@code collect}, which sends nothing. The sender, which has no tracing, then sends all.
-   */
   private CompletionStage<AppendBatchResult> appendTogether(AppendBatchInput ofFirst) {
-    String streamId = ofFirst.streamId();
-    List<NewEvent<?>> allEvents = new ArrayList<>();
-    CompletableFuture<AppendBatchResult> whole = new CompletableFuture<>();
-    StoreView.Append collect =
-        own -> {
-          int from = allEvents.size();
-          allEvents.addAll(own.events());
-          return whole.thenApply(stored -> shareOf(stored, from, own.events().size()));
-        };
-    for (Step<S> step : steps) {
-      List<NewEvent<?>> own = step.events().get(streamId);
+    SharedAppend shared = new SharedAppend(ofFirst.streamId(), ofFirst.expectedVersion());
+    for (int i = 0; i < steps.size(); i++) {
+      int index = i;
+      List<NewEvent<?>> own = steps.get(i).events().get(ofFirst.streamId());
       if (own != null) {
-        StoreView.Append traced = step.command().view().tracing().apply(collect);
-        var unused = traced.apply(new AppendBatchInput(streamId, own, ofFirst.expectedVersion()));
+        shared.add(commands.get(i).view(), own, failure -> wrapperFailures.put(index, failure));
       }
     }
-    var sender = first().view().sender();
-    return sender
-        .appendBatch(new AppendBatchInput(streamId, allEvents, ofFirst.expectedVersion()))
-        .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
-  }
-
-  private static AppendBatchResult shareOf(AppendBatchResult whole, int from, int events) {
-    long versionAfter = whole.currentVersion() - (whole.events().size() - from - events);
-    return new AppendBatchResult(whole.events().subList(from, from + events), versionAfter);
+    return shared.send(requireNonNull(first().view().sender()));
   }
 
   /** Ends a group whose decisions count. Each command gets its share of the appended events. */
   End<S> stored(Map<String, AppendBatchResult> appended) {
     List<Runnable> replies = new ArrayList<>();
-    int from = 0; // the index in the shared batch; a single step has each batch to itself
-    for (Step<S> step : steps) {
+    boolean isShared = isShared();
+    int from = 0; // the index in the shared batch
+    for (int i = 0; i < steps.size(); i++) {
+      Step<S> step = steps.get(i);
       for (var own : step.events().entrySet()) {
         AppendBatchResult whole = requireNonNull(appended.get(own.getKey()));
         int events = own.getValue().size();
-        step.results().put(own.getKey(), steps.size() == 1 ? whole : shareOf(whole, from, events));
+        step.results()
+            .put(own.getKey(), isShared ? SharedAppend.shareOf(whole, from, events) : whole);
         from += events;
       }
+      Throwable failure = wrapperFailures.get(i);
+      Runnable error =
+          failure == null ? step.errorReply() : () -> step.command().reply().fail(failure);
       replies.add(
-          step.errorReply() != null
-              ? step.errorReply()
-              : step.command().reply().accepting(step.state(), step.results()));
+          error != null ? error : step.command().reply().accepting(step.state(), step.results()));
     }
-    return new End<>(replies, commands.subList(steps.size(), commands.size()));
+    return new End<>(
+        replies, commands.subList(steps.size(), commands.size()), /* hasProgressed= */ true, null);
   }
 
   /** Ends a group whose append has failed. */
@@ -276,9 +287,15 @@ final class Group<S> {
     return end;
   }
 
-  /** Ends commands whose streams could not be read. */
+  /**
+   * Ends a group that has certainly stored nothing. One command may be the cause: only it needs an
+   * old event, or the key of a subject. An overload concerns all, and more requests would add to
+   * it.
+   */
   End<S> failed(Throwable failure) {
-    return failed(commands, failure);
+    return commands.size() == 1 || failure instanceof OverloadedException
+        ? failed(commands, failure)
+        : new End<>(List.of(), commands, /* hasProgressed= */ false, failure);
   }
 
   static <S> End<S> failed(List<Command<S>> commands, Throwable failure) {

@@ -3,10 +3,13 @@ package io.holdfast.eventstore.decider;
 
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamClosedException;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -52,6 +55,9 @@ final class Handling<S> {
   /** Whether a read has shown that all states existed together, after the last command began. */
   private boolean isConsistent;
 
+  /** Whether an append is in flight or stored, so that its commands must not be tried again. */
+  private boolean mayBeStored;
+
   private boolean hasEnded;
 
   /** The locks are sorted by stream id; the caller releases them. Calls {@code ended} once. */
@@ -70,7 +76,11 @@ final class Handling<S> {
     Map<String, StreamLock> locks = new TreeMap<>();
     // On a shared stream, the lock would hold up commands that are no rivals.
     if (command.service().decider instanceof WholeStream<?, ?, ?>) {
-      scope.streams().keySet().forEach(id -> locks.put(id, new StreamLock(id, command.view())));
+      scope
+          .streams()
+          .keySet()
+          .forEach(
+              id -> locks.put(id, new StreamLock(new Destination(command.view().store(), id))));
     }
     new Handling<>(
             new Group<>(scope, List.of(command)),
@@ -130,6 +140,7 @@ final class Handling<S> {
   private void decide() {
     boolean hasEvents = group.decide();
     if (hasEvents) {
+      mayBeStored = true;
       ask(group::append, this::appended, this::appendFailed);
     } else if (isConsistent) {
       end(group.stored(/* appended= */ Map.of())); // The decisions count without an append.
@@ -158,12 +169,16 @@ final class Handling<S> {
 
   private void appendFailed(Throwable failure) {
     boolean isRejected = failure instanceof RejectedException;
+    boolean isUnavailable = failure instanceof UnavailableException;
+    mayBeStored = !(isRejected || isUnavailable || failure instanceof ConcurrencyException);
     if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
       decide(); // The batch was too large, or one of its commands is invalid.
     } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
       read(); // The cached state may be outdated, so this attempt does not count.
     } else if (failure instanceof ConcurrencyException conflict) {
       retryAfterConflict(conflict);
+    } else if (isUnavailable && !(failure instanceof OverloadedException) && group.isShared()) {
+      fail(failure);
     } else {
       end(group.notStored(failure));
     }
@@ -225,7 +240,7 @@ final class Handling<S> {
   }
 
   private void fail(Throwable failure) {
-    end(group.failed(failure));
+    end(mayBeStored ? group.notStored(failure) : group.failed(failure));
   }
 
   private void end(Group.End<S> end) {

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,11 +50,12 @@ public final class SeveralStreams<S> {
   }
 
   /** Whether these may be the same store, with its serializer and its keys, or views of it. */
-  @SuppressWarnings("ReferenceEquality")
   boolean hasStoreOf(SeveralStreams<?> others) {
-    Streams these = StoreView.of(service.store).streams();
-    Streams those = StoreView.of(others.service.store).streams();
-    return these == null || those == null || these == those; // null: an application's wrapper
+    return !destination().isApartFrom(others.destination());
+  }
+
+  private Destination destination() {
+    return new Destination(service.store, ids.iterator().next());
   }
 
   <R> SeveralStreams<R> map(Function<S, R> convert) {

@@ -2,10 +2,8 @@
 package io.holdfast.eventstore.decider;
 
 import io.holdfast.internal.entity.AdvisoryLock;
-import io.holdfast.internal.entity.Streams;
-import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -18,16 +16,14 @@ final class StreamLock {
   /** After this time the caller goes on as if it had the lock. */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
-  private final String streamId;
-  private final StoreView view;
+  private final Destination stream;
   private final long owner = ThreadLocalRandom.current().nextLong();
   private boolean isHeld;
   private long version;
   private long grantedNanos;
 
-  StreamLock(String streamId, StoreView view) {
-    this.streamId = streamId;
-    this.view = view;
+  StreamLock(Destination stream) {
+    this.stream = stream;
   }
 
   boolean isHeld() {
@@ -66,11 +62,7 @@ final class StreamLock {
   }
 
   private CompletionStage<Long> send(boolean wanted) {
-    Streams streams = view.streams(); // Null if the application has wrapped the store.
     isHeld = wanted;
-    Duration timeout = view.timeout().compareTo(MAX_WAIT) < 0 ? view.timeout() : MAX_WAIT;
-    return streams == null
-        ? CompletableFuture.completedFuture(0L)
-        : streams.lock(streamId, owner, wanted, timeout);
+    return stream.lock(owner, wanted, MAX_WAIT);
   }
 }

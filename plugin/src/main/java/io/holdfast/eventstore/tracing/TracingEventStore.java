@@ -13,6 +13,7 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -21,12 +22,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
-import io.holdfast.eventstore.Subjects;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.holdfast.internal.eventstore.StoreView;
-import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.TypeChange;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -34,7 +33,6 @@ import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.context.Context;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,18 +41,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event store that traces another event store with OpenTelemetry. Thread-safe. Stages and
  * sources behave as those of the other store, and fail with the same exceptions.
  *
- * <p>Every operation is a span. Its parent is the context that is current on the caller's thread.
- * Each appended event carries the context of the append's span in its metadata, in the entries
- * {@code traceparent} and {@code tracestate} of the <a
+ * <p>Every operation is a span, except for those of {@link #subjects}. Its parent is the context
+ * that is current on the caller's thread. Each appended event carries the context of the append's
+ * span in its metadata, in the entries {@code traceparent} and {@code tracestate} of the <a
  * href="https://www.w3.org/TR/trace-context/">W3C</a>. If the caller has set one of these entries,
  * the event stays unchanged. An append may be retried within another trace, because metadata is not
  * compared when events are recognized by their ids. The events then keep the context of the append
@@ -72,12 +68,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code docs/operations/monitoring.md} lists the spans and attributes. Conflicts and rejections
  * do not mark a span as an error; unavailable, overloaded and unknown outcomes do.
  */
-public final class TracingEventStore implements EventStore {
+public final class TracingEventStore extends ForwardingEventStore {
   private static final String INSTRUMENTATION = "io.holdfast";
-
-  static {
-    StoreView.register(TracingEventStore.class, TracingEventStore::view);
-  }
 
   private final EventStore store;
   private final Tracer tracer;
@@ -86,6 +78,7 @@ public final class TracingEventStore implements EventStore {
 
   private TracingEventStore(
       EventStore store, Tracer tracer, TraceMetadata metadata, Supplier<Context> parent) {
+    super(store);
     this.store = store;
     this.tracer = tracer;
     this.metadata = metadata;
@@ -119,28 +112,23 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public TracingEventStore withTimeout(Duration timeout) {
-    return new TracingEventStore(store.withTimeout(timeout), tracer, metadata, parent);
-  }
-
-  /** Lets a command service merge the appends of several callers, while each keeps its span. */
-  private StoreView view() {
-    StoreView inner = StoreView.of(store);
-    Context caller = parent.get();
-    TracingEventStore bound = new TracingEventStore(inner.store(), tracer, metadata, () -> caller);
-    UnaryOperator<StoreView.Append> addCallersSpan =
-        send -> input -> bound.appendBatch(input, inner.tracing().apply(send));
-    return new StoreView(bound, inner.sender(), addCallersSpan, inner.timeout(), inner.streams());
-  }
-
-  /** Views of one store are equal, so that subscriptions treat them as the same store. */
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof TracingEventStore view && view.store.equals(store);
+    return withDelegate(store.withTimeout(timeout));
   }
 
   @Override
-  public int hashCode() {
-    return store.hashCode();
+  public TracingEventStore withDelegate(EventStore view) {
+    return new TracingEventStore(view, tracer, metadata, parent);
+  }
+
+  @Override
+  public TracingEventStore forCaller() {
+    return within(parent.get());
+  }
+
+  /** Commands may share an append if the traced store allows it. Each keeps its span. */
+  @Override
+  public boolean allowsSharedAppends() {
+    return StoreView.allowsSharedAppends(store);
   }
 
   /**
@@ -151,29 +139,19 @@ public final class TracingEventStore implements EventStore {
     return TraceMetadata.context(event.metadata());
   }
 
+  /** Traces a command's part of a shared append. The other append methods make their own spans. */
   @Override
-  public String config() {
-    return store.config();
-  }
-
-  @Override
-  public List<TypeChange> typeChanges() {
-    return store.typeChanges();
-  }
-
-  @Override
-  public Map<String, Integer> knownTypes() {
-    return store.knownTypes();
-  }
-
-  @Override
-  public Optional<EventSerializer> serializer() {
-    return store.serializer();
-  }
-
-  @Override
-  public CompletionStage<Void> ready() {
-    return store.ready();
+  public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
+    if (input.batches().size() != 1 || !input.checks().isEmpty()) {
+      return next.send(input); // It cannot be shared, and is traced when it is sent alone.
+    }
+    AppendBatchInput batch = input.batches().get(0);
+    return traceAppend(
+        batch.streamId(),
+        batch.events().size(),
+        batch.expectedVersion(),
+        trace -> next.send(AppendToStreams.of(withTrace(batch, trace))),
+        (outcome, span) -> describeOutcome(AppendOutcomes.ofOnlyStream(outcome), span));
   }
 
   @Override
@@ -189,16 +167,12 @@ public final class TracingEventStore implements EventStore {
 
   @Override
   public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input) {
-    return appendBatch(requireNonNull(input, "input"), store::appendBatch);
-  }
-
-  private CompletionStage<AppendBatchResult> appendBatch(
-      AppendBatchInput input, StoreView.Append send) {
+    requireNonNull(input, "input");
     return traceAppend(
         input.streamId(),
         input.events().size(),
         input.expectedVersion(),
-        trace -> send.apply(withTrace(input, trace)),
+        trace -> store.appendBatch(withTrace(input, trace)),
         (result, span) -> describeStored(span, SpanOutcome.APPENDED, result.currentVersion()));
   }
 
@@ -403,17 +377,6 @@ public final class TracingEventStore implements EventStore {
     return store.readAll(filter, from).via(spanPerRun);
   }
 
-  @Override
-  public CompletionStage<Optional<Instant>> findLatest(
-      FeedFilter filter, Instant before, int events) {
-    return store.findLatest(filter, before, events);
-  }
-
-  @Override
-  public CompletionStage<FeedOffset> findOffset(FeedOffset from) {
-    return store.findOffset(from);
-  }
-
   private StreamDomainEvent<?> traceDelivery(StreamDomainEvent<?> event) {
     span("holdfast.event", SpanKind.CONSUMER)
         .setNoParent()
@@ -503,16 +466,6 @@ public final class TracingEventStore implements EventStore {
       String streamId, StreamMetadata streamMetadata) {
     return info(
         "holdfast.set_metadata", streamId, () -> store.setStreamMetadata(streamId, streamMetadata));
-  }
-
-  /**
-   * {@inheritDoc}
-   *
-   * <p>Its calls are no spans.
-   */
-  @Override
-  public Subjects subjects() {
-    return store.subjects();
   }
 
   private CompletionStage<StreamInfo> info(

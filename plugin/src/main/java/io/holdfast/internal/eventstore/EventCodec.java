@@ -27,7 +27,6 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -130,11 +129,18 @@ record EventCodec(
                         .formatted(payload.getClass().getName())));
   }
 
-  /** The subject for whom an event would be encrypted; empty if the serializer knows none. */
-  Optional<String> subjectOf(NewEvent<?> event) {
-    return serializer instanceof WithholdingSerializer withSubjects
-        ? withSubjects.subjectOf(typeOf(event), event.payload())
-        : Optional.empty();
+  /**
+   * Whether an event would be encrypted for a subject.
+   *
+   * @throws RejectedException if its subject cannot be determined
+   */
+  boolean encrypts(String streamId, NewEvent<?> event) {
+    try {
+      return serializer instanceof WithholdingSerializer withSubjects
+          && withSubjects.subjectOf(typeOf(event), event.payload()).isPresent();
+    } catch (RuntimeException e) {
+      throw rejection(streamId, e);
+    }
   }
 
   /** Whether it can decode any event without {@link #toDecode}. */

@@ -1,78 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One caller's {@link EventStore}, taken apart so that a command service can merge the appends of
  * several callers. For example, two commands to one stream come from two traces. Each passes its
- * events through its own {@code tracing}, and so keeps its span. Then one {@code sender} appends
- * them all. Callers with different timeouts are not merged; see {@link #sendsLike}.
+ * events through its own {@code wrappers}, and so keeps its span. Then one {@code sender} appends
+ * them all. Nothing is merged through a wrapper that has not allowed it, because the wrapper could
+ * fail all commands for the sake of one.
  *
  * @param store the whole store, which serves the caller on any thread
- * @param sender the store without the caller's tracing
- * @param tracing adds that tracing to an append
- * @param streams the backend, which all views of one store share; {@code null} if the application
- *     has wrapped the store in a class of its own
+ * @param wrappers those above the sender, the innermost first
+ * @param sender {@code null} if each command needs an append of its own
  */
 public record StoreView(
-    EventStore store,
-    EventStore sender,
-    UnaryOperator<Append> tracing,
-    Duration timeout,
-    @Nullable Streams streams) {
-  /** The default of {@code append-timeout}, for stores that do not tell theirs. */
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-
-  private static final Map<Class<?>, Function<EventStore, StoreView>> DECORATORS =
-      new ConcurrentHashMap<>();
-
-  public interface Append extends Function<AppendBatchInput, CompletionStage<AppendBatchResult>> {}
-
-  /** Lets the tracing store give its view, without a method in the public API. */
-  public static <T extends EventStore> void register(Class<T> type, Function<T, StoreView> view) {
-    DECORATORS.put(type, store -> view.apply(type.cast(store)));
-  }
+    EventStore store, List<ForwardingEventStore> wrappers, @Nullable EventStore sender) {
 
   /** Call it on the caller's thread, from which a tracing store takes the parent span. */
-  public static StoreView of(EventStore store) {
-    if (store instanceof StreamEventStore own) {
-      return own.view();
+  public static StoreView of(EventStore given) {
+    EventStore store = forCaller(given);
+    List<ForwardingEventStore> wrappers = new ArrayList<>();
+    EventStore sender = store;
+    while (sender instanceof ForwardingEventStore wrapper && wrapper.allowsSharedAppends()) {
+      wrappers.add(0, wrapper);
+      sender = wrapper.delegate();
     }
-    Function<EventStore, StoreView> decorator = DECORATORS.get(store.getClass());
-    return decorator != null
-        ? decorator.apply(store)
-        : new StoreView(store, store, UnaryOperator.identity(), DEFAULT_TIMEOUT, null);
+    boolean shares = allowsSharedAppends(store) && !(sender instanceof ForwardingEventStore);
+    return new StoreView(store, wrappers, shares ? sender : null);
   }
 
-  /** Whether it makes no difference which of the two senders sends an append. */
+  public static boolean allowsSharedAppends(EventStore store) {
+    return store instanceof ForwardingEventStore wrapper
+        ? wrapper.allowsSharedAppends()
+        : store instanceof StreamEventStore;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static EventStore forCaller(EventStore store) {
+    if (!(store instanceof ForwardingEventStore wrapper)) {
+      return store;
+    }
+    ForwardingEventStore bound = wrapper.forCaller();
+    EventStore inner = forCaller(bound.delegate());
+    EventStore copy = inner == bound.delegate() ? bound : bound.withDelegate(inner);
+    // A copy of another class would lack overrides, such as those of a framework's proxy.
+    return copy.getClass() == bound.getClass() ? copy : bound;
+  }
+
+  /** Passes one command's append through the wrappers, and then to {@code last}. */
+  public CompletionStage<AppendAllOutcome> intercept(
+      AppendBatchInput batch, ForwardingEventStore.Append last) {
+    ForwardingEventStore.Append chain = last;
+    for (ForwardingEventStore wrapper : wrappers) {
+      ForwardingEventStore.Append next = chain;
+      chain = input -> AppendOutcomes.around(wrapper, input, next);
+    }
+    return chain.send(AppendToStreams.of(batch));
+  }
+
+  /** Whether both have a sender, and it makes no difference which one sends an append. */
   @SuppressWarnings("ReferenceEquality") // Equal wrappers of a store may still send differently.
   public boolean sendsLike(StoreView other) {
-    return sender == other.sender
-        || (streams != null && streams == other.streams && timeout.equals(other.timeout));
+    return sender instanceof StreamEventStore own
+        ? own.equals(other.sender) && timeout().equals(other.timeout())
+        : sender != null && sender == other.sender;
   }
 
-  /**
-   * Whether this store would encrypt an event and the other one would not. A transaction that the
-   * other one sends must then be rejected, because it would store personal data in clear.
-   */
-  @SuppressWarnings("ReferenceEquality")
-  public boolean aloneEncrypts(NewEvent<?> event, StoreView other) {
-    return streams != other.streams
-        && sender instanceof StreamEventStore own
-        && other.sender instanceof StreamEventStore theirs
-        && own.subjectOf(event).isPresent()
-        && theirs.subjectOf(event).isEmpty();
+  /** The timeout of the sender's appends; empty unless the sender is a store of Holdfast. */
+  public Optional<Duration> timeout() {
+    return sender instanceof StreamEventStore own
+        ? Optional.of(own.appendTimeout())
+        : Optional.empty();
+  }
+
+  /** The backend, which all views of one store share; {@code null} if it cannot be found. */
+  public @Nullable Streams streams() {
+    return Destination.streamsOf(store).orElse(null);
   }
 }

@@ -146,6 +146,7 @@ final class StreamEventStore implements EventStore {
 
   @Override
   public String config() {
+    Destination.reach(this, Optional.empty());
     return config;
   }
 
@@ -172,9 +173,16 @@ final class StreamEventStore implements EventStore {
     return within(timeout);
   }
 
-  StoreView view() {
-    EventStore untraced = this;
-    return new StoreView(this, untraced, /* tracing= */ append -> append, appendTimeout, streams);
+  Streams backend() {
+    return streams;
+  }
+
+  EventStoreSettings settings() {
+    return settings;
+  }
+
+  Duration appendTimeout() {
+    return appendTimeout;
   }
 
   private StreamEventStore within(Duration timeout) {
@@ -291,6 +299,7 @@ final class StreamEventStore implements EventStore {
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> streamEvents(
       String streamId, ReadStreamOptions options) {
+    Destination.reach(this, Optional.ofNullable(streamId));
     return reads.streamEvents(streamId, options);
   }
 
@@ -452,7 +461,7 @@ final class StreamEventStore implements EventStore {
         });
   }
 
-  Optional<String> subjectOf(NewEvent<?> event) {
-    return codec.subjectOf(event);
+  boolean encrypts(String streamId, NewEvent<?> event) {
+    return codec.encrypts(streamId, event);
   }
 }

@@ -47,7 +47,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Three command services share a stream in memory. A seed picks the commands, the order in which
  * the store serves the services' appends and reads, its faults, deletions and restarts. A list of
- * the stored commands is the model, against which every append and every reply is checked.
+ * the stored commands is the model, against which every append and every reply is checked. The
+ * store is a wrapper that forbids some events. Two services check these themselves, and share
+ * appends.
  *
  * <p>It leaves out the advisory lock and timeouts. Snapshots are saved on other threads, so a seed
  * repeats a run only nearly.
@@ -64,6 +66,7 @@ final class CommandQueueSimulation {
     NONE(""),
     APPENDS_AT_ANY_VERSION("state of an event"),
     LOSES_COMMAND_IDS("calls that stored one id"),
+    SHARES_THROUGH_A_WRAPPER("SecurityException"),
     READS_NOTHING_NEW("state of a reply"),
     TAKES_UNKNOWN_FOR_UNAVAILABLE("events of a failed call");
 
@@ -80,6 +83,7 @@ final class CommandQueueSimulation {
     NO_EVENT,
     REFUSED_IF_ODD,
     REJECTED,
+    FORBIDDEN,
     UNFOLDABLE
   }
 
@@ -161,6 +165,7 @@ final class CommandQueueSimulation {
         case TWO_EVENTS -> List.of(plain, plain);
         case NO_EVENT -> List.of();
         case REJECTED -> List.of(new Noted(order.call(), before, "half \uD83D"));
+        case FORBIDDEN -> List.of(new Noted(order.call(), before, "forbidden"));
         case UNFOLDABLE -> List.of(plain, new Noted(order.call(), before, "unfoldable"));
       };
     }
@@ -183,9 +188,20 @@ final class CommandQueueSimulation {
                 EventStore.class.getClassLoader(),
                 new Class<?>[] {EventStore.class},
                 (proxy, method, arguments) -> request(node, method, arguments));
-    return CommandService.of(delayed, new Notes(), Noted.class)
+    EventStore sharing =
+        bug == Bug.SHARES_THROUGH_A_WRAPPER
+            ? Wrapper.SHARING.around(delayed)
+            : Wrapper.SHARING.around(delayed, CommandQueueSimulation::forbid);
+    return CommandService.of(node == 0 ? delayed : sharing, new Notes(), Noted.class)
         .withMaxAttempts(2)
         .withSnapshots(StateSnapshots.of("calls", 1, Calls.class).withInterval(7));
+  }
+
+  private static void forbid(AppendBatchInput batch) {
+    if (batch.events().stream()
+        .anyMatch(event -> ((Noted) event.payload()).text().equals("forbidden"))) {
+      throw new SecurityException();
+    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns it.
@@ -193,6 +209,7 @@ final class CommandQueueSimulation {
     CompletableFuture<Object> answer = new CompletableFuture<>();
     Runnable serve;
     if (method.getName().equals("appendBatch")) {
+      forbid((AppendBatchInput) arguments[0]);
       serve = () -> append((AppendBatchInput) arguments[0], answer);
     } else if (method.getName().equals("readStream")) {
       serve = () -> read((ReadStreamOptions) arguments[1], answer);
@@ -206,9 +223,10 @@ final class CommandQueueSimulation {
 
   private void read(ReadStreamOptions options, CompletableFuture<Object> answer) {
     ReadStreamResult read = get(store.readStream(STREAM, options));
+    boolean isCatchingUp = options.fromVersion() > 1 && options.toVersion() == Long.MAX_VALUE;
     if (random.nextInt(30) == 0) {
       answer.completeExceptionally(new UnavailableException(STREAM, "no read"));
-    } else if (bug == Bug.READS_NOTHING_NEW && options.fromVersion() > 1) {
+    } else if (bug == Bug.READS_NOTHING_NEW && isCatchingUp) {
       answer.complete(
           new ReadStreamResult(
               List.of(), OptionalLong.empty(), read.stream(), options.fromVersion() - 1));
@@ -329,7 +347,7 @@ final class CommandQueueSimulation {
   }
 
   private void call(int node) {
-    Order order = new Order(calls.size(), Kind.values()[Math.max(0, random.nextInt(9) - 3)]);
+    Order order = new Order(calls.size(), Kind.values()[Math.max(0, random.nextInt(10) - 3)]);
     String id = random.nextBoolean() ? null : "id " + (calls.size() / 4 + random.nextInt(5));
     EventMetadata metadata = EventMetadata.empty().withUserId("user " + order.call());
     CompletionStage<CommandResult<Decided<Calls, Noted>>> reply =
@@ -385,6 +403,7 @@ final class CommandQueueSimulation {
     boolean isExpected =
         failure instanceof UnavailableException
             || (failure instanceof RejectedException && kind == Kind.REJECTED)
+            || (failure instanceof SecurityException && kind == Kind.FORBIDDEN)
             || (failure instanceof ArithmeticException && kind == Kind.UNFOLDABLE)
             || ((failure instanceof UnknownOutcomeException
                     || failure instanceof ConcurrencyException)

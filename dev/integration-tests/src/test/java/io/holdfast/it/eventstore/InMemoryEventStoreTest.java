@@ -35,15 +35,18 @@ import org.slf4j.LoggerFactory;
 class InMemoryEventStoreTest extends EventStoreContract {
   private final ActorSystem<Void> system =
       ActorSystem.create(Behaviors.empty(), "sources", ConfigFactory.load());
-  private final EventStore store =
-      InMemoryEventStore.builder(
-              ConfigFactory.parseString(
-                      "holdfast.event-store { deduplication-window = %s, append-timeout = %s s }"
-                          .formatted(WINDOW, APPEND_TIMEOUT.toSeconds()))
-                  .withFallback(ConfigFactory.load()))
-          .clock(clock())
-          .serializer(TextSerializer.create())
-          .start();
+  private final EventStore store = newStore(clock());
+
+  static EventStore newStore(TestClock clock) {
+    return InMemoryEventStore.builder(
+            ConfigFactory.parseString(
+                    "holdfast.event-store { deduplication-window = %s, append-timeout = %s s }"
+                        .formatted(WINDOW, APPEND_TIMEOUT.toSeconds()))
+                .withFallback(ConfigFactory.load()))
+        .clock(clock)
+        .serializer(TextSerializer.create())
+        .start();
+  }
 
   @AfterAll
   void stop() {

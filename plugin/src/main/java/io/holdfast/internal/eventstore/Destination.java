@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ForwardingEventStore;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.internal.entity.Streams;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store of Holdfast that a stream's calls reach, behind any wrappers. Thread-safe.
+ *
+ * <p>A wrapper may be a dynamic proxy, or a class that knows only the methods of the first release.
+ * So this class does not ask it what it wraps. It makes a call, and each store that the call
+ * {@linkplain #reach reaches} on this thread reports itself. The call is {@link
+ * EventStore#streamEvents}: every wrapper has it, it returns at once, and a source that is never
+ * run reads nothing. It also follows wrappers that rename streams, or choose a store by the
+ * stream's id. If it reaches no store, {@link EventStore#config} is tried. Wrappers see these
+ * calls, so they are made only when the answer is needed.
+ */
+public final class Destination {
+  /** The default of {@code append-timeout}, for a store that cannot be found. */
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final ThreadLocal<List<Reached>> SEARCH = new ThreadLocal<>();
+
+  /** The stream's id is the one that has arrived at the store, if the call has one. */
+  private record Reached(StreamEventStore store, Optional<String> streamId) {}
+
+  private final EventStore store;
+  private final String streamId;
+  private volatile @Nullable List<Reached> reached;
+
+  public Destination(EventStore store, String streamId) {
+    this.store = store;
+    this.streamId = streamId;
+  }
+
+  static void reach(StreamEventStore store, Optional<String> streamId) {
+    List<Reached> found = SEARCH.get();
+    if (found != null) {
+      found.add(new Reached(store, streamId));
+    }
+  }
+
+  private static List<Reached> reachedBy(Supplier<?> call) {
+    List<Reached> outer = SEARCH.get();
+    List<Reached> found = new ArrayList<>();
+    SEARCH.set(found);
+    try {
+      var unused = call.get();
+      return found;
+    } catch (
+        Throwable refused) { // A wrapper need not support a call that its application never makes.
+      return found;
+    } finally {
+      SEARCH.set(outer);
+    }
+  }
+
+  static Optional<Streams> streamsOf(EventStore store) {
+    return reachedBy(store::config).stream().findFirst().map(one -> one.store().backend());
+  }
+
+  /** Usually one store. A wrapper may also join several, or hide its store from both calls. */
+  private List<Reached> reached() {
+    List<Reached> found = reached;
+    if (found == null) {
+      found = reachedBy(() -> store.streamEvents(streamId, ReadStreamOptions.all()));
+      if (found.isEmpty()) {
+        found = reachedBy(store::config);
+      }
+      reached = found;
+    }
+    return found;
+  }
+
+  private List<StreamEventStore> stores() {
+    return reached().stream().map(Reached::store).toList();
+  }
+
+  /** The setting {@code append-timeout}. */
+  public Duration configuredTimeout() {
+    return reached().isEmpty() ? DEFAULT_TIMEOUT : stores().get(0).settings().appendTimeout();
+  }
+
+  /** See {@link Streams#lock}. If no store is found, the lock is granted at once. */
+  public CompletionStage<Long> lock(long owner, boolean wanted, Duration maxWait) {
+    if (reached().isEmpty()) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    Reached first = reached().get(0);
+    Duration timeout = Collections.min(List.of(maxWait, first.store().appendTimeout()));
+    return first.store().backend().lock(first.streamId().orElse(streamId), owner, wanted, timeout);
+  }
+
+  /** Whether the two are known to be different stores, each with its serializer and its keys. */
+  @SuppressWarnings("ReferenceEquality")
+  public boolean isApartFrom(Destination other) {
+    return store != other.store
+        && !reached().isEmpty()
+        && !other.reached().isEmpty()
+        && Collections.disjoint(stores(), other.stores());
+  }
+
+  /**
+   * Checks this stream's events, which another store is about to write in a transaction.
+   *
+   * @throws RejectedException unless it is certain that no personal data would be stored in clear
+   */
+  public void requireEncryptedBy(Destination writer, List<NewEvent<?>> events) {
+    if (!isSameAs(writer)
+        && events.stream().anyMatch(event -> mayEncrypt(event) && !writer.encrypts(event))) {
+      Destination hidden = reached().isEmpty() ? this : writer;
+      throw new RejectedException(
+          streamId,
+          hidden.reached().isEmpty()
+              ? "an event of stream '%s' may have a subject, but %s hides its store, so the transaction might not encrypt it; pass config() on, or create the services on the same store"
+                  .formatted(streamId, hidden.innermost().getClass().getName())
+              : "an event of stream '%s' has a subject, but the store of the transaction's first stream would not encrypt it; create the services on the same store"
+                  .formatted(streamId));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean isSameAs(Destination other) {
+    return store == other.store
+        || (reached().isEmpty()
+            ? innermost() == other.innermost()
+            : stores().equals(other.stores()));
+  }
+
+  private EventStore innermost() {
+    EventStore inner = store;
+    while (inner instanceof ForwardingEventStore wrapper) {
+      inner = wrapper.delegate();
+    }
+    return inner;
+  }
+
+  private boolean mayEncrypt(NewEvent<?> event) {
+    return reached().isEmpty() || stores().stream().anyMatch(one -> one.encrypts(streamId, event));
+  }
+
+  private boolean encrypts(NewEvent<?> event) {
+    return !reached().isEmpty() && stores().stream().allMatch(one -> one.encrypts(streamId, event));
+  }
+}
