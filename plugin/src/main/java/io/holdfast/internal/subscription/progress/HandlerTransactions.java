@@ -247,19 +247,21 @@ final class HandlerTransactions {
             !now.equals(noted.before())
                 && !now.equals(Optional.of(noted.after()))
                 && OwedEvents.withoutNotes(now).equals(wanted.change().before());
-    return wanted
-        .transaction()
-        .apply(noted)
-        .thenApply(done -> noted.after())
-        .exceptionallyCompose(
-            failure ->
-                readStored(noted.instance())
-                    .exceptionally(unread -> noted.before()) // So the failure stands.
-                    .thenCompose(
-                        now ->
-                            hasOnlyOtherNotes.test(now)
-                                ? tryCommit(wanted, now)
-                                : failedFuture(failure)));
+    CompletionStage<String> committed =
+        wanted.transaction().apply(noted).thenApply(done -> noted.after());
+    if (!handler.allowsOffsetsInReplays() && OwedEvents.in(noted.before()).isEmpty()) {
+      // No replay changes the notes, and the caller reads the offset after a failure.
+      return committed;
+    }
+    return committed.exceptionallyCompose(
+        failure ->
+            readStored(noted.instance())
+                .exceptionally(unread -> noted.before()) // So the failure stands.
+                .thenCompose(
+                    now ->
+                        hasOnlyOtherNotes.test(now)
+                            ? tryCommit(wanted, now)
+                            : failedFuture(failure)));
   }
 
   /** Marks a failure that is not the event's fault: the call is retried, and nothing is parked. */
