@@ -271,6 +271,23 @@ class CommandsTest {
   }
 
   @Test
+  void skipsTheEventsOfASubscriptionThatRefusesThatOnlyByForce() throws Exception {
+    DurableSubscription strict =
+        DurableSubscription.named("strict")
+            .refuseSkipping()
+            .start(node.system(), node.store(), CompletableFuture::completedFuture);
+    get(strict.started());
+    Result refused = tool.run("subscriptions", "reset", "strict", "--to", "now", "--yes");
+    Result forced = tool.run("subscriptions", "reset", "strict", "--to", "now", "--yes", "--force");
+    get(strict.stop());
+    get(DurableSubscription.delete(node.system(), node.store(), "strict"));
+
+    assertThat(refused.code()).isEqualTo(ExitCode.WRONG_USE);
+    assertThat(refused.err()).contains("must get every event", "--force");
+    assertThat(forced.code()).isEqualTo(ExitCode.FINE);
+  }
+
+  @Test
   void resetsAndRescalesASubscriptionOfARunningNode() throws Exception {
     List<String> streams = List.of("Again|1", "Again|2");
     for (String stream : streams) {

@@ -198,6 +198,34 @@ public final class CommandService<C, S, E> {
   }
 
   /**
+   * This service, which after a snapshot reads fewer than the last 100,000 events for their
+   * {@linkplain #handleOnce command ids}. It may then miss the id of an earlier event.
+   *
+   * @param events 1–100,000
+   * @throws IllegalStateException unless {@link #withSnapshots} was called before
+   */
+  public CommandService<C, S, E> withCommandIdWindow(int events) {
+    if (events < 1 || events > CommandIds.WINDOW) {
+      throw new IllegalArgumentException(
+          "the window has %s events, but must have 1–%s".formatted(events, CommandIds.WINDOW));
+    } else if (snapshots == null) {
+      throw new IllegalStateException(
+          "a service without snapshots reads all events anyway; call withSnapshots first");
+    }
+    return new CommandService<>(
+        store, decider, maxAttempts, states, snapshots.withIdWindow(events), queue, streamIds);
+  }
+
+  /**
+   * The stream for an id as {@link #handle} takes it, such as {@code Account|17} for {@code 17}.
+   *
+   * @throws io.holdfast.eventstore.RejectedException if this is no valid id of an entity
+   */
+  public String streamId(String id) {
+    return streamIds.apply(requireNonNull(id, "id"));
+  }
+
+  /**
    * This service over another view of the same streams, with the same remembered states and the
    * same queues. An example is {@link io.holdfast.eventstore.tracing.TracingEventStore#within},
    * which gives each request its own view.

@@ -26,6 +26,16 @@ public interface Decider<C, S, E> {
   S initialState();
 
   /**
+   * The state before the first remaining event of a stream whose earlier events are deleted. By
+   * default it is the initial state.
+   *
+   * @param firstVersion the lowest version that is not deleted, from 2
+   */
+  default S stateAfterDeletion(long firstVersion) {
+    return initialState();
+  }
+
+  /**
    * The events that follow from a command, in order; empty if nothing happens.
    *
    * @throws CommandRefusedException to refuse the command. Any other exception refuses it, too, but

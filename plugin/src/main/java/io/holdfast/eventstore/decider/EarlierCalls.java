@@ -25,9 +25,9 @@ import java.util.function.BiFunction;
  */
 record EarlierCalls(EventStore store, String streamId) {
   /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
-  CompletionStage<CommandIds> allIds(FoldedState<?> state) {
+  CompletionStage<CommandIds> allIds(FoldedState<?> state, int window) {
     CommandIds known = state.commandIds();
-    long oldestRemembered = state.version() - CommandIds.WINDOW;
+    long oldestRemembered = state.version() - window;
     long from = Math.max(Math.max(1, state.firstVersion()), oldestRemembered);
     return known.from() <= from
         ? completedFuture(known)

@@ -112,7 +112,16 @@ final class Folding<S, E> {
     return model().show(decision);
   }
 
-  private DecisionModel<S> initialModel() {
+  private DecisionModel<S> modelBefore(long firstVersion) {
+    ModelDecider<?, ?, ?> decider =
+        service.decider instanceof CommandService.Loading<?, ?> loading
+            ? loading.wholeStream()
+            : service.decider;
+    if (firstVersion > 1 && decider instanceof WholeStream<?, ?, ?>) {
+      @SuppressWarnings("unchecked") // It has the types of the service.
+      WholeStream<?, S, E> whole = (WholeStream<?, S, E>) decider;
+      return whole.modelFrom(whole.decider().stateAfterDeletion(firstVersion));
+    }
     return isInitial ? folded.model() : initial.get(); // Events may change a used one in place.
   }
 
@@ -148,7 +157,7 @@ final class Folding<S, E> {
     earlierCalls.clear();
     EarlierCalls calls = new EarlierCalls(store, streamId);
     return calls
-        .allIds(folded)
+        .allIds(folded, service.snapshots == null ? CommandIds.WINDOW : service.snapshots.idWindow)
         .thenCompose(
             ids -> {
               if (ids.from() < folded.commandIds().from()) { // Ids before a snapshot were read.
@@ -231,7 +240,7 @@ final class Folding<S, E> {
 
   private void beginBeforeFirstEvent(StreamInfo stream) {
     service.states.remove(streamId);
-    folded = FoldedState.begin(initialModel(), stream);
+    folded = FoldedState.begin(modelBefore(stream.firstVersion()), stream);
     isInitial = true;
     eventsWhenCached = 0;
   }

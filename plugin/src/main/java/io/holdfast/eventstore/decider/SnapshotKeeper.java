@@ -31,14 +31,27 @@ final class SnapshotKeeper<S> {
   /** The most snapshots that are saved at a time. Further ones are left out. */
   private static final int MAX_SAVES = 32;
 
+  /** How many of a stream's last events are read for command ids, which a snapshot lacks. */
+  final int idWindow;
+
   private final StateSnapshots<S> options;
   private final Function<S, DecisionModel<S>> modelFromState;
   private final Set<String> streamsBeingSaved = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   SnapshotKeeper(StateSnapshots<S> options, Function<S, DecisionModel<S>> modelFromState) {
+    this(options, modelFromState, CommandIds.WINDOW);
+  }
+
+  private SnapshotKeeper(
+      StateSnapshots<S> options, Function<S, DecisionModel<S>> modelFromState, int idWindow) {
+    this.idWindow = idWindow;
     this.options = options;
     this.modelFromState = modelFromState;
+  }
+
+  SnapshotKeeper<S> withIdWindow(int events) {
+    return new SnapshotKeeper<>(options, modelFromState, events);
   }
 
   /** The state in the latest snapshot of a stream. The stream may have changed since then. */

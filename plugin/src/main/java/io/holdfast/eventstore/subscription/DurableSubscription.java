@@ -33,9 +33,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * only with {@link FailurePolicy#parkEvent} may parked events be handled later. With a {@link
  * TransactionalFeedHandler}, each event takes effect exactly once.
  *
- * <p>All methods but {@link #stop} act on the whole subscription, can be called on any node, and
- * have effects that survive restarts. Instances notice a change within {@code
- * holdfast.subscription.poll-interval}, after their handler has finished its current event.
+ * <p>All methods but {@link #stop} and {@link #runsHere} act on the whole subscription, can be
+ * called on any node, and have effects that survive restarts. Instances notice a change within
+ * {@code holdfast.subscription.poll-interval}, after their handler has finished its current event.
  *
  * <p>Stages of all methods but {@link #awaitHandled} and {@link #awaitCaughtUp} fail, unwrapped,
  * with {@link RejectedException} if the subscription could not be started, as {@link #started}
@@ -224,6 +224,32 @@ public final class DurableSubscription {
     return control.awaitCaughtUp(requireNonNull(timeout, "timeout"));
   }
 
+  /**
+   * Waits until each event that was stored before the call is handled, or is among the {@link
+   * #unhandled} ones, and returns those. Unlike {@link #awaitCaughtUp}, it waits neither for the
+   * retries of a failing event nor for erasures.
+   *
+   * @param timeout up to a day, from when the subscription has started
+   * @return fails with a {@link NotHandledException} after the timeout
+   */
+  public CompletionStage<List<UnhandledEvents>> awaitPassed(Duration timeout) {
+    return control.awaitPassed(requireNonNull(timeout, "timeout"));
+  }
+
+  /** By stream, the {@link #parked} events and those that are set aside for their retries. */
+  public CompletionStage<List<UnhandledEvents>> unhandled() {
+    return control.unhandled();
+  }
+
+  /**
+   * Whether this node runs an instance now, also if it is paused. Use it to place work beside the
+   * instance. It is not a lock: a node that is cut off may not know that the instance has moved.
+   * Makes no request.
+   */
+  public boolean runsHere(int instance) {
+    return control.runsHere(instance);
+  }
+
   /** Pauses all instances until {@link #resume} is called. A second call has no further effect. */
   public CompletionStage<Void> pause() {
     return control.setPaused(true);
@@ -264,10 +290,17 @@ public final class DurableSubscription {
    * model. The handler must be prepared for this. A paused subscription stays paused. A parked
    * event stays parked until its instance comes to it again. Fails with {@link RejectedException}
    * while the number of instances changes, or if a {@link TransactionalFeedHandler} stores the
-   * offset: change the offset there instead, while the subscription is paused.
+   * offset: change the offset there instead, while the subscription is paused. It is also rejected
+   * if it might skip events, and the subscription {@linkplain
+   * DurableSubscriptionBuilder#refuseSkipping refuses that}.
    */
   public CompletionStage<Void> reset(FeedOffset to) {
     return control.reset(requireNonNull(to, "to"));
+  }
+
+  /** Like {@link #reset}, even if the subscription refuses to skip events. */
+  public CompletionStage<Void> forceReset(FeedOffset to) {
+    return control.forceReset(requireNonNull(to, "to"));
   }
 
   /**

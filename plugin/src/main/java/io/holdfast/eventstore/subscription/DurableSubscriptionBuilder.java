@@ -38,6 +38,7 @@ public final class DurableSubscriptionBuilder {
   private FailurePolicy policy = FailurePolicy.parkEvent();
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
+  private boolean refusesSkipping;
   private boolean erasesInTransactions;
 
   DurableSubscriptionBuilder(String name) {
@@ -90,6 +91,16 @@ public final class DurableSubscriptionBuilder {
    */
   public DurableSubscriptionBuilder onFailure(FailurePolicy policy) {
     this.policy = requireNonNull(policy, "policy");
+    return this;
+  }
+
+  /**
+   * Refuses each reset but one to {@link FeedOffset#beginning} or {@link FeedOffset#streamsFirst},
+   * unless it is {@linkplain DurableSubscription#forceReset forced}. The command-line tool obeys
+   * this, too.
+   */
+  public DurableSubscriptionBuilder refuseSkipping() {
+    refusesSkipping = true;
     return this;
   }
 
@@ -261,7 +272,8 @@ public final class DurableSubscriptionBuilder {
         onErased.map(callback -> ErasureHandling.of(store, callback));
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(policy, calls);
-    EventConsumer consumer = new EventConsumer(name, instances, filter, configured, store);
+    EventConsumer consumer =
+        new EventConsumer(name, instances, filter, configured, store, refusesSkipping);
     return new DurableSubscription(SubscriptionControl.start(system, consumer, from));
   }
 }

@@ -64,7 +64,12 @@ public record ParkedRows(
 
   /** All parked events, ordered by instance, stream and version. */
   public CompletionStage<List<ParkedEvent>> all() {
-    return listPartitions(0, definition.partitions() - 1).thenApply(ParkedRows::withoutRetried);
+    return withRetried().thenApply(ParkedRows::withoutRetried);
+  }
+
+  /** Like {@link #all}, with the events that are still retried, and those behind them. */
+  public CompletionStage<List<ParkedEvent>> withRetried() {
+    return listPartitions(0, definition.partitions() - 1);
   }
 
   public static boolean isRetried(ParkedEvent row) {

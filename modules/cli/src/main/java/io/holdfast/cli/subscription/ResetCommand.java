@@ -2,6 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.subscription.builds.ResetGuard;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -53,6 +54,12 @@ final class ResetCommand extends ChangeCommand {
               + " shown.")
   private Place to = new Place("now", FeedOffset.now());
 
+  @Option(
+      names = "--force",
+      description =
+          "Also if the reset may skip events of a process manager, with their commands and deadlines.")
+  private boolean isForced;
+
   @Override
   String question() {
     return "Resetting '%s' to %s forgets how far it has read. Its handler gets events again, or misses some."
@@ -61,7 +68,10 @@ final class ResetCommand extends ChangeCommand {
 
   @Override
   CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return subscriptions.reset(name(), to.offset());
+    return isForced
+        ? subscriptions.reset(name(), to.offset())
+        : ResetGuard.check(subscriptions, name(), to.offset())
+            .thenCompose(allowed -> subscriptions.reset(name(), to.offset()));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.builds;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -61,9 +62,16 @@ public record Build(
    * @param token new with each write, so that a conditional write fails after any other one
    * @param lineage the order in which builds have run the subscription
    * @param hasLedger whether the handler is a {@code LedgerStore}
+   * @param refusesSkipping see {@link ResetGuard}
    */
   public record Stored(
-      Build build, String node, Phase phase, UUID token, BuildHistory lineage, boolean hasLedger) {
+      Build build,
+      String node,
+      Phase phase,
+      UUID token,
+      BuildHistory lineage,
+      boolean hasLedger,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesSkipping) {
     /** Whether the other build is a step back, and so must wait until this one has no nodes. */
     public boolean outranks(Build other) {
       boolean otherLacksSomething = !other.covers(build);

@@ -213,7 +213,15 @@ public final class BuildElection {
             .storedBuild(before)
             .map(last -> last.lineage().after(last.build(), own))
             .orElseGet(() -> BuildHistory.beginningWith(own));
-    Stored next = new Stored(own, self, phase, token, history, local.progress().listsParked());
+    Stored next =
+        new Stored(
+            own,
+            self,
+            phase,
+            token,
+            history,
+            local.progress().listsParked(),
+            local.refusesSkipping());
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
+import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Backoff;
@@ -18,6 +19,7 @@ import io.holdfast.internal.Polling;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.builds.BuildHistory;
+import io.holdfast.internal.subscription.builds.ResetGuard;
 import io.holdfast.internal.subscription.control.SubscriptionStart.Started;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.node.Discards;
@@ -179,6 +181,12 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<Void> reset(FeedOffset to) {
+    return Stages.unwrapped(
+        afterStart(local -> ResetGuard.check(local.store(), name, to), ONLY_READS)
+            .thenCompose(allowed -> forceReset(to)));
+  }
+
+  public CompletionStage<Void> forceReset(FeedOffset to) {
     return afterStart(
         local ->
             local.progress().storesOffsets() ? failedFuture(noReset()) : reset(local.store(), to),
@@ -228,6 +236,25 @@ public final class SubscriptionControl {
 
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
     return CatchUp.await(name, started.thenApply(Started::local), calls, timeout, clocks);
+  }
+
+  public CompletionStage<List<UnhandledEvents>> unhandled() {
+    return afterStart(local -> new PassCheck(local, calls).list(), ONLY_READS);
+  }
+
+  public CompletionStage<List<UnhandledEvents>> awaitPassed(Duration timeout) {
+    HandledCalls.check(timeout);
+    return Stages.unwrapped(
+        afterStart(local -> completedFuture(new PassCheck(local, calls)), ONLY_READS)
+            .thenCompose(check -> check.await(timeout)));
+  }
+
+  public boolean runsHere(int instance) {
+    return started.isDone()
+        && started
+            .thenApply(parts -> parts.local().instancesHere().contains(instance))
+            .exceptionally(refused -> false)
+            .getNow(false);
   }
 
   private <T> CompletionStage<T> afterStart(

@@ -11,7 +11,17 @@ import io.holdfast.feed.FeedFilter.SliceRange;
  * @param instances the number at the first start
  */
 public record EventConsumer(
-    String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+    String name,
+    int instances,
+    FeedFilter filter,
+    EventHandling handling,
+    EventStore store,
+    boolean refusesSkipping) {
+  public EventConsumer(
+      String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
+    this(name, instances, filter, handling, store, /* refusesSkipping= */ false);
+  }
+
   /**
    * Checks that the subscription can be divided among a number of instances.
    *

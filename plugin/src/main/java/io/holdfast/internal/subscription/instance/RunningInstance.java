@@ -45,6 +45,7 @@ public final class RunningInstance {
     this.onEnd = onEnd;
     this.askToStop = () -> loop.execute(this::stop);
     boolean isNodeRunning = local.begin(askToStop); // A shutdown runs it, and waits for local.end.
+    local.instancesHere().add(number);
     startRunnerOrEnd(isNodeRunning);
   }
 
@@ -77,6 +78,7 @@ public final class RunningInstance {
     if (runner != null) {
       runner.close();
     }
+    local.instancesHere().remove(number);
     local.end(askToStop);
   }
 }

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -50,6 +51,7 @@ public final class LocalSubscription {
   private final Retries retries;
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<String> retired = new CompletableFuture<>();
+  private final Set<Integer> instancesHere = ConcurrentHashMap.newKeySet();
 
   /** For each piece of work, the action that asks it to stop. */
   @GuardedBy("this")
@@ -125,6 +127,15 @@ public final class LocalSubscription {
 
   public EventHandling handling() {
     return consumer.handling();
+  }
+
+  public boolean refusesSkipping() {
+    return consumer.refusesSkipping();
+  }
+
+  /** The numbers of the instances that run on this node. Each adds and removes its own. */
+  public Set<Integer> instancesHere() {
+    return instancesHere;
   }
 
   FeedReader feed() {

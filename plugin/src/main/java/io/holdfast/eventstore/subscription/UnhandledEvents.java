@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore.subscription;
+
+/**
+ * The events of one stream that a subscription has gone past without handling them: they are
+ * parked, are still retried, or wait behind such an event.
+ *
+ * @param fromVersion the first of them
+ * @param toVersion the last of them. With {@link FailurePolicy#parkEvent}, some in between may be
+ *     handled
+ */
+public record UnhandledEvents(String streamId, long fromVersion, long toVersion) {}
