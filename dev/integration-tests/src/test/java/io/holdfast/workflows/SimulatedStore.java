@@ -11,7 +11,6 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.it.workflows.Doors;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class SimulatedStore {
     }
   }
 
-  /** A bug, planted as a change of what the production classes ask of the store. */
+  /** A bug, planted as a change of what the production classes ask of the store, or are told. */
   enum Bug {
     NONE,
     TRUNCATES_TOO_FAR,
@@ -44,7 +43,13 @@ final class SimulatedStore {
     FIRES_EARLY,
     FORGETS_COMMAND_IDS,
     LEAVES_NO_TRACE_OF_IGNORED_INPUTS,
-    ACCEPTS_WITHOUT_THE_PROCESS
+    ACCEPTS_WITHOUT_THE_PROCESS,
+    OVERTAKES_THE_LAG,
+    OVERTAKES_PARKED_EVENTS,
+    LOSES_CHORES,
+    FORGETS_THE_START,
+    FORGETS_RECEIPTS,
+    FORGETS_TIMED_REFUSALS
   }
 
   private final EventStore store;
@@ -112,6 +117,11 @@ final class SimulatedStore {
     } else if (input instanceof AppendBatchInput batch) {
       List<NewEvent<?>> events =
           batch.events().stream().<NewEvent<?>>flatMap(this::withBug).toList();
+      if (bug == Bug.FORGETS_TIMED_REFUSALS
+          && events.size() == 1
+          && events.get(0).payload() instanceof WorkflowEvent.ProcessCommandAnswered) {
+        events = List.of(NewEvent.of(new WorkflowEvent.ProcessCommandAnswered("lost", false)));
+      }
       return new AppendBatchInput(batch.streamId(), events, batch.expectedVersion());
     }
     return input;
@@ -121,19 +131,17 @@ final class SimulatedStore {
     if (event.payload() instanceof WorkflowEvent.DeadlineQueued deadline) {
       if (bug == Bug.LOSES_RETRIES && deadline.failures() > 0) {
         return Stream.empty();
-      } else if (bug == Bug.FIRES_EARLY) {
-        long time = deadline.attemptMillis() - 1;
-        return Stream.of(
-            NewEvent.of(
-                new WorkflowEvent.DeadlineQueued(
-                    deadline.processId(), deadline.version(), deadline.dueMillis(), time, 0)));
+      } else if (bug == Bug.LOSES_CHORES && TimingWheel.isChore(deadline)) {
+        return Stream.empty();
       }
     }
+    boolean isReceipt = event.metadata().entries().containsKey("afterVersion");
     boolean losesId =
-        event.payload() instanceof Doors.Visited
+        event.payload() instanceof Simulation.Noted
             ? bug == Bug.FORGETS_COMMAND_IDS
             : event.payload() instanceof WorkflowEvent.ProcessInputIgnored
-                && bug == Bug.LEAVES_NO_TRACE_OF_IGNORED_INPUTS;
+                && bug
+                    == (isReceipt ? Bug.FORGETS_RECEIPTS : Bug.LEAVES_NO_TRACE_OF_IGNORED_INPUTS);
     return Stream.of(losesId ? event.withTags(Set.of()) : event);
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.workflows.Doors;
 import io.holdfast.serialization.EventSerializer;
@@ -17,8 +18,8 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.TestClock;
 import io.holdfast.workflows.SimulatedStore.Bug;
-import io.holdfast.workflows.SimulatedStore.Crash;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,13 +29,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,11 @@ import org.jspecify.annotations.Nullable;
  * two run deadlines, each with a clock of its own. Before and after each call of the store, the
  * caller may crash, or freeze while others run. Then the faults end, and all must come right.
  *
- * <p>It leaves out the election, the threads, the durable subscription, which it replaces by a
- * position that falls back after a crash, and slots so large that they have pages and snapshots.
+ * <p>Its invariants: no deadline overtakes an earlier event of its process, and nothing is decided
+ * twice, although the subscription is reset and finished processes are deleted.
+ *
+ * <p>It leaves out the threads, restores, discarded events, and slots so large that they have pages
+ * and snapshots. A {@link SimulatedSubscription} replaces the durable one.
  */
 final class Simulation {
   sealed interface TripEvent {}
@@ -61,7 +66,7 @@ final class Simulation {
     1_000, MINUTE, 40 * MINUTE, 600 * MINUTE, 10_000 * MINUTE, 2_000_000 * MINUTE
   };
   private static final int TRIPS = 6;
-  private static final int STEPS = 150;
+  private static final int STEPS = 300;
   private static final int MAX_FROZEN = 3;
   private static final int MAX_TURNS = 2_000;
 
@@ -91,7 +96,7 @@ final class Simulation {
     Duration delay = Duration.ofMillis(begun.delayMillis());
     return step.record(new Noted("begun"))
         .send("lockable", new Doors.Visit(step.processId()))
-        .sendAfter(delay, "open", new Doors.Visit(step.processId()))
+        .sendAfter(delay, "lockable", new Doors.Visit("timed " + step.processId()))
         .schedule(delay.multipliedBy(2), new Tick());
   }
 
@@ -106,9 +111,12 @@ final class Simulation {
   private final Set<String> failedTrips = new HashSet<>();
   private final Map<String, Long> begunAt = new TreeMap<>();
   private final Map<String, Long> delays = new HashMap<>();
-  private final Map<String, Integer> pings = new HashMap<>();
+  private final Map<String, List<Long>> pingTimes = new HashMap<>();
+  private final Set<String> deleted = new HashSet<>();
   private final List<String> violations = new ArrayList<>();
-  private int checkpoint;
+  private final SimulatedSubscription subscription;
+  private final boolean hasSkew;
+  private long maxSkewMillis;
   private int frozen;
   private boolean hasFaults = true;
 
@@ -116,6 +124,11 @@ final class Simulation {
     this.random = new Random(seed);
     this.bug = bug;
     this.store = InMemoryEventStore.builder(CONFIG).serializer(SERIALIZER).clock(clock).start();
+    this.hasSkew = seed % 2 == 0;
+    feed.addAll(
+        await(store.streams("Trip", TripEvent.class).append("old", new Begun(0, 0))).events());
+    this.subscription = new SimulatedSubscription(feed, random, bug);
+    await(engine(store, clock).start.marks());
   }
 
   /** Returns what was wrong. */
@@ -130,13 +143,17 @@ final class Simulation {
     nodes.remove(2 + random.nextInt(2));
     nodes.forEach(node -> node.skewMillis = 0);
     checkProgress();
+    begunAt.keySet().stream().filter(trip -> random.nextBoolean()).forEach(this::deleteIfFinished);
+    subscription.reset();
+    settle();
     checkEffects();
     return violations;
   }
 
   private void step() {
-    int choice = random.nextInt(20);
+    int choice = random.nextInt(40);
     Node node = nodes.get(random.nextInt(nodes.size()));
+    subscription.answerWaiters();
     if (choice < 3) {
       append(String.valueOf(random.nextInt(TRIPS)));
     } else if (choice < 6) {
@@ -144,13 +161,40 @@ final class Simulation {
           Doors.on(store, command -> {}).handle("lockable", new Doors.Lock(random.nextBoolean())));
     } else if (choice < 7) {
       clock.advance(Duration.ofMillis(span()));
-    } else if (choice < 8) {
+    } else if (choice < 8 && hasSkew) {
       node.skewMillis = random.nextBoolean() ? 0 : span() * (random.nextBoolean() ? 1 : -1);
-    } else if (choice < 10 && !firing.isEmpty()) {
+      maxSkewMillis = Math.max(maxSkewMillis, node.skewMillis);
+    } else if (choice < 9) {
+      operate();
+    } else if (choice < 14 && !firing.isEmpty()) {
       firing.remove(random.nextInt(firing.size())).run();
     } else if (!node.isBusy) {
       node.step();
     }
+  }
+
+  private void operate() {
+    switch (random.nextInt(8)) {
+      case 0 -> subscription.reset();
+      case 1, 2, 3 -> begunAt.keySet().forEach(this::deleteIfFinished);
+      default -> replayFirstParked();
+    }
+  }
+
+  private void deleteIfFinished(String trip) {
+    if (effects(trip).equals(expectedEffects(trip)) && deleted.add(trip)) {
+      await(store.deleteStream("Trip.process|" + trip));
+    }
+  }
+
+  private boolean replayFirstParked() {
+    Integer position = subscription.parked.pollFirst();
+    if (position != null) {
+      EventStore view = new SimulatedStore(store, bug, () -> false, feed::add).view();
+      Engine engine = engine(view, clock);
+      await(engine.take(feed.get(position), await(engine.start.marks())));
+    }
+    return position != null;
   }
 
   private long span() {
@@ -159,8 +203,10 @@ final class Simulation {
 
   private void append(String trip) {
     TripEvent event = new Pinged();
-    if (begunAt.containsKey(trip)) {
-      pings.merge(trip, 1, Integer::sum);
+    if (deleted.contains(trip)) {
+      return;
+    } else if (begunAt.containsKey(trip)) {
+      pingsOf(trip).add(clock.millis());
     } else if (random.nextInt(3) > 0) {
       begunAt.put(trip, clock.millis());
       delays.put(trip, span() - 500);
@@ -187,9 +233,9 @@ final class Simulation {
     return new SimulatedStore(store, bug, crashes, feed::add).view();
   }
 
-  private ProcessStreams processes(EventStore view, InstantSource time) {
+  private Engine engine(EventStore view, InstantSource time) {
     Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(view, command -> {})));
-    return new ProcessStreams(TRIP, view, targets, time);
+    return new Engine(TRIP, new Routing(TRIP, view), targets, time, subscription, () -> {});
   }
 
   /** Handles the feed, or runs deadlines. */
@@ -199,6 +245,7 @@ final class Simulation {
     long skewMillis;
     boolean isBusy;
     int position;
+    int resets;
     @Nullable DeadlineRunner runner;
     @Nullable Dispatch dispatch;
 
@@ -211,7 +258,7 @@ final class Simulation {
       isBusy = true;
       try {
         return runsDeadlines ? turn() : handle();
-      } catch (Crash | ConcurrencyException failure) {
+      } catch (UnavailableException | ConcurrencyException failure) {
         runner = null;
         dispatch = null;
         return true;
@@ -223,8 +270,17 @@ final class Simulation {
     boolean turn() {
       if (runner == null) {
         position = feed.size();
-        TimingWheel wheel = new TimingWheel("Trip", connect(400), time, slot -> {});
-        runner = new DeadlineRunner(wheel, this::fire, () -> {});
+        TimingWheel wheel =
+            new TimingWheel(
+                "Trip",
+                connect(400),
+                InstantSource.offset(time, Duration.ofMillis(bug == Bug.FIRES_EARLY ? 1 : 0)),
+                slot -> {});
+        Watermark watermark = new Watermark(subscription, new Routing(TRIP, store), () -> {});
+        runner = new DeadlineRunner(wheel, watermark, this::fire, () -> {});
+      }
+      if (random.nextInt(4) == 0) {
+        runner.recheck();
       }
       for (; position < feed.size(); position++) {
         if (feed.get(position).payload() instanceof DeadlineQueued
@@ -236,18 +292,23 @@ final class Simulation {
     }
 
     /** The call takes place later, perhaps after this node has crashed. */
-    CompletionStage<?> fire(DeadlineQueued deadline) {
+    CompletionStage<Boolean> fire(DeadlineQueued deadline) {
       if (time.millis() < deadline.dueMillis()) {
         violations.add("fired early: " + deadline);
       }
-      CompletableFuture<Object> result = new CompletableFuture<>();
+      String trip = deadline.processId();
+      long earlier =
+          pingsOf(trip).stream().filter(at -> at + maxSkewMillis < deadline.dueMillis()).count();
+      if (!TimingWheel.isChore(deadline) && noted(trip, "ping") < earlier) {
+        violations.add("has overtaken an event: " + deadline);
+      }
+      CompletableFuture<Boolean> result = new CompletableFuture<>();
       firing.add(
           () -> {
             try {
-              await(processes(connect(15), time).deliver(deadline.processId(), deadline.version()));
-              result.complete(deadline);
-            } catch (Crash | ConcurrencyException failure) {
-              failedTrips.add(deadline.processId());
+              result.complete(await(engine(connect(24), time).fire(deadline)));
+            } catch (UnavailableException | ConcurrencyException failure) {
+              failedTrips.add(trip.replace("Trip.process|", ""));
               result.completeExceptionally(failure);
             }
           });
@@ -255,29 +316,32 @@ final class Simulation {
     }
 
     boolean handle() {
-      if (dispatch == null) {
-        position = checkpoint;
-        EventStore view = connect(24);
+      if (dispatch == null || resets != subscription.resets) {
+        resets = subscription.resets;
+        position = subscription.checkpoint;
+        EventStore view = connect(48);
         TimingWheel wheel = new TimingWheel("Trip", view, time, slot -> {});
-        dispatch = new Dispatch(List.of("Trip"), processes(view, time), wheel, Supplier::get);
+        dispatch = new Dispatch(engine(view, time), wheel, subscription);
       }
       while (position < feed.size() && !matters(feed.get(position))) {
         position++;
       }
+      subscription.pass(position);
       if (position == feed.size()) {
         return false;
       }
-      try {
-        await(
-            dispatch.handle(
-                List.of(new FeedEvent(feed.get(position), FeedOffset.beginning(), true))));
-      } catch (RuntimeException e) {
-        throw e.getCause() instanceof EventStoreException cause ? cause : e;
-      } catch (Exception e) {
-        throw new AssertionError(e);
+      StreamDomainEvent<?> event = feed.get(position);
+      boolean fails = hasFaults && event.payload() instanceof Pinged && random.nextInt(8) == 0;
+      if (fails || subscription.isBehindParked(position)) {
+        subscription.parked.add(position);
+      } else {
+        try {
+          await(dispatch.handle(List.of(new FeedEvent(event, FeedOffset.beginning(), true))));
+        } catch (RuntimeException e) {
+          throw e.getCause() instanceof EventStoreException cause ? cause : e;
+        }
       }
       position++;
-      checkpoint = random.nextInt(3) == 0 ? position : checkpoint;
       return true;
     }
 
@@ -288,15 +352,26 @@ final class Simulation {
     }
   }
 
+  /** Entries that wait for the subscription are looked at again when it has come to rest. */
   private void settle() {
+    runUntilIdle();
+    nodes.stream()
+        .map(node -> node.runner)
+        .filter(Objects::nonNull)
+        .forEach(DeadlineRunner::recheck);
+    runUntilIdle();
+  }
+
+  private void runUntilIdle() {
     for (int turns = 0; turns < MAX_TURNS; turns++) {
-      boolean worked = !firing.isEmpty();
+      boolean worked = replayFirstParked() || !firing.isEmpty();
       while (!firing.isEmpty()) {
         firing.remove(0).run();
       }
       for (Node node : nodes) {
         worked |= node.step();
       }
+      worked |= subscription.answerWaiters();
       if (!worked) {
         return;
       }
@@ -309,6 +384,9 @@ final class Simulation {
    */
   private void checkProgress() {
     settle();
+    begunAt.keySet().stream()
+        .filter(trip -> !failedTrips.contains(trip) && answers(trip) == 0)
+        .forEach(trip -> violations.add("has not sent its command: " + trip));
     long healed = clock.millis();
     record Due(long millis, String trip, boolean isTick) {}
     List<Due> all = new ArrayList<>();
@@ -324,7 +402,7 @@ final class Simulation {
       settle();
       clock.advance(Duration.ofMillis(1));
       settle();
-      if ((due.isTick() ? noted(due.trip(), "tick") : visits("open", due.trip())) == 0) {
+      if ((due.isTick() ? noted(due.trip(), "tick") : timedAnswers(due.trip())) == 0) {
         violations.add("has not fired: " + due);
       }
     }
@@ -340,27 +418,57 @@ final class Simulation {
 
   private void checkEffects() {
     for (String trip : begunAt.keySet()) {
-      List<Long> found =
-          List.of(
-              noted(trip, "begun"),
-              noted(trip, "tick"),
-              visits("open", trip),
-              visits("lockable", trip) + noted(trip, "refused"),
-              noted(trip, "ping"));
-      if (!found.equals(List.of(1L, 1L, 1L, 1L, (long) pings.getOrDefault(trip, 0)))) {
+      if (!effects(trip).equals(expectedEffects(trip))) {
         violations.add(
-            "trip %s has begun, ticked, visited, got answers and pings: %s".formatted(trip, found));
+            "trip %s has begun, ticked, got timed and other answers, and pings: %s"
+                .formatted(trip, effects(trip)));
       }
+    }
+    if (noted("old", "begun") > 0) {
+      violations.add("has acted on an event before its start");
     }
   }
 
-  private long noted(String trip, String what) {
-    return await(store.streams("Trip.process", Object.class).read(trip)).payloads().stream()
-        .filter(new Noted(what)::equals)
-        .count();
+  private List<Long> effects(String trip) {
+    return List.of(
+        noted(trip, "begun"),
+        noted(trip, "tick"),
+        timedAnswers(trip),
+        answers(trip),
+        noted(trip, "ping"));
   }
 
-  private long visits(String door, String trip) {
-    return Doors.visitors(store, door).stream().filter(trip::equals).count();
+  private List<Long> expectedEffects(String trip) {
+    return List.of(1L, 1L, 1L, 1L, (long) pingsOf(trip).size());
+  }
+
+  private List<Long> pingsOf(String trip) {
+    return pingTimes.computeIfAbsent(trip, added -> new ArrayList<>());
+  }
+
+  private long answers(String trip) {
+    return visits(trip) + noted(trip, "refused");
+  }
+
+  private long timedAnswers(String trip) {
+    long refusals =
+        everStored(
+            "Trip.process|" + trip,
+            event -> event instanceof ProcessCommandAnswered answer && !answer.accepted());
+    return visits("timed " + trip) + refusals - noted(trip, "refused");
+  }
+
+  private long noted(String trip, String what) {
+    return everStored("Trip.process|" + trip, new Noted(what)::equals);
+  }
+
+  private long visits(String visitor) {
+    return everStored("Door|lockable", new Doors.Visited(visitor)::equals);
+  }
+
+  private long everStored(String streamId, Predicate<Object> payload) {
+    return feed.stream()
+        .filter(event -> event.streamId().equals(streamId) && payload.test(event.payload()))
+        .count();
   }
 }

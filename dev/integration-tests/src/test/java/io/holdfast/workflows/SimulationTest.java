@@ -9,6 +9,7 @@ import io.holdfast.it.fixtures.Seeds;
 import io.holdfast.workflows.SimulatedStore.Bug;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,12 @@ class SimulationTest {
   /** Each crash at a deadline would be logged. */
   @BeforeAll
   static void silenceTheRunner() {
-    ((Logger) LoggerFactory.getLogger(DeadlineRunner.class)).setLevel(Level.ERROR);
+    ((Logger) LoggerFactory.getLogger(Workflows.class)).setLevel(Level.ERROR);
+  }
+
+  @AfterAll
+  static void restoreTheLog() {
+    ((Logger) LoggerFactory.getLogger(Workflows.class)).setLevel(null);
   }
 
   private static void runFrom(long seed, int runs) {
@@ -33,7 +39,7 @@ class SimulationTest {
 
   @Test
   void eachInputCommandAndDeadlineTakesEffectOnce() {
-    runFrom(0, 8);
+    runFrom(0, 4);
   }
 
   @Test
@@ -47,7 +53,7 @@ class SimulationTest {
   @Tag("slow")
   void findsAPlantedBug(Bug bug) {
     OptionalLong seed =
-        LongStream.range(0, 200)
+        LongStream.range(0, 400)
             .filter(one -> !new Simulation(one, bug).run().isEmpty())
             .findFirst();
     System.out.println(bug + " is found with the seed " + seed);

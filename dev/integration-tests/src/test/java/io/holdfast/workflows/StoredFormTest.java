@@ -16,7 +16,6 @@ import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -54,7 +53,7 @@ class StoredFormTest {
     StreamDomainEvent<String> event =
         new StreamDomainEvent<>("e1", "Bell|1", "Rang", 1, 5, "Ada", EventMetadata.empty());
     await(
-        new ProcessStreams(manager, store, targets, InstantSource.system())
+        new ProcessStreams(manager, new Routing(manager, store).processes(), targets)
             .take(event, Input.event("Bell", "1", "Ada")));
 
     assertThat(stored("Ring.process|1"))
@@ -66,6 +65,11 @@ class StoredFormTest {
             "ProcessEnded{}");
     assertThat(await(store.readLastEvent("Ring.process|1")).orElseThrow().tags())
         .containsExactly("holdfast-command:input-6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
+    StreamDomainEvent<?> receipt =
+        await(store.readLastEvent("Ring.inputs|2809b523-c1ad-3a37-ab1a-03d69c132962"))
+            .orElseThrow();
+    assertThat(receipt.tags()).containsExactly("6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
+    assertThat(receipt.metadata().entries()).isEqualTo(Map.of("process", "1", "afterVersion", 0));
     assertThat(json(new ProcessCommandAnswered("c", true)))
         .isEqualTo("ProcessCommandAnswered{'id':'c','accepted':true}");
   }
@@ -87,5 +91,17 @@ class StoredFormTest {
             .handle());
     assertThat(stored("Email.key|4b3402f0ed02eceb0d4e9d0ce6c1e6d2588464ebdaa46618fb4d4e1829755f6b"))
         .containsExactly("UniqueKeyClaimed{'owner':'1'}");
+  }
+
+  @Test
+  void ofASnapshot() {
+    ProcessState<String> state =
+        ProcessState.initial("own", 1)
+            .after(new WorkflowEvent.ProcessCommandQueued("a", "target"))
+            .after(new WorkflowEvent.ProcessDeadlineSet("b", "", 5))
+            .after(new ProcessCommandAnswered("end-when-answered", true));
+    assertThat(json(Notes.asState(state.toSnapshot())))
+        .isEqualTo("ProcessCommandQueued{'id':'note','target':'ENDING;3;a;b'}");
+    assertThat(ProcessState.restored("own", "ENDING;3;a;b", 1)).isEqualTo(state);
   }
 }

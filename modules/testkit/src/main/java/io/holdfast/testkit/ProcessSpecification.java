@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests one process of a {@link ProcessManager} with examples, and without a store. Needs {@code
@@ -36,8 +39,13 @@ import org.jspecify.annotations.Nullable;
  * it pass. Events, commands and states are compared with {@code equals}. An expectation that is not
  * met throws an {@link AssertionError} whose message shows the inputs. Immutable, so that one
  * specification can be the start of many examples.
+ *
+ * <p>If a process ends while it has a command for which it declares {@code onRefused}, nobody can
+ * receive that refusal. The specification logs a warning, and adds it to each failure; {@link
+ * Then#thenMissesNoRefusal} fails.
  */
 public final class ProcessSpecification<S, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessSpecification.class);
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
   private static final int MAX_UNORDERED = 7;
   private static final int MAX_DEADLINES = 100_000;
@@ -45,10 +53,12 @@ public final class ProcessSpecification<S, E> {
   private final ProcessManager<S, E> manager;
   private final Instant start;
 
-  /** Each is an {@link Input}, a {@link Refused} or a {@link Duration}. */
+  /** Each is an {@link Input}, a {@link Refused}, an {@link Accepted} or a {@link Duration}. */
   private final List<Object> given;
 
   private record Refused(Object command, CommandRefusedException reason) {}
+
+  private record Accepted(Object command) {}
 
   private record Sent(String target, Object command) {
     @Override
@@ -81,6 +91,17 @@ public final class ProcessSpecification<S, E> {
   /** This specification after some time, in which its deadlines have fired. */
   public ProcessSpecification<S, E> givenTimePasses(Duration time) {
     return new ProcessSpecification<>(manager, start, joined(given, List.of(time)));
+  }
+
+  /** This specification after a decider has accepted a command that the process has sent. */
+  public ProcessSpecification<S, E> givenAccepted(Object command) {
+    return new ProcessSpecification<>(
+        manager, start, joined(given, List.of(new Accepted(command))));
+  }
+
+  /** A decider accepts a command that the process has sent for the given inputs. */
+  public Then<S, E> whenAccepted(Object command) {
+    return new Then<>(List.of(run(List.of(new Accepted(command)))));
   }
 
   /** The process takes these inputs, in order. */
@@ -156,10 +177,13 @@ public final class ProcessSpecification<S, E> {
     final List<E> events = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
     final List<Message> waiting = new ArrayList<>(); // Deadlines and timed commands.
+    final List<Sent> unanswered = new ArrayList<>();
+    final Set<String> missedRefusals = new LinkedHashSet<>();
     @Nullable String processId;
     S state;
     Instant now;
     int sentByGiven; // The number of commands that expectations skip.
+    boolean endsWhenAnswered;
     boolean hasEnded;
 
     Run(ProcessManager<S, E> manager, Instant start, String example) {
@@ -173,20 +197,22 @@ public final class ProcessSpecification<S, E> {
       if (happening instanceof Duration time) {
         passTo(now.plus(time));
       } else if (happening instanceof Refused refused) {
-        Sent command = lastSent(refused.command());
+        Sent command = lastSent(refused.command(), "refuse");
         react(new Input.Refusal<>(command.target(), command.command(), refused.reason()));
-      } else if (happening instanceof Input.Event event) {
+      } else if (happening instanceof Accepted accepted) {
+        react(Input.accepted(lastSent(accepted.command(), "accept").target(), accepted.command()));
+      } else if (happening instanceof Input.Event event && answeredBy(event).isEmpty()) {
         takeEvent(event);
       } else {
         react((Input) happening);
       }
     }
 
-    private Sent lastSent(Object command) {
-      return sent.stream()
+    private Sent lastSent(Object command, String verb) {
+      return Stream.concat(sent.stream(), unanswered.stream()) // An unanswered one is preferred.
           .filter(one -> one.command().equals(command))
           .reduce((earlier, later) -> later)
-          .orElseThrow(() -> failure("a command " + command + " to refuse", sent));
+          .orElseThrow(() -> failure("a command " + command + " to " + verb, sent));
     }
 
     /** Ignores an event of no process. The first other event sets the process of the example. */
@@ -203,7 +229,12 @@ public final class ProcessSpecification<S, E> {
     }
 
     private void react(Input input) {
-      if (hasEnded) {
+      Optional<Sent> answered = answeredBy(input);
+      answered.ifPresent(unanswered::remove);
+      if (input instanceof Input.Refusal && (hasEnded || !manager.reactsTo(input))) {
+        noteMissedRefusal(answered.orElseThrow());
+      }
+      if (hasEnded || (endsWhenAnswered && answered.isEmpty())) {
         return;
       } else if (processId == null) {
         throw failure("an event that starts the process", input);
@@ -217,10 +248,38 @@ public final class ProcessSpecification<S, E> {
         if (message.due().isPresent()) {
           waiting.add(message);
         } else {
-          sent.add(new Sent(message.target().orElseThrow(), message.payload()));
+          Sent command = new Sent(message.target().orElseThrow(), message.payload());
+          sent.add(command);
+          unanswered.add(command);
         }
       }
-      hasEnded = step.ends();
+      endsWhenAnswered |= step.endsWhenAnswered();
+      hasEnded = step.ends() || (endsWhenAnswered && unanswered.isEmpty());
+      if (hasEnded) {
+        unanswered.stream().filter(this::hasOnRefused).forEach(this::noteMissedRefusal);
+      }
+    }
+
+    private static Optional<Sent> answeredBy(Input input) {
+      if (input instanceof Input.Refusal<?> refusal) {
+        return Optional.of(new Sent(refusal.target(), refusal.payload()));
+      }
+      return input instanceof Input.Event accepted && accepted.entityType().isEmpty()
+          ? Optional.of(new Sent(accepted.entityId(), accepted.payload()))
+          : Optional.empty();
+    }
+
+    private boolean hasOnRefused(Sent one) {
+      return manager.reactsTo(
+          new Input.Refusal<>(one.target(), one.command(), new CommandRefusedException("any")));
+    }
+
+    private void noteMissedRefusal(Sent command) {
+      String remedy =
+          hasOnRefused(command)
+              ? "the process has ended; use endWhenAnswered() in place of end()"
+              : "the manager has no onRefused for it";
+      missedRefusals.add("nobody can receive a refusal of %s: %s".formatted(command, remedy));
     }
 
     private void passTo(Instant end) {
@@ -247,7 +306,9 @@ public final class ProcessSpecification<S, E> {
     }
 
     AssertionError failure(String expected, @Nullable Object found) {
-      return new AssertionError("%s\nexpected %s\nbut got %s".formatted(example, expected, found));
+      String notes = missedRefusals.isEmpty() ? "" : "\n" + String.join("\n", missedRefusals);
+      return new AssertionError(
+          "%s\nexpected %s\nbut got %s%s".formatted(example, expected, found, notes));
     }
   }
 
@@ -257,6 +318,7 @@ public final class ProcessSpecification<S, E> {
 
     private Then(List<Run<S, E>> runs) {
       this.runs = runs;
+      runs.stream().flatMap(run -> run.missedRefusals.stream()).distinct().forEach(LOG::warn);
     }
 
     /** Expects exactly these events of the process itself, in order. */
@@ -287,6 +349,13 @@ public final class ProcessSpecification<S, E> {
     /** Expects that the process has ended. */
     public Then<S, E> thenEnded() {
       return expect("a process that has", "ended", run -> run.hasEnded ? "ended" : "one that runs");
+    }
+
+    /**
+     * Expects that a function gets each refusal, and that the end cuts no {@code onRefused} off.
+     */
+    public Then<S, E> thenMissesNoRefusal() {
+      return expect("missed refusals:", 0, run -> run.missedRefusals.size());
     }
 
     private Stream<Sent> sent(Run<S, E> run) {

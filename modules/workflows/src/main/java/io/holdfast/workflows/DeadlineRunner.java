@@ -14,16 +14,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fires the deadlines of a {@link TimingWheel}. A <em>slot</em> is a stream whose events
@@ -32,12 +26,13 @@ import org.slf4j.LoggerFactory;
  * <em>far</em> rings have the later ones.
  *
  * <p>A runner remembers only what it has read from the slots. So it may end at any moment, and
- * several may run at once: at worst, a deadline is delivered again, which {@link ProcessStreams}
+ * several may run at once: at worst, a deadline is delivered again, which the {@link Outbox}
  * allows. After an exception, make a new runner.
  *
- * <p>The {@link DeadlineThread} calls {@link #turn}, which blocks, and {@link #isFiring}; the other
- * methods are thread-safe. The first turns load all slots. Afterwards the runner makes no request
- * until it is told that a slot has {@link #grown}, or until a deadline comes close.
+ * <p>The {@link DeadlineThread} calls {@link #turn}, which blocks, {@link #recheck} and {@link
+ * #isBusy}; the other methods are thread-safe. The first turns load all slots. Afterwards the
+ * runner makes no request until it is told that a slot has {@link #grown}, or until a deadline
+ * comes close.
  *
  * <p>An entry goes through these steps:
  *
@@ -45,48 +40,40 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link #readGrownSlots} notes its time.
  *   <li>If it is far ahead, {@link FarSlot#move} later stores it in a nearer slot, where it begins
  *       again.
- *   <li>{@link #fireDue} reads it when it is due, and fires it.
- *   <li>{@link #handleOutcomes} marks it as done. After a failure, it first stores a new entry for
- *       the retry.
+ *   <li>When it is due, the {@link Watermark} waits for the earlier events.
+ *   <li>{@link #fireDue} reads it, and passes it to the {@link Firings}, which mark it as done.
  *   <li>{@link #truncateNearSlots} removes the done entries at the slot's beginning.
  * </ol>
  */
 final class DeadlineRunner {
-  private static final Logger LOG = LoggerFactory.getLogger(DeadlineRunner.class);
-
-  static final int MAX_IN_FLIGHT = 256;
-
   /** Firing waits for room for this many calls, so that one read serves many entries. */
-  private static final int MIN_ROOM = MAX_IN_FLIGHT / 8;
+  private static final int MIN_ROOM = 256;
 
   /** Reading this many entries in vain is cheaper than a further request. */
   private static final int MAX_GAP = 20;
 
-  private static final long MIN_BACKOFF_MILLIS = 1_000;
-  private static final long MAX_BACKOFF_MILLIS = 300_000;
-  private static final int MAX_DOUBLINGS = 20;
-  private static final long OVERDUE_MILLIS = 1_000;
-
-  private record Outcome(NearSlot slot, Entry entry, @Nullable Throwable failure) {}
-
   private final TimingWheel wheel;
-  private final Function<DeadlineQueued, CompletionStage<?>> fire;
+  private final Watermark watermark;
+  private final Firings firings;
   private final Runnable wake;
   private final Map<String, NearSlot> near = new ConcurrentHashMap<>();
   private final Map<String, FarSlot> far = new LinkedHashMap<>();
   private final Set<String> grown = ConcurrentHashMap.newKeySet();
-  private final Queue<Outcome> outcomes = new ConcurrentLinkedQueue<>();
   private int ringsLoaded;
-  private int inFlight;
+  private boolean wantsRecheck;
 
   /**
-   * @param fire delivers a deadline to its process; if it fails, the deadline is retried
+   * @param fire see {@link Engine#fire}
    * @param wake asks for a turn
    */
   DeadlineRunner(
-      TimingWheel wheel, Function<DeadlineQueued, CompletionStage<?>> fire, Runnable wake) {
+      TimingWheel wheel,
+      Watermark watermark,
+      Function<DeadlineQueued, CompletionStage<Boolean>> fire,
+      Runnable wake) {
     this.wheel = wheel;
-    this.fire = fire;
+    this.watermark = watermark;
+    this.firings = new Firings(wheel, watermark, fire, wake);
     this.wake = wake;
   }
 
@@ -97,14 +84,31 @@ final class DeadlineRunner {
   }
 
   DeadlineStatus status() {
-    long overdueBefore = wheel.nowMillis() - OVERDUE_MILLIS;
+    long overdueBefore = wheel.nowMillis() - Firings.OVERDUE_MILLIS;
     return near.values().stream()
-        .map(slot -> slot.count(overdueBefore))
+        .map(slot -> slot.count(hasChores(slot) ? Long.MIN_VALUE : overdueBefore))
         .reduce(DeadlineStatus.NONE, DeadlineStatus::plus);
   }
 
-  boolean isFiring() {
-    return inFlight > 0;
+  String waitsFor() {
+    return watermark.waitsFor(firings.heldProcess());
+  }
+
+  boolean isBusy() {
+    return firings.inFlight() > 0 || watermark.isChecking();
+  }
+
+  /** Looks again at the parked events that hold entries back. */
+  void recheck() {
+    wantsRecheck = true;
+  }
+
+  boolean isChecking() {
+    return watermark.isChecking();
+  }
+
+  private boolean hasChores(NearSlot slot) {
+    return slot.streamId.equals(wheel.choresId());
   }
 
   /**
@@ -113,12 +117,34 @@ final class DeadlineRunner {
    */
   boolean turn() {
     boolean worked = readGrownSlots();
-    worked |= handleOutcomes();
+    worked |= firings.handleOutcomes();
+    if (watermark.advance(wheel.nowMillis())) {
+      firings.releaseHeld();
+      worked = true;
+    }
     worked |= fireDue();
+    worked |= checkIfNeeded();
     worked |= moveOneFarPage();
     worked |= loadNextRing();
     truncateNearSlots();
     return worked;
+  }
+
+  private boolean checkIfNeeded() {
+    if (watermark.isChecking()) {
+      return false;
+    }
+    long now = wheel.nowMillis();
+    boolean hasDue =
+        near.values().stream()
+            .filter(slot -> !hasChores(slot))
+            .anyMatch(slot -> slot.earliest() <= now && slot.earliest() > watermark.timeMillis());
+    boolean isNeeded = wantsRecheck ? hasDue || firings.hasHeld() : hasDue && !watermark.holdsAll();
+    wantsRecheck = false;
+    if (isNeeded) {
+      watermark.check(now);
+    }
+    return isNeeded;
   }
 
   /** Moves a page of the first far slot whose deadlines come close. Returns false if none do. */
@@ -144,10 +170,12 @@ final class DeadlineRunner {
       return false;
     }
     Ring ring = TimingWheel.RINGS.get(ringsLoaded++);
+    List<String> ids = new ArrayList<>(wheel.streamIds(ring));
+    if (ring.isNear()) {
+      ids.add(wheel.choresId());
+    }
     List<CompletionStage<StreamInfo>> slots =
-        IntStream.range(0, ring.slots())
-            .mapToObj(slot -> wheel.store().getStreamInfo(wheel.streamId(ring, slot)))
-            .toList();
+        ids.stream().map(wheel.store()::getStreamInfo).toList();
     for (CompletionStage<StreamInfo> slot : slots) {
       StreamInfo stream = await(slot);
       if (ring.isNear()) {
@@ -199,8 +227,12 @@ final class DeadlineRunner {
     List<NearSlot> oldestFirst = new ArrayList<>(near.values());
     oldestFirst.sort(Comparator.comparingLong(NearSlot::earliest));
     for (NearSlot slot : oldestFirst) {
-      int room = MAX_IN_FLIGHT - inFlight;
-      List<Long> versions = room < MIN_ROOM ? List.of() : slot.take(wheel.nowMillis(), room);
+      long now = wheel.nowMillis();
+      long due = hasChores(slot) ? now : watermark.timeMillis();
+      // Chores leave half of the room to deadlines.
+      int room = Firings.MAX_IN_FLIGHT / (hasChores(slot) ? 2 : 1) - firings.inFlight();
+      List<Long> versions =
+          room < MIN_ROOM ? List.of() : slot.take(due, now, Math.min(room, TimingWheel.PAGE));
       if (!versions.isEmpty()) {
         fireOrMove(slot, versions);
         worked = true;
@@ -216,26 +248,14 @@ final class DeadlineRunner {
       Entry entry = entries.get(version);
       if (entry == null) {
         slot.done(version); // Another runner has handled it.
-      } else if (entry.deadline().attemptMillis() > wheel.nowMillis()) {
+      } else if (slot.timeOf(entry) > wheel.nowMillis()) {
         notDue.add(entry); // A clock has jumped, so the entry goes back into the wheel.
-      } else {
-        startFiring(slot, entry);
+      } else if (!firings.begin(slot, entry)) {
+        recheck(); // The last check may be old.
       }
     }
     await(wheel.add(notDue.stream().map(Entry::deadline).toList()));
     notDue.forEach(entry -> slot.done(entry.version()));
-  }
-
-  /** Does not wait. A later turn finds the result in {@link #outcomes}. */
-  private void startFiring(NearSlot slot, Entry entry) {
-    inFlight++;
-    var unused =
-        StageFailures.caught(() -> fire.apply(entry.deadline()))
-            .whenComplete(
-                (result, failure) -> {
-                  outcomes.add(new Outcome(slot, entry, failure));
-                  wake.run();
-                });
   }
 
   /** Reads the entries with these ascending versions, and perhaps some between them. */
@@ -268,49 +288,5 @@ final class DeadlineRunner {
     }
     ranges.add(new RangeRead(to, wheel.read(slot.streamId, from, to)));
     return ranges;
-  }
-
-  /**
-   * Marks the entries whose firing has ended as done. A deadline that has failed first goes back
-   * into the wheel as a new entry, and so holds up no other.
-   */
-  private boolean handleOutcomes() {
-    List<Outcome> ended = new ArrayList<>();
-    List<DeadlineQueued> retries = new ArrayList<>();
-    for (Outcome outcome = outcomes.poll(); outcome != null; outcome = outcomes.poll()) {
-      ended.add(outcome);
-      if (outcome.failure() != null) {
-        DeadlineQueued retry = nextAttemptOf(outcome.entry().deadline());
-        if (retries.isEmpty()) { // Logs only the first failure of a turn.
-          logFailure(outcome.slot(), retry, outcome.failure());
-        }
-        retries.add(retry);
-      }
-    }
-    await(wheel.add(retries));
-    ended.forEach(outcome -> outcome.slot().done(outcome.entry().version()));
-    inFlight -= ended.size();
-    return !ended.isEmpty();
-  }
-
-  private static void logFailure(NearSlot slot, DeadlineQueued retry, Throwable failure) {
-    LOG.warn(
-        "A deadline of process '{}' in {} has failed {} times, and will be retried",
-        retry.processId(),
-        slot.streamId,
-        retry.failures(),
-        StageFailures.unwrap(failure));
-  }
-
-  private DeadlineQueued nextAttemptOf(DeadlineQueued failed) {
-    long backoff =
-        Math.min(
-            MAX_BACKOFF_MILLIS, MIN_BACKOFF_MILLIS << Math.min(failed.failures(), MAX_DOUBLINGS));
-    return new DeadlineQueued(
-        failed.processId(),
-        failed.version(),
-        failed.dueMillis(),
-        /* attemptMillis= */ Math.max(failed.dueMillis(), wheel.nowMillis() + backoff),
-        failed.failures() + 1);
   }
 }

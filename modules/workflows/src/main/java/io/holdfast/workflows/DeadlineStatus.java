@@ -2,8 +2,8 @@
 package io.holdfast.workflows;
 
 /**
- * The deadlines of one process manager, as one node sees them. One node at a time fires them, and
- * the others count none.
+ * The deadlines of one process manager, as one node sees them. The node with instance 0 of its
+ * subscription fires them, and the others count none.
  *
  * @param overdue deadlines that are more than a second late, and have not failed. Those that the
  *     manager's subscription has not reached yet count in its lag instead

@@ -4,60 +4,51 @@ package io.holdfast.workflows;
 import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that fires the deadlines of one {@link ProcessManager}. {@link Workflows} starts one
- * on each node, but only the winner of the {@link Election} works. Thread-safe.
+ * on each node, but it works only where instance 0 of the manager's subscription runs. So deadlines
+ * and inputs get the same build in a rollout. Thread-safe.
  *
- * <ol>
- *   <li><b>Starting:</b> it waits for the store, and then becomes a candidate.
- *   <li><b>Standing by:</b> it sleeps until the candidates change.
- *   <li><b>Elected:</b> it calls a new {@link DeadlineRunner} in a loop. Any node may add deadlines
- *       to the streams (<em>slots</em>) of the {@link TimingWheel}, so it follows the feed, and
- *       tells the runner which slots have grown.
- *   <li><b>Failed:</b> it drops the runner, and withdraws, so that another node takes over. After a
- *       pause it stands by again, as the last candidate.
- * </ol>
+ * <p>It calls a new {@link DeadlineRunner} in a loop. Any node may add deadlines to the streams
+ * (<em>slots</em>) of the {@link TimingWheel}, so it follows the feed, and tells the runner which
+ * slots have grown. After a failure it drops the runner, and begins again.
  */
 final class DeadlineThread {
-  private static final Logger LOG = LoggerFactory.getLogger(DeadlineThread.class);
-
   /** The clock may jump, so the thread polls it instead of sleeping until the next deadline. */
   private static final long CLOCK_POLL_MILLIS = 50;
 
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 2_000;
   private static final long READY_CHECK_MILLIS = 10_000;
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   final TimingWheel wheel;
 
   private final ActorSystem<?> system;
   private final String name;
-  private final Function<DeadlineQueued, CompletionStage<?>> fire;
-  private final Election election;
+  private final Engine engine;
+  private final Host host;
+  private final WarningSummary failures = new WarningSummary();
   private final Thread thread;
 
-  /** A permit wakes the thread: there may be work, other candidates, or a stop. */
+  /** A permit wakes the thread: there may be work, or a stop. */
   private final Semaphore signals = new Semaphore(0);
 
   private final Queue<CompletableFuture<Void>> idleWaiters = new ConcurrentLinkedQueue<>();
@@ -68,32 +59,28 @@ final class DeadlineThread {
   private volatile @Nullable DeadlineRunner runner;
   private volatile boolean isStopped;
 
+  /** Only the thread uses these. */
+  private final List<CompletableFuture<Void>> seenWaiters = new ArrayList<>();
+
+  private long checkedNanos = System.nanoTime();
+
   DeadlineThread(
-      ActorSystem<?> system,
-      EventStore store,
-      String name,
-      InstantSource clock,
-      Function<DeadlineQueued, CompletionStage<?>> fire) {
+      ActorSystem<?> system, String name, InstantSource clock, Engine engine, Host host) {
     this.system = system;
     this.name = name;
-    this.fire = fire;
-    this.wheel = new TimingWheel(name, store, clock, this::grown);
-    // Stores in memory have no path, and share no streams.
-    String storeId = store.config().isEmpty() ? UUID.randomUUID().toString() : store.config();
-    String electionId = ProcessDecider.idOf(storeId, name); // A hash, the same on all nodes.
-    this.election = new Election(system, electionId, signals::release);
+    this.engine = engine;
+    this.host = host;
+    this.wheel = new TimingWheel(name, engine.routing.processes().store(), clock, this::grown);
     this.thread = new Thread(this::run, "holdfast-deadlines-" + name);
     thread.setDaemon(true);
   }
 
   void start() {
-    election.open();
     thread.start();
   }
 
   void stop() {
     isStopped = true;
-    election.close();
     signals.release();
   }
 
@@ -102,6 +89,10 @@ final class DeadlineThread {
     DeadlineStatus own =
         new DeadlineStatus(/* overdue= */ 0, /* failing= */ 0, interruptions.get());
     return present == null ? own : own.plus(present.status());
+  }
+
+  Optional<String> waitsFor() {
+    return Optional.ofNullable(runner).map(DeadlineRunner::waitsFor);
   }
 
   /** Completes after a turn of this node's runner that begins later, and finds nothing to do. */
@@ -121,41 +112,30 @@ final class DeadlineThread {
   }
 
   private void run() {
-    // Waits for the cluster, because a node knows no other candidates before it has joined.
-    // A failure is ignored here: the runner reports it if it lasts.
-    await(wheel.store().ready().handle((ready, failure) -> true));
     try {
-      election.stand();
       while (!isStopped) {
-        if (election.isWon()) {
-          boolean hasFailed = runAndCleanUp();
-          if (hasFailed) {
-            giveWay();
-          }
-        } else {
-          signals.acquire();
-        }
+        boolean hasFailed = host.firesDeadlines() && runAndCleanUp();
+        TimeUnit.MILLISECONDS.sleep(hasFailed ? PAUSE_AFTER_FAILURE_MILLIS : CLOCK_POLL_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } finally {
-      election.close();
     }
   }
 
   /** Returns whether a failure has ended the work. In any case, the runner is dropped. */
+  @SuppressWarnings("try") // The resource only has to exist.
   private boolean runAndCleanUp() throws InterruptedException {
     SharedKillSwitch feedEnd = KillSwitches.shared(name);
-    try {
-      runWhileElected(feedEnd);
-      return false; // Stopped, or no longer elected.
+    try (var unused = FormerElection.win(system, wheel.store(), name)) {
+      runWhileHosting(feedEnd);
+      return false; // Stopped, or the instance has moved.
     } catch (RuntimeException | Error failure) {
       if (isStopped) {
         return false;
       }
       interruptions.incrementAndGet();
-      LOG.warn(
-          "The deadlines of '{}' are interrupted; this node or another will go on", name, failure);
+      failures.warn(
+          "The deadlines of '%s' are interrupted, and will go on".formatted(name), failure);
       return true;
     } finally {
       runner = null;
@@ -163,21 +143,16 @@ final class DeadlineThread {
     }
   }
 
-  /** Lets another node take over, and becomes a candidate again after a pause. */
-  private void giveWay() throws InterruptedException {
-    election.withdraw();
-    TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
-    election.stand();
-  }
-
   /** The feed begins before the runner looks at the slots, so no deadline falls between them. */
-  private void runWhileElected(SharedKillSwitch feedEnd) throws InterruptedException {
-    DeadlineRunner own = new DeadlineRunner(wheel, fire, signals::release);
+  private void runWhileHosting(SharedKillSwitch feedEnd) throws InterruptedException {
+    await(engine.start.marks()); // The start is stored even if no event comes.
+    Watermark watermark = new Watermark(host, engine.routing, signals::release);
+    DeadlineRunner own = new DeadlineRunner(wheel, watermark, engine::fire, signals::release);
     runner = own;
     FeedOffset now = await(wheel.store().findOffset(FeedOffset.now()));
     CompletableFuture<Done> feed = followSlots(own, now, feedEnd);
     ReadyCheck readyCheck = new ReadyCheck();
-    while (!isStopped && election.isWon()) {
+    while (host.firesDeadlines()) {
       readyCheck.poll();
       if (feed.isDone()) {
         await(feed); // Throws if the feed has failed.
@@ -189,8 +164,8 @@ final class DeadlineThread {
 
   /**
    * Without Cassandra, the feed waits and does not fail. So this regular check must notice the
-   * outage, and make this node leave the deadlines to another. It begins as passed, because the
-   * store has just answered.
+   * outage, and count it as an interruption. It begins as passed, because the store has just
+   * answered.
    */
   private final class ReadyCheck {
     private CompletableFuture<?> latest = completedFuture(true);
@@ -224,15 +199,23 @@ final class DeadlineThread {
   /** Gives the runner one turn, a bounded part of its work. Sleeps briefly if it has found none. */
   private void workOrSleep(DeadlineRunner own) throws InterruptedException {
     signals.drainPermits();
-    // Copied before the turn: a later caller of idle() may have added work that this turn misses.
-    List<CompletableFuture<Void>> waiters = List.copyOf(idleWaiters);
+    // Taken before the turn: a later caller of idle() may have added work that this turn misses.
+    for (var waiter = idleWaiters.poll(); waiter != null; waiter = idleWaiters.poll()) {
+      seenWaiters.add(waiter);
+      own.recheck();
+    }
+    if (own.isChecking()) {
+      checkedNanos = System.nanoTime();
+    } else if (System.nanoTime() - checkedNanos > RECHECK_NANOS) {
+      own.recheck();
+    }
     boolean hasWorked = own.turn();
     if (hasWorked) {
       return;
     }
-    if (!own.isFiring()) {
-      waiters.forEach(waiter -> waiter.complete(null));
-      idleWaiters.removeIf(CompletableFuture::isDone);
+    if (!own.isBusy()) {
+      seenWaiters.forEach(waiter -> waiter.complete(null));
+      seenWaiters.clear();
     }
     var unused = signals.tryAcquire(CLOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
   }

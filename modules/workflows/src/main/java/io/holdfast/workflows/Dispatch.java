@@ -2,133 +2,167 @@
 package io.holdfast.workflows;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
-import io.holdfast.eventstore.subscription.ParkEventException;
-import io.holdfast.feed.FeedFilter;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The handler of the durable subscription that drives one {@link ProcessManager}. Thread-safe. It
- * acts on three kinds of events:
+ * acts on these events:
  *
  * <ul>
  *   <li>An event of an entity, such as an order, goes to its process as an {@link Input}. The
  *       process only stores its reaction in its own stream, from where the feed brings it back
  *       here.
- *   <li>{@link ProcessCommandQueued}, in the stream of a process: the command is sent now.
- *   <li>{@link ProcessDeadlineSet}, in the stream of a process: the deadline is added to the {@link
- *       TimingWheel}, which stores it until it is due.
+ *   <li>{@link ProcessCommandQueued}, in the stream of a process: the {@link Outbox} begins to
+ *       send. If that takes more than a moment, the rest becomes a {@linkplain TimingWheel#chore
+ *       chore}, and the subscription goes on.
+ *   <li>A note that a command has failed: it is sent here, so that it is retried and parked.
+ *   <li>{@link ProcessDeadlineSet}: the deadline is added to the {@link TimingWheel}, which stores
+ *       it until it is due.
  * </ul>
+ *
+ * <p>It retries outages itself, because the subscription would blame the event, and park it.
  */
-final class Dispatch implements FeedBatchHandler {
-  /** Retries a call for as long as it fails because of an outage. */
-  interface Retry {
-    CompletionStage<?> throughOutages(Supplier<CompletionStage<?>> call);
-  }
-
-  private final List<String> entityTypes;
-  private final ProcessStreams processes;
-  private final TimingWheel wheel;
-  private final Retry retry;
-  private final Set<String> knownTypes;
-  private final FeedBatchHandler eventHandler = FeedBatchHandler.parallel(this::handleOne);
-
-  Dispatch(List<String> entityTypes, ProcessStreams processes, TimingWheel wheel, Retry retry) {
-    this.entityTypes = entityTypes;
-    this.processes = processes;
-    this.wheel = wheel;
-    this.retry = retry;
-    this.knownTypes = processes.streams().store().knownTypes().keySet();
-  }
-
-  FeedFilter filter() {
-    return FeedFilter.all()
-        .category(
-            Stream.concat(entityTypes.stream(), Stream.of(processes.streams().entityType()))
-                .toArray(String[]::new));
-  }
-
+record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatchHandler {
   @Override
-  public CompletionStage<?> handle(List<FeedEvent> events) throws Exception {
-    List<DeadlineQueued> deadlines = new ArrayList<>();
-    for (FeedEvent item : events) {
-      StreamDomainEvent<?> event = item.event();
-      if (isOfProcess(event) && event.payload() instanceof ProcessDeadlineSet set) {
-        deadlines.add(firstAttempt(event, set.dueMillis()));
+  public CompletionStage<?> handle(List<FeedEvent> events) {
+    return host.throughOutages(engine.start::marks)
+        .thenCompose(
+            marks ->
+                host.throughOutages(() -> engine.start.withoutEarlier(marks, events))
+                    .thenCompose(current -> new Batch(this, marks).handle(events, current)));
+  }
+
+  private static final class Batch {
+    private final Engine engine;
+    private final TimingWheel wheel;
+    private final Host host;
+    private final ManagerStart.Marks marks;
+    private final Queue<DeadlineQueued> chores = new ConcurrentLinkedQueue<>();
+
+    /** By process stream, the version of the last event that asks for commands to be sent. */
+    private final Map<String, Long> lastRequests = new HashMap<>();
+
+    Batch(Dispatch dispatch, ManagerStart.Marks marks) {
+      this.engine = dispatch.engine;
+      this.wheel = dispatch.wheel;
+      this.host = dispatch.host;
+      this.marks = marks;
+    }
+
+    /**
+     * @param current those that are not before the manager's start
+     */
+    CompletionStage<Void> handle(List<FeedEvent> all, List<FeedEvent> current) {
+      Set<DeadlineQueued> deadlines = new LinkedHashSet<>();
+      for (FeedEvent item : current) {
+        deadlineIn(item.event()).ifPresent(deadlines::add);
+        if (asksToSend(item.event())) {
+          lastRequests.put(item.event().streamId(), item.event().version());
+        }
+      }
+      for (FeedEvent item : all) { // A restore may have lost an old deadline while it moved.
+        deadlineIn(item.event())
+            .filter(deadline -> marks.areBefore(deadline.dueMillis()))
+            .ifPresent(deadlines::add);
+      }
+      CompletableFuture<?> added = add(deadlines);
+      CompletableFuture<Object> handled = StageFailures.caught(() -> handleEach(current));
+      return CompletableFuture.allOf(
+          added, handled, handled.handle((done, failure) -> chores).thenCompose(this::add));
+    }
+
+    private CompletableFuture<Void> add(Collection<DeadlineQueued> entries) {
+      return host.<Void>throughOutages(() -> wheel.add(List.copyOf(entries))).toCompletableFuture();
+    }
+
+    private Optional<DeadlineQueued> deadlineIn(StreamDomainEvent<?> event) {
+      if (!(event.payload() instanceof ProcessDeadlineSet set)) {
+        return Optional.empty();
+      }
+      long due = set.dueMillis();
+      return engine
+          .routing
+          .ownerOf(event.streamId())
+          .map(id -> new DeadlineQueued(id, event.version(), due, due, /* failures= */ 0));
+    }
+
+    private static boolean asksToSend(StreamDomainEvent<?> event) {
+      return event.payload() instanceof ProcessCommandQueued;
+    }
+
+    private CompletionStage<?> handleEach(List<FeedEvent> events) {
+      try {
+        return FeedBatchHandler.parallel(this::handleOrPark).handle(events);
+      } catch (Exception e) {
+        return failedFuture(e);
       }
     }
-    return CompletableFuture.allOf(
-        retry.throughOutages(() -> wheel.add(deadlines)).toCompletableFuture(),
-        eventHandler.handle(events).toCompletableFuture());
-  }
 
-  private DeadlineQueued firstAttempt(StreamDomainEvent<?> event, long dueMillis) {
-    return new DeadlineQueued(
-        processIdOf(event),
-        event.version(),
-        dueMillis,
-        /* attemptMillis= */ dueMillis,
-        /* failures= */ 0);
-  }
-
-  private String processIdOf(StreamDomainEvent<?> event) {
-    return processes.streams().entityId(event.streamId());
-  }
-
-  private boolean isOfProcess(StreamDomainEvent<?> event) {
-    return FeedFilter.entityTypeOf(event.streamId()).equals(processes.streams().entityType());
-  }
-
-  private CompletionStage<?> handleOne(FeedEvent item) {
-    StreamDomainEvent<?> event = item.event();
-    if (isOfProcess(event)) {
-      return event.payload() instanceof ProcessCommandQueued
-          ? retry.throughOutages(() -> processes.deliver(processIdOf(event), event.version()))
-          : completedFuture(event);
+    private CompletionStage<?> handleOrPark(FeedEvent item) {
+      return handleOne(item.event())
+          .exceptionallyCompose(failure -> failedFuture(StageFailures.forSubscription(failure)));
     }
-    Optional<Input.Event> input = inputOf(event);
-    if (input.isEmpty() || event.payload() instanceof ErasedPayload) {
-      return completedFuture(event);
-    }
-    boolean serializerListsItsTypes = !knownTypes.isEmpty();
-    if (serializerListsItsTypes && !knownTypes.contains(event.type())) {
-      throw new ParkEventException(
-          "the store's serializer does not know the event type '%s' of stream '%s', so a process might miss it; register a class for it, or drop it with an upcaster"
-              .formatted(event.type(), event.streamId()));
-    }
-    return retry.throughOutages(() -> processes.take(event, input.get()));
-  }
 
-  /**
-   * Finds the entity of an event. Both {@code Order|17} and {@code Order-17} have the type {@code
-   * Order}; their entity ids are {@code 17} and {@code Order-17}. The longest matching type wins.
-   *
-   * @return empty for a stream such as {@code Order-Line|5}, which the filter for {@code Order}
-   *     also selects
-   */
-  private Optional<Input.Event> inputOf(StreamDomainEvent<?> event) {
-    String id = event.streamId();
-    int bar = id.indexOf('|');
-    char separator = bar < 0 ? '-' : '|';
-    String entityId = bar < 0 ? id : id.substring(bar + 1);
-    return entityTypes.stream()
-        .filter(type -> id.startsWith(type + separator))
-        .max(Comparator.comparing(String::length))
-        .map(type -> Input.event(type, entityId, event.payload()));
+    private CompletionStage<?> handleOne(StreamDomainEvent<?> event) {
+      Optional<String> owner = engine.routing.ownerOf(event.streamId());
+      if (owner.isEmpty()) {
+        return take(event);
+      } else if (!asksToSend(event)) {
+        return completedFuture(event);
+      }
+      boolean isNote = StoredMessage.isNoteOfFailure(event) || marks.predate(event);
+      boolean isLast = lastRequests.getOrDefault(event.streamId(), 0L) == event.version();
+      CompletionStage<?> sent =
+          isNote
+              ? host.throughOutages(() -> engine.outbox.sendFor(owner.get(), event.version()))
+              : completedFuture(event);
+      return isLast ? sent.thenCompose(done -> sendBriefly(owner.get(), event)) : sent;
+    }
+
+    /** An event that fails may be discarded later. Its chore then records that. */
+    private CompletionStage<?> take(StreamDomainEvent<?> event) {
+      return host.throughOutages(() -> engine.take(event, marks))
+          .whenComplete(
+              (taken, failure) -> {
+                if (failure != null) {
+                  chores.add(TimingWheel.chore(event));
+                }
+              });
+    }
+
+    private CompletionStage<Void> sendBriefly(String processId, StreamDomainEvent<?> request) {
+      CompletableFuture<Boolean> timeIsUp = host.sendingTime().thenApply(over -> false);
+      return engine
+          .outbox
+          .sendAll(processId, () -> !timeIsUp.isDone())
+          .exceptionallyCompose(
+              failure ->
+                  StageFailures.isOutage(failure) ? completedFuture(false) : failedFuture(failure))
+          .acceptEither(
+              timeIsUp,
+              areSent -> {
+                if (!areSent) {
+                  chores.add(TimingWheel.chore(request));
+                }
+              });
+    }
   }
 }

@@ -40,11 +40,19 @@ public sealed interface Input {
     }
   }
 
-  /** The event, the message of the deadline, or the refused command. */
+  /** The event, the message of the deadline, or the command. */
   Object payload();
 
   /** An event of an entity, such as {@code event("Order", "17", paid)}. */
   static Event event(String entityType, String entityId, Object payload) {
     return new Event(entityType, entityId, payload);
+  }
+
+  /**
+   * A decider has accepted a command that the process has {@linkplain Step#send sent}. This is an
+   * event of the target with an empty entity type, whose payload is the command.
+   */
+  static Event accepted(String target, Object command) {
+    return new Event("", target, command);
   }
 }

@@ -29,6 +29,9 @@ final class NearSlot {
 
   final String streamId;
 
+  /** The stream's version when this runner took over. */
+  private final long inheritedTo;
+
   /** The version of the entry at index 0. */
   @GuardedBy("this")
   private long firstVersion;
@@ -55,7 +58,15 @@ final class NearSlot {
 
   NearSlot(StreamInfo stream) {
     this.streamId = stream.streamId();
+    this.inheritedTo = stream.version();
     this.firstVersion = stream.firstVersion();
+  }
+
+  /** Another runner's backoff does not count, because this one may have the corrected code. */
+  long timeOf(Entry entry) {
+    return entry.version() <= inheritedTo
+        ? entry.deadline().dueMillis()
+        : entry.deadline().attemptMillis();
   }
 
   synchronized long nextVersion() {
@@ -81,7 +92,7 @@ final class NearSlot {
     }
     for (Entry entry : page.entries()) {
       int index = (int) (entry.version() - firstVersion);
-      attemptMillis[index] = entry.deadline().attemptMillis();
+      attemptMillis[index] = timeOf(entry);
       flags[index] = entry.deadline().failures() > 0 ? IS_RETRY : 0;
       earliest = Math.min(earliest, attemptMillis[index]);
       latest = Math.max(latest, attemptMillis[index]);
@@ -89,15 +100,20 @@ final class NearSlot {
   }
 
   /** Whether an entry must fire, or must move to a far slot because a clock has jumped. */
-  private static boolean needsWork(long time, long nowMillis) {
-    return time <= nowMillis || !TimingWheel.NEAR.reaches(time, nowMillis);
+  private static boolean needsWork(long time, long dueMillis, long nowMillis) {
+    return time <= dueMillis || !TimingWheel.NEAR.reaches(time, nowMillis);
   }
 
-  /** Takes entries that need work, and returns their versions in order. */
-  synchronized List<Long> take(long nowMillis, int maxEntries) {
+  /**
+   * Takes entries that must move, or are due by {@code dueMillis}, and returns their versions in
+   * order.
+   */
+  synchronized List<Long> take(long dueMillis, long nowMillis, int maxEntries) {
     List<Long> taken = new ArrayList<>();
     boolean noneWaits = earliest > latest;
-    if (noneWaits || !(needsWork(earliest, nowMillis) || needsWork(latest, nowMillis))) {
+    if (noneWaits
+        || !(needsWork(earliest, dueMillis, nowMillis)
+            || needsWork(latest, dueMillis, nowMillis))) {
       return taken;
     }
     long earliestLeft = Long.MAX_VALUE;
@@ -109,7 +125,7 @@ final class NearSlot {
       if ((flags[i] & (TAKEN | DONE)) != 0) {
         continue;
       }
-      if (needsWork(attemptMillis[i], nowMillis)) {
+      if (needsWork(attemptMillis[i], dueMillis, nowMillis)) {
         flags[i] = (byte) (flags[i] | TAKEN);
         taken.add(firstVersion + i);
       } else {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.workflows.ProcessState.Phase;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
@@ -13,11 +14,10 @@ import io.holdfast.workflows.WorkflowEvent.ProcessEnded;
 import io.holdfast.workflows.WorkflowEvent.ProcessInputIgnored;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Makes a {@link ProcessManager} the decider of its processes' streams. One append has a whole
@@ -26,38 +26,61 @@ import java.util.function.Consumer;
  *
  * <p>An input may be delivered again, and must not be decided a second time on a later state. The
  * command service recognizes it by its id, but only if it has left an event. So a running process
- * with a state stores {@link ProcessInputIgnored} if nothing else follows.
+ * stores {@link ProcessInputIgnored} if nothing else follows.
  *
  * <p>{@link ProcessStreams} sends the calls. For example, the process of an order stores:
  *
  * <ol>
  *   <li>for a {@link Take} of the input {@code Paid}: its own event {@code Started}, the message
  *       {@code Ship}, and {@link ProcessCommandQueued}. The command is now <em>awaited</em>;
- *   <li>for an {@link Accept}, in one transaction with the events of {@code Ship}: {@link
- *       ProcessCommandAnswered}. If the target refuses instead, a {@code Take} of the refusal
- *       stores the answer, with the process's reaction;
+ *   <li>for an {@link Answer}: {@link ProcessCommandAnswered}, and the process's reaction. If the
+ *       target accepts, this is one transaction with the events of {@code Ship};
  *   <li>nothing for a second answer, because the command is no longer awaited.
  * </ol>
  */
-final class ProcessDecider<S, E>
-    implements Decider<ProcessDecider.Call, ProcessDecider.State<S>, Object> {
+final class ProcessDecider<S, E> implements Decider<ProcessDecider.Call, ProcessState<S>, Object> {
   /** A command to the stream of a process. */
   sealed interface Call {}
 
   /**
-   * Gives an input to a process.
+   * Gives an event or a deadline to a process.
    *
-   * @param id of the input. That of a refusal is the id of the refused command
+   * @param isRecognizable whether the command ids of a state would show an earlier step for it
    */
-  record Take(String processId, String id, Input input, Instant time) implements Call {}
-
-  /** The process's part of a transaction in which a command is accepted. */
-  record Accept(String id) implements Call {}
+  record Take(
+      String processId,
+      String id,
+      Input input,
+      Instant time,
+      Predicate<ProcessState<?>> isRecognizable)
+      implements Call {}
 
   /**
-   * @param awaited the ids of the commands that have no answer yet
+   * Ends the wait for a message.
+   *
+   * @param input empty if the process does not react
    */
-  record State<S>(S own, Set<String> awaited, boolean hasEnded) {}
+  record Answer(
+      String processId, String id, boolean isAccepted, Optional<Input> input, Instant time)
+      implements Call {
+    static Answer dropping(String processId, String id) {
+      return new Answer(processId, id, /* isAccepted= */ false, Optional.empty(), Instant.EPOCH);
+    }
+  }
+
+  /**
+   * Notes that a command has failed, by repeating its envelope without a message. An earlier
+   * release fails at that, and so keeps it parked during a rollback.
+   */
+  record Requeue(ProcessCommandQueued envelope) implements Call {}
+
+  /**
+   * Fails a {@link Take} whose process has been deleted, or has grown much. The caller begins
+   * again.
+   */
+  static final class OutdatedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
 
   /** Refuses a transaction whose command has its answer already. */
   static final class AnsweredException extends CommandRefusedException {
@@ -86,46 +109,94 @@ final class ProcessDecider<S, E>
   }
 
   @Override
-  public State<S> initialState() {
-    return new State<>(manager.initialState(), Set.of(), false);
+  public ProcessState<S> initialState() {
+    return stateAfterDeletion(1);
   }
 
   @Override
-  public StatePolicy<State<S>> statePolicy() {
+  public ProcessState<S> stateAfterDeletion(long firstVersion) {
+    return ProcessState.initial(manager.initialState(), firstVersion);
+  }
+
+  @Override
+  public StatePolicy<ProcessState<S>> statePolicy() {
     return StatePolicy.immutable();
   }
 
   @Override
-  public List<Object> decide(Call call, State<S> state) {
-    if (call instanceof Accept accept) {
-      if (!state.awaited().contains(accept.id())) {
-        throw new AnsweredException();
-      }
-      return List.of(new ProcessCommandAnswered(accept.id(), true));
+  public List<Object> decide(Call call, ProcessState<S> state) {
+    if (call instanceof Requeue failed) {
+      return state.awaits(failed.envelope().id())
+          ? List.of(new ProcessInputIgnored(), failed.envelope())
+          : List.of();
     }
-    Take take = (Take) call;
+    List<Object> events =
+        call instanceof Answer answer ? answer(answer, state) : take((Take) call, state);
+    ProcessState<S> after = state;
+    for (Object event : events) {
+      after = event instanceof WorkflowEvent known ? after.after(known) : after;
+    }
+    if (after.phase() == Phase.ENDING && after.commands().isEmpty()) {
+      events.add(new ProcessEnded());
+    }
+    return events;
+  }
+
+  private List<Object> take(Take take, ProcessState<S> state) {
     List<Object> events = new ArrayList<>();
-    if (take.input() instanceof Input.Refusal) {
-      if (!state.awaited().contains(take.id())) {
-        return List.of();
-      }
-      events.add(new ProcessCommandAnswered(take.id(), false));
+    boolean isDeadline = take.input() instanceof Input.Deadline;
+    if (state.phase() != Phase.RUNNING || (isDeadline && !state.awaits(take.id()))) {
+      return events;
+    } else if (!take.isRecognizable().test(state)) {
+      throw new OutdatedException();
     }
-    if (state.hasEnded()) {
+    add(
+        manager.react(take.processId(), ownOf(state), take.input(), take.time()),
+        take.id(),
+        events);
+    if (isDeadline) {
+      events.add(new ProcessCommandAnswered(take.id(), true));
+    } else if (events.isEmpty()) {
+      events.add(new ProcessInputIgnored());
+    }
+    return events;
+  }
+
+  private List<Object> answer(Answer answer, ProcessState<S> state) {
+    if (!state.awaits(answer.id())) {
+      throw new AnsweredException();
+    }
+    List<Object> events = new ArrayList<>();
+    events.add(new ProcessCommandAnswered(answer.id(), answer.isAccepted()));
+    if (state.phase() == Phase.ENDED || answer.input().isEmpty()) {
       return events;
     }
-    Step<S, E> step = manager.react(take.processId(), state.own(), take.input(), take.time());
+    // A restore may lose an answer, and the next may differ. Their commands must have other ids.
+    String id = answer.isAccepted() ? "accepted-" + answer.id() : answer.id();
+    try {
+      Input input = answer.input().get();
+      add(manager.react(answer.processId(), ownOf(state), input, answer.time()), id, events);
+    } catch (CommandRefusedException e) { // It must not count as the target's refusal.
+      throw new IllegalStateException(
+          "a function of process '%s' has thrown a refusal; only deciders can refuse"
+              .formatted(manager.name()),
+          e);
+    }
+    return events;
+  }
+
+  private void add(Step<S, E> step, String inputId, List<Object> events) {
     events.addAll(step.events());
     for (Message message : step.messages()) {
-      String id = idOf(manager.name(), take.processId(), take.id(), events.size());
+      String id = idOf(manager.storedName(), step.processId(), inputId, events.size());
       events.add(message.payload());
       events.add(queued(id, message));
     }
     if (step.ends()) {
       events.add(new ProcessEnded());
+    } else if (step.endsWhenAnswered()) {
+      events.add(ProcessState.END_WHEN_ANSWERED);
     }
-    boolean hasState = !manager.eventType().equals(Void.class);
-    return events.isEmpty() && hasState ? List.of(new ProcessInputIgnored()) : events;
   }
 
   private WorkflowEvent queued(String id, Message message) {
@@ -146,29 +217,29 @@ final class ProcessDecider<S, E>
   }
 
   @Override
-  public State<S> evolve(State<S> state, Object event) {
-    if (event instanceof ProcessCommandQueued queued) {
-      return awaiting(state, ids -> ids.add(queued.id()));
-    } else if (event instanceof ProcessCommandAnswered answered) {
-      return awaiting(state, ids -> ids.remove(answered.id()));
-    } else if (event instanceof ProcessEnded) {
-      return new State<>(state.own(), state.awaited(), true);
-    } else if (event instanceof WorkflowEvent) {
-      return state;
-    } else if (manager.eventType().isInstance(event)) {
+  public ProcessState<S> evolve(ProcessState<S> state, Object event) {
+    if (event instanceof WorkflowEvent known) {
+      return state.after(known);
+    } else if (state.stray().isEmpty() && manager.eventType().isInstance(event)) {
       S own = manager.evolve(state.own(), manager.eventType().cast(event));
-      return new State<>(own, state.awaited(), state.hasEnded());
-    } else if (manager.isMessage(event)) {
-      return state;
+      return state.afterPayload(own, Optional.empty());
     }
-    throw new IllegalStateException(
-        "process '%s' has stored a %s, which is neither one of its events nor a declared message; keep each stored class registered and declared, or drop it with an upcaster"
-            .formatted(manager.name(), event.getClass().getName()));
+    return state.afterPayload(
+        state.own(), manager.isMessage(event) ? Optional.empty() : Optional.of(event.getClass()));
   }
 
-  private State<S> awaiting(State<S> state, Consumer<Set<String>> change) {
-    Set<String> ids = new HashSet<>(state.awaited());
-    change.accept(ids);
-    return new State<>(state.own(), ids, state.hasEnded());
+  @Override
+  public ProcessState<S> evolveErased(ProcessState<S> state, String type) {
+    return state.afterPayload(state.own(), Optional.empty());
+  }
+
+  /** Only a reaction needs the state. Stored commands are sent even if it cannot be folded. */
+  private S ownOf(ProcessState<S> state) {
+    if (state.stray().isPresent()) {
+      throw new IllegalStateException(
+          "process '%s' has stored a %s, which is neither one of its events nor a declared message; keep each stored class registered and declared, or drop it with an upcaster"
+              .formatted(manager.name(), state.stray().get().type().getName()));
+    }
+    return state.own();
   }
 }

@@ -4,6 +4,7 @@ package io.holdfast.workflows;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.feed.FeedOffset;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -27,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  *         step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
  * }</pre>
  *
- * <p>The events of one stream come in order. Those of different streams, and deadlines, come in any
- * order. A function may be called several times for one input, but only one result is stored. The
- * functions must not block. If several fit an input, the one that was added first is used.
+ * <p>The events of one stream come in order. Those of different streams come in any order. A
+ * deadline comes after all events that were acknowledged before its time. A function may be called
+ * several times for one input, but only one result is stored. The functions must not block. If
+ * several fit an input, the one that was added first is used.
  *
  * @param <S> the type of the state, which must be immutable
  * @param <E> the type of the process's own events
@@ -45,8 +47,8 @@ public final class ProcessManager<S, E> {
       String name, S initialState, Class<E> eventType, BiFunction<S, E, S> evolve) {}
 
   /**
-   * @param kind the class of the {@link Input}: an event, a deadline or a refusal
-   * @param entityType empty unless the inputs are events
+   * @param kind the class of the {@link Input}: an event, a deadline or an answer
+   * @param entityType empty unless the inputs are events of entities
    */
   private record Rule<S, E>(
       Class<?> kind,
@@ -54,6 +56,10 @@ public final class ProcessManager<S, E> {
       Class<?> payloadType,
       Function<Input.Event, @Nullable String> processId,
       Reaction<S, E, Input> reaction) {
+    String inputType() {
+      return entityType + "|" + payloadType.getName();
+    }
+
     boolean fits(Input input) {
       return kind.isInstance(input)
           && payloadType.isInstance(input.payload())
@@ -61,31 +67,41 @@ public final class ProcessManager<S, E> {
     }
   }
 
+  private record Options<S>(
+      FeedOffset from, String storedName, Optional<StateSnapshots<S>> snapshots) {
+    static <S> Options<S> of(String name) {
+      return new Options<>(FeedOffset.beginning(), name, Optional.empty());
+    }
+  }
+
+  @SuppressWarnings("UnnecessaryLambda") // Rules are compared with it.
+  private static final Function<Input.Event, @Nullable String> ENTITY_ID = Input.Event::entityId;
+
   private final Core<S, E> core;
   private final List<Rule<S, E>> rules;
   private final List<Class<?>> commandTypes;
-  private final FeedOffset from;
+  private final Options<S> options;
 
   private ProcessManager(
-      Core<S, E> core, List<Rule<S, E>> rules, List<Class<?>> commandTypes, FeedOffset from) {
+      Core<S, E> core, List<Rule<S, E>> rules, List<Class<?>> commandTypes, Options<S> options) {
     this.core = core;
     this.rules = rules;
     this.commandTypes = commandTypes;
-    this.from = from;
+    this.options = options;
   }
 
   /** A manager whose processes have no state and no events of their own. */
   @SuppressWarnings("NullAway") // Void has no other value.
   public static ProcessManager<Void, Void> named(String name) {
     Core<Void, Void> core = new Core<>(checked(name), null, Void.class, (state, event) -> null);
-    return new ProcessManager<>(core, List.of(), List.of(), FeedOffset.beginning());
+    return new ProcessManager<>(core, List.of(), List.of(), Options.of(name));
   }
 
   /**
    * A manager whose processes have a state.
    *
    * @param name 1–100 characters without a {@code |}. The process {@code 17} has the stream {@code
-   *     NAME.process|17}, so the name must not change later
+   *     NAME.process|17}, so a later change of the name needs {@link #storedAs}
    * @param evolve the state after one of the process's own events
    */
   public static <S, E> ProcessManager<S, E> named(
@@ -96,7 +112,7 @@ public final class ProcessManager<S, E> {
             requireNonNull(initialState, "initialState"),
             requireNonNull(eventType, "eventType"),
             requireNonNull(evolve, "evolve"));
-    return new ProcessManager<>(core, List.of(), List.of(), FeedOffset.beginning());
+    return new ProcessManager<>(core, List.of(), List.of(), Options.of(name));
   }
 
   private static String checked(String name) {
@@ -109,15 +125,41 @@ public final class ProcessManager<S, E> {
    */
   public ProcessManager<S, E> sends(Class<?>... types) {
     return new ProcessManager<>(
-        core, rules, Stream.concat(commandTypes.stream(), List.of(types).stream()).toList(), from);
+        core,
+        rules,
+        Stream.concat(commandTypes.stream(), List.of(types).stream()).toList(),
+        options);
   }
 
   /**
    * Sets where the manager begins at its first start on any node, such as {@link FeedOffset#now}.
-   * By default, it gets all events that the store already has.
+   * By default, it gets all events that the store already has. The place is stored, so a reset of
+   * the subscription brings no earlier event.
    */
   public ProcessManager<S, E> from(FeedOffset offset) {
-    return new ProcessManager<>(core, rules, commandTypes, requireNonNull(offset, "offset"));
+    return withOptions(new Options<>(requireNonNull(offset, "offset"), storedName(), snapshots()));
+  }
+
+  /**
+   * Lets a renamed manager go on with the streams and the subscription of its first name. Without
+   * this, it would be a new manager, and act on all events again. Nodes with the old and the new
+   * name can run side by side.
+   */
+  public ProcessManager<S, E> storedAs(String firstName) {
+    return withOptions(new Options<>(from(), checked(firstName), snapshots()));
+  }
+
+  /**
+   * Saves the states of long processes, so that a node need not read them from their first events.
+   * The store's serializer must know the state's class. Without a state, pass {@code Void.class}.
+   */
+  public ProcessManager<S, E> withSnapshots(StateSnapshots<S> snapshots) {
+    requireNonNull(snapshots, "snapshots");
+    return withOptions(new Options<>(from(), storedName(), Optional.of(snapshots)));
+  }
+
+  private ProcessManager<S, E> withOptions(Options<S> changed) {
+    return new ProcessManager<>(core, rules, commandTypes, changed);
   }
 
   /**
@@ -127,7 +169,7 @@ public final class ProcessManager<S, E> {
    *     such as {@code Order-17}, count, too; the id of their entity is the whole id of the stream
    */
   public <T> ProcessManager<S, E> on(String entityType, Class<T> type, Reaction<S, E, T> reaction) {
-    return onEvent(entityType, type, Input.Event::entityId, reaction);
+    return onEvent(entityType, type, ENTITY_ID, reaction);
   }
 
   /**
@@ -168,8 +210,8 @@ public final class ProcessManager<S, E> {
   /**
    * Reacts if a decider throws a {@link CommandRefusedException} for a command that a process has
    * {@linkplain Step#send sent}, or if the command's stream is closed. Use it to compensate: a
-   * command is either accepted or refused, and never both. Without this method, a refusal is
-   * dropped.
+   * command is either accepted or refused, and never both. Without this method, a refusal is only
+   * stored and logged.
    */
   @SuppressWarnings("unchecked") // The rule fits only refusals of this type.
   public <C> ProcessManager<S, E> onRefused(
@@ -180,6 +222,15 @@ public final class ProcessManager<S, E> {
     return with(new Rule<>(Input.Refusal.class, "", type, event -> null, typed));
   }
 
+  /**
+   * Reacts if a decider accepts a command that a process has {@linkplain Step#send sent}, with or
+   * without events. The step is stored in one transaction with these events. So the function may
+   * also be called for a command that is then refused; that step is not stored.
+   */
+  public <C> ProcessManager<S, E> onAccepted(Class<C> type, Reaction<S, E, C> reaction) {
+    return with(new Rule<>(Input.Event.class, "", type, event -> null, ofPayload(type, reaction)));
+  }
+
   private <T> Reaction<S, E, Input> ofPayload(Class<T> type, Reaction<S, E, T> reaction) {
     requireNonNull(type, "type");
     requireNonNull(reaction, "reaction");
@@ -188,10 +239,10 @@ public final class ProcessManager<S, E> {
 
   private ProcessManager<S, E> with(Rule<S, E> rule) {
     return new ProcessManager<>(
-        core, Stream.concat(rules.stream(), Stream.of(rule)).toList(), commandTypes, from);
+        core, Stream.concat(rules.stream(), Stream.of(rule)).toList(), commandTypes, options);
   }
 
-  /** The name, which is part of the ids of its streams. */
+  /** The name, which is part of the ids of its streams unless it is {@link #storedAs} another. */
   public String name() {
     return core.name();
   }
@@ -201,6 +252,7 @@ public final class ProcessManager<S, E> {
     Set<Class<?>> types = new LinkedHashSet<>(List.of(WorkflowEvent.class, core.eventType()));
     types.addAll(commandTypes);
     rulesFor(Input.Deadline.class).forEach(rule -> types.add(rule.payloadType()));
+    snapshots().ifPresent(given -> types.add(given.stateType()));
     types.remove(Void.class);
     return types;
   }
@@ -218,6 +270,11 @@ public final class ProcessManager<S, E> {
   /** The process that an event belongs to; empty if no function reacts to it. */
   public Optional<String> processIdOf(Input.Event event) {
     return ruleFor(event).map(rule -> rule.processId().apply(event));
+  }
+
+  /** Whether one of the functions fits an input. */
+  public boolean reactsTo(Input input) {
+    return ruleFor(input).isPresent();
   }
 
   /** The step that follows from an input. Stores nothing. */
@@ -248,8 +305,36 @@ public final class ProcessManager<S, E> {
     return rules.stream().filter(rule -> rule.kind().equals(kind));
   }
 
+  private Stream<Rule<S, E>> entityRules() {
+    return rules.stream().filter(rule -> !rule.entityType().isEmpty());
+  }
+
   FeedOffset from() {
-    return from;
+    return options.from();
+  }
+
+  String storedName() {
+    return options.storedName();
+  }
+
+  Optional<StateSnapshots<S>> snapshots() {
+    return options.snapshots();
+  }
+
+  /** Names the events that the functions take, in a fixed order. */
+  List<String> inputTypes() {
+    return entityRules().map(Rule::inputType).sorted().toList();
+  }
+
+  Optional<String> inputTypeOf(Input.Event event) {
+    return ruleFor(event).map(Rule::inputType);
+  }
+
+  /** Whether all events of an entity of this type go to the process with the entity's id. */
+  boolean usesEntityIds(String entityType) {
+    return entityRules()
+        .filter(rule -> rule.entityType().equals(entityType))
+        .allMatch(rule -> rule.processId().equals(ENTITY_ID));
   }
 
   Class<E> eventType() {
@@ -261,7 +346,7 @@ public final class ProcessManager<S, E> {
   }
 
   List<String> entityTypes() {
-    return rulesFor(Input.Event.class).map(Rule::entityType).distinct().toList();
+    return entityRules().map(Rule::entityType).distinct().toList();
   }
 
   boolean isMessage(Object payload) {

@@ -5,8 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamClosedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ParkEventException;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Classifies the failures of a workflow's asynchronous calls. {@link Workflows} retries an outage
+ * Classifies the failures of a workflow's asynchronous calls. {@link Host} retries an outage
  * itself. It passes other failures to the manager's subscription, which may <em>park</em> the
  * event: store it for an operator to replay.
  */
@@ -32,32 +34,61 @@ final class StageFailures {
   /** Whether the store or other writers are to blame, and not the input. */
   static boolean isOutage(Throwable failure) {
     Throwable cause = unwrap(failure);
-    return cause instanceof UnavailableException
+    return (cause instanceof UnavailableException && !isPermanent(cause))
         || cause instanceof UnknownOutcomeException
         || cause instanceof ConcurrencyException;
   }
 
-  /** Bad input is parked at once, because the same input would be rejected again. */
+  /** Whether the store would fail the same call again, until an operator acts. */
+  static boolean isPermanent(Throwable failure) {
+    Throwable cause = unwrap(failure);
+    return cause instanceof RejectedException || cause instanceof DamagedDataException;
+  }
+
+  /** A closed stream refuses everything for ever, so a retry would be of no use. */
+  static CompletionStage<Boolean> ignoringClosed(CompletionStage<?> call) {
+    return call.thenApply(done -> true)
+        .exceptionallyCompose(
+            failure ->
+                unwrap(failure) instanceof StreamClosedException
+                    ? completedFuture(true)
+                    : failedFuture(failure));
+  }
+
+  /** For the public API, whose stages fail with the exception itself. */
+  static <T> CompletionStage<T> unwrapped(Supplier<CompletionStage<T>> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    var unused =
+        StageFailures.<T>caught(call)
+            .handle(
+                (value, failure) ->
+                    failure == null
+                        ? result.complete(value)
+                        : result.completeExceptionally(unwrap(failure)));
+    return result;
+  }
+
+  /** Bad input and damage are parked at once, because a retry would fail in the same way. */
   static Throwable forSubscription(Throwable failure) {
     Throwable cause = unwrap(failure);
-    return cause instanceof RejectedException || cause instanceof IllegalArgumentException
+    return isPermanent(cause) || cause instanceof IllegalArgumentException
         ? new ParkEventException(cause.toString(), cause)
         : cause;
   }
 
   /** Turns what a call throws into the failure of its stage. */
-  static CompletableFuture<Object> caught(Supplier<CompletionStage<?>> call) {
+  static <T> CompletableFuture<T> caught(Supplier<? extends CompletionStage<? extends T>> call) {
     return completedFuture(call)
-        .thenCompose(supplier -> supplier.get().<Object>thenApply(result -> result));
+        .thenCompose(supplier -> supplier.get().<T>thenApply(result -> result));
   }
 
   /**
-   * The same stage, but its failure cannot quote personal data in logs or parked events. The
-   * store's own exceptions pass unchanged, and bad input stays an {@link IllegalArgumentException},
-   * so that {@link #isOutage} and {@link #forSubscription} still recognize them.
+   * Makes a call whose failure cannot quote personal data in logs or parked events. The store's own
+   * exceptions pass unchanged, and bad input stays an {@link IllegalArgumentException}, so that
+   * {@link #isOutage} and {@link #forSubscription} still recognize them.
    */
-  static CompletionStage<?> withheld(CompletionStage<?> stage) {
-    return caught(() -> stage)
+  static <T> CompletionStage<T> withheld(Supplier<CompletionStage<T>> call) {
+    return StageFailures.<T>caught(call)
         .exceptionallyCompose(
             failure -> {
               Throwable cause = unwrap(failure);

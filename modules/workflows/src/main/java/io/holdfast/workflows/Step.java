@@ -49,21 +49,21 @@ public final class Step<S, E> {
   private final Start<S, E> start;
   private final @Nullable Added<E> events;
   private final @Nullable Added<Message> messages;
-  private final boolean ends;
+  private final ProcessState.Phase phase;
 
   Step(Start<S, E> start) {
-    this(start, null, null, false);
+    this(start, null, null, ProcessState.Phase.RUNNING);
   }
 
   private Step(
       Start<S, E> start,
       @Nullable Added<E> events,
       @Nullable Added<Message> messages,
-      boolean ends) {
+      ProcessState.Phase phase) {
     this.start = start;
     this.events = events;
     this.messages = messages;
-    this.ends = ends;
+    this.phase = phase;
   }
 
   /** The id of this process. */
@@ -72,7 +72,7 @@ public final class Step<S, E> {
   }
 
   /**
-   * The id of the entity that has stored the event or refused the command. For a deadline, it is
+   * The id of the entity that has stored the event or answered the command. For a deadline, it is
    * the id of this process.
    */
   public String sourceId() {
@@ -81,7 +81,7 @@ public final class Step<S, E> {
 
   /**
    * The time of the input: when the event was recorded, the deadline was due, or the command was
-   * refused. Delays count from here, so a process that is behind keeps its deadlines.
+   * answered. Delays count from here, so a process that is behind keeps its deadlines.
    */
   public Instant time() {
     return start.time();
@@ -94,12 +94,13 @@ public final class Step<S, E> {
 
   /** Adds an event of the process itself, which changes its state. */
   public Step<S, E> record(E event) {
-    return new Step<>(start, new Added<>(requireNonNull(event, "event"), events), messages, ends);
+    return new Step<>(start, new Added<>(requireNonNull(event, "event"), events), messages, phase);
   }
 
   /**
    * Sends a command. The commands of a process are sent in order, each after the outcome of the one
-   * before. Each is a transaction with the stream of the process.
+   * before, even if that was refused. To send one only if another is accepted, use {@link
+   * ProcessManager#onAccepted}.
    *
    * @param target the id that the command's service takes
    * @param command of a class that the manager {@linkplain ProcessManager#sends sends}
@@ -109,8 +110,8 @@ public final class Step<S, E> {
   }
 
   /**
-   * Sends a command at a time, also if the process has ended by then. A refusal is dropped, so the
-   * decider simply refuses a command that no longer matters.
+   * Sends a command at a time, also if the process has ended by then. A refusal is final, and no
+   * function gets it, so the decider simply refuses a command that no longer matters.
    */
   public Step<S, E> sendAt(Instant time, String target, Object command) {
     return command(target, command, Optional.of(checked(time)));
@@ -137,9 +138,20 @@ public final class Step<S, E> {
     return schedule(after(delay), message);
   }
 
-  /** Ends the process. It ignores all later inputs; its commands are still sent. */
+  /**
+   * Ends the process. Its commands are still sent, but it ignores all later inputs, including their
+   * refusals. To get those, use {@link #endWhenAnswered}.
+   */
   public Step<S, E> end() {
-    return new Step<>(start, events, messages, true);
+    return new Step<>(start, events, messages, ProcessState.Phase.ENDED);
+  }
+
+  /**
+   * Ends the process as soon as all commands of {@link #send} have their answers. Until then it
+   * reacts to these answers, and may send further commands, but it ignores events and deadlines.
+   */
+  public Step<S, E> endWhenAnswered() {
+    return new Step<>(start, events, messages, ProcessState.Phase.ENDING);
   }
 
   /** The events that were added, in order. */
@@ -154,7 +166,12 @@ public final class Step<S, E> {
 
   /** Whether the process ends with this step. */
   public boolean ends() {
-    return ends;
+    return phase == ProcessState.Phase.ENDED;
+  }
+
+  /** Whether the step asks to {@link #endWhenAnswered}. */
+  public boolean endsWhenAnswered() {
+    return phase == ProcessState.Phase.ENDING;
   }
 
   private Step<S, E> command(String target, Object command, Optional<Instant> due) {
@@ -163,7 +180,7 @@ public final class Step<S, E> {
   }
 
   private Step<S, E> with(Message message) {
-    return new Step<>(start, events, new Added<>(message, messages), ends);
+    return new Step<>(start, events, new Added<>(message, messages), phase);
   }
 
   private Instant after(Duration delay) {

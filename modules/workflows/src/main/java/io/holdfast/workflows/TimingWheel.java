@@ -8,6 +8,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The waiting deadlines of one manager, in a fixed set of streams. It is a hierarchical timing
@@ -80,6 +82,9 @@ final class TimingWheel {
           new Ring(3, 16, 12 * 12 * 24 * MINUTE),
           new Ring(4, 16, 12 * 12 * 12 * 24 * MINUTE));
 
+  /** The due time of a chore. No deadline is before 1970. */
+  private static final long CHORE = -1;
+
   private final TypedStreams<DeadlineQueued> slots;
   private final InstantSource clock;
   private final Consumer<String> grown;
@@ -105,8 +110,29 @@ final class TimingWheel {
     return clock.millis();
   }
 
-  String streamId(Ring ring, long slot) {
+  private String streamId(Ring ring, long slot) {
     return slots.streamId(ring.number() + "-" + slot);
+  }
+
+  List<String> streamIds(Ring ring) {
+    return IntStream.range(0, ring.slots()).mapToObj(slot -> streamId(ring, slot)).toList();
+  }
+
+  /** The slot of all chores. Releases without chores do not read it. */
+  String choresId() {
+    return slots.streamId("chores");
+  }
+
+  /**
+   * An entry for work on an event that the subscription does not wait for; see {@link Engine#fire}.
+   * It is due at once, and has the event's stream in place of a process.
+   */
+  static DeadlineQueued chore(StreamDomainEvent<?> event) {
+    return new DeadlineQueued(event.streamId(), event.version(), CHORE, CHORE, /* failures= */ 0);
+  }
+
+  static boolean isChore(DeadlineQueued entry) {
+    return entry.dueMillis() == CHORE;
   }
 
   /** Stores deadlines in the slots that fit them now. After a failure, some may be stored. */
@@ -115,7 +141,7 @@ final class TimingWheel {
     Map<String, List<NewEvent<?>>> bySlot = new TreeMap<>();
     for (DeadlineQueued given : deadlines) {
       DeadlineQueued deadline = withoutStaleBackoff(given, now);
-      String slot = slotFor(deadline.attemptMillis(), now);
+      String slot = isChore(deadline) ? choresId() : slotFor(deadline.attemptMillis(), now);
       bySlot.computeIfAbsent(slot, id -> new ArrayList<>()).add(NewEvent.of(deadline));
     }
     return CompletableFuture.allOf(

@@ -21,10 +21,17 @@ public sealed interface WorkflowEvent {
    */
   record ProcessDeadlineSet(String id, String target, long dueMillis) implements WorkflowEvent {}
 
-  /** A queued command was accepted or refused. It is never sent again. */
+  /**
+   * A command or a deadline was accepted, or else refused, erased or discarded. It is never
+   * delivered again. The id {@code end-when-answered} names no message, and stands for {@link
+   * Step#endWhenAnswered}.
+   */
   record ProcessCommandAnswered(String id, boolean accepted) implements WorkflowEvent {}
 
-  /** Nothing follows from an input. The event has the input's id, so that it is not taken again. */
+  /**
+   * Nothing follows from an input. The event has the input's id, so that it is not taken again. The
+   * module's notes, whose content is their metadata, have this payload, too.
+   */
   record ProcessInputIgnored() implements WorkflowEvent {}
 
   /** The process takes no more inputs. */

@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * The meters of {@link DeadlineStatus}, with the tag {@code process}. Needs {@code
+ * The meters of {@link ManagerStatus}, with the tag {@code process}. Needs {@code
  * io.micrometer:micrometer-core} on the class path. Thread-safe.
  *
  * <pre>{@code
@@ -37,6 +37,11 @@ public final class WorkflowMetrics implements MeterBinder {
           .register(registry);
       Gauge.builder("holdfast.deadlines.failing", () -> workflows.deadlines(name).failing())
           .description("Deadlines whose last attempt has failed")
+          .tag("process", name)
+          .register(registry);
+      FunctionCounter.builder(
+              "holdfast.processes.refusals", workflows, all -> (double) all.status(name).refusals())
+          .description("Commands of processes that their targets have refused")
           .tag("process", name)
           .register(registry);
       FunctionCounter.builder(

@@ -7,19 +7,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,27 +34,21 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * }</pre>
  *
  * <p>Each input and each command takes effect once, whichever node dies. A deadline never fires
- * before its time by the clock of the node that fires it. Everything is retried through an outage
- * of any length. If a function of the application fails at an event or a command, the manager's
- * {@link #subscription} parks that stream; if it fails at a deadline, that deadline is retried with
- * a backoff of up to five minutes. All others go on.
+ * before its time by the clock of the node that fires it, nor before the manager has taken the
+ * events that were acknowledged by then. Everything is retried through an outage of any length. If
+ * a function of the application fails at an event or a command, the manager's {@link #subscription}
+ * parks that stream; if it fails at a deadline, that deadline is retried with a backoff of up to
+ * five minutes. All others go on.
  */
 public final class Workflows {
-  private static final int MAX_BATCH = 500;
-  private static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(1);
-
-  private record Running(DurableSubscription subscription, DeadlineThread deadlines) {}
-
   private final ActorSystem<?> system;
-  private final Map<String, Running> running = new LinkedHashMap<>();
+  private final Map<String, RunningManager> running = new LinkedHashMap<>();
 
   /**
    * Counts the ended calls that take an input, store deadlines or deliver a message. Each may cause
    * more work, so {@link #awaitIdle} waits until the count stands still.
    */
   private final AtomicLong endedCalls = new AtomicLong();
-
-  private volatile boolean isStopped;
 
   private Workflows(ActorSystem<?> system) {
     this.system = system;
@@ -75,7 +69,7 @@ public final class Workflows {
     private final ActorSystem<?> system;
     private final EventStore store;
     private final Map<Class<?>, CommandService<?, ?, ?>> services = new LinkedHashMap<>();
-    private final Map<String, ProcessManager<?, ?>> managers = new LinkedHashMap<>();
+    private final List<ProcessManager<?, ?>> managers = new ArrayList<>();
     private InstantSource clock = InstantSource.system();
 
     private Builder(ActorSystem<?> system, EventStore store) {
@@ -104,11 +98,16 @@ public final class Workflows {
      * @throws IllegalArgumentException if another manager has its name
      */
     public Builder run(ProcessManager<?, ?> manager) {
-      if (managers.putIfAbsent(requireNonNull(manager, "manager").name(), manager) != null) {
-        throw new IllegalArgumentException(
-            "two process managers are named '%s'; give each a name of its own"
-                .formatted(manager.name()));
+      requireNonNull(manager, "manager");
+      for (ProcessManager<?, ?> other : managers) {
+        boolean sharesName = other.name().equals(manager.name());
+        if (sharesName || other.storedName().equals(manager.storedName())) {
+          throw new IllegalArgumentException(
+              "two process managers are named '%s'; give each a name of its own"
+                  .formatted(sharesName ? manager.name() : manager.storedName()));
+        }
       }
+      managers.add(manager);
       return this;
     }
 
@@ -132,14 +131,16 @@ public final class Workflows {
     public Workflows start() {
       Requirements.knowsWorkflowEvents(store);
       Targets targets = new Targets(services);
-      // ProcessStreams checks its manager's commands, so create all before any manager starts.
-      Map<ProcessManager<?, ?>, ProcessStreams> checked = new LinkedHashMap<>();
-      for (ProcessManager<?, ?> manager : managers.values()) {
-        checked.put(manager, new ProcessStreams(manager, store, targets, clock));
-      }
       Workflows workflows = new Workflows(system);
+      Runnable worked = workflows.endedCalls::incrementAndGet;
+      // Each checks its manager's commands, so create all before any starts.
+      Map<String, RunningManager> checked = new LinkedHashMap<>();
+      for (ProcessManager<?, ?> manager : managers) {
+        checked.put(
+            manager.name(), new RunningManager(system, store, manager, targets, clock, worked));
+      }
       try {
-        checked.forEach((manager, processes) -> workflows.start(manager, processes, clock));
+        checked.forEach(workflows::start);
       } catch (RuntimeException e) {
         var unused = workflows.stop();
         throw e;
@@ -159,56 +160,9 @@ public final class Workflows {
     }
   }
 
-  /** Starts a manager's subscription, and the thread that delivers its due deadlines. */
-  private void start(ProcessManager<?, ?> manager, ProcessStreams processes, InstantSource clock) {
-    EventStore store = processes.streams().store();
-    DeadlineThread deadlines =
-        new DeadlineThread(
-            system,
-            store,
-            manager.name(),
-            clock,
-            due -> counted(() -> processes.deliver(due.processId(), due.version())));
-    Dispatch dispatch =
-        new Dispatch(manager.entityTypes(), processes, deadlines.wheel, this::throughOutages);
-    DurableSubscription subscription =
-        DurableSubscription.named(processes.streams().entityType())
-            .filter(dispatch.filter())
-            .from(manager.from())
-            .onFailure(FailurePolicy.parkStream())
-            .startInBatches(system, store, MAX_BATCH, dispatch);
-    running.put(manager.name(), new Running(subscription, deadlines));
-    deadlines.start();
-  }
-
-  private CompletionStage<Object> counted(Supplier<CompletionStage<?>> call) {
-    return StageFailures.caught(call).whenComplete((done, failure) -> endedCalls.incrementAndGet());
-  }
-
-  /**
-   * Retries a call for as long as an outage lasts. If the subscription saw such a failure, it would
-   * blame the event, and park it. It gets all other failures, and parks invalid input at once.
-   */
-  private CompletionStage<Object> throughOutages(Supplier<CompletionStage<?>> call) {
-    CompletableFuture<Object> result = new CompletableFuture<>();
-    attempt(call, result);
-    return result;
-  }
-
-  private void attempt(Supplier<CompletionStage<?>> call, CompletableFuture<Object> result) {
-    counted(call)
-        .whenComplete(
-            (value, failure) -> {
-              if (failure == null) {
-                result.complete(value);
-              } else if (isStopped || !StageFailures.isOutage(failure)) {
-                result.completeExceptionally(StageFailures.forSubscription(failure));
-              } else {
-                CompletableFuture.delayedExecutor(
-                        OUTAGE_BACKOFF.toMillis(), TimeUnit.MILLISECONDS, system.executionContext())
-                    .execute(() -> attempt(call, result));
-              }
-            });
+  private void start(String name, RunningManager manager) {
+    manager.start();
+    running.put(name, manager);
   }
 
   /** The names of the managers. */
@@ -218,8 +172,9 @@ public final class Workflows {
 
   /**
    * The subscription {@code NAME.process}, which gives a manager its events and sends its commands.
-   * Use it for the status, for parked events, and to add instances. Pausing it does not hold back
-   * deadlines that already wait.
+   * Use it for the status, for parked events, and to add instances. While it is paused, a deadline
+   * fires only if no event waits. A reset to the beginning repeats no decision; a reset that could
+   * skip events is refused.
    *
    * @throws IllegalArgumentException if no manager has this name
    */
@@ -233,11 +188,61 @@ public final class Workflows {
    * @throws IllegalArgumentException if no manager has this name
    */
   public DeadlineStatus deadlines(String name) {
-    return named(name).deadlines().status();
+    return named(name).deadlines.status();
   }
 
-  private Running named(String name) {
-    Running one = running.get(requireNonNull(name, "name"));
+  /**
+   * Like {@link #deadlines}, with what the overdue ones wait for, and the number of refusals.
+   *
+   * @throws IllegalArgumentException if no manager has this name
+   */
+  public ManagerStatus status(String name) {
+    return named(name).status();
+  }
+
+  /**
+   * Reads one process: its state, open commands, waiting deadlines and refusals. Works on any node.
+   *
+   * @return empty if the process has no events. Fails like {@link CommandService#load}
+   * @throws IllegalArgumentException if no manager has this name
+   */
+  public CompletionStage<Optional<ProcessInfo>> process(String name, String processId) {
+    requireNonNull(processId, "processId");
+    Inspection inspection = named(name).inspection;
+    return StageFailures.unwrapped(() -> inspection.process(processId));
+  }
+
+  /**
+   * Reads the first page of a manager's overdue and failing deadlines, the earliest first. Works on
+   * any node. Each call reads all deadlines that are late, or due in the next half hour.
+   *
+   * @param limit 1–1,000. A shorter page is the last one
+   * @return fails like a read of the store
+   * @throws IllegalArgumentException if no manager has this name
+   */
+  public CompletionStage<List<LateDeadline>> lateDeadlines(String name, int limit) {
+    return latePage(name, Optional.empty(), limit);
+  }
+
+  /** Like {@link #lateDeadlines(String, int)}, for the page after the last deadline of another. */
+  public CompletionStage<List<LateDeadline>> lateDeadlines(
+      String name, LateDeadline after, int limit) {
+    return latePage(name, Optional.of(requireNonNull(after, "after")), limit);
+  }
+
+  private CompletionStage<List<LateDeadline>> latePage(
+      String name, Optional<LateDeadline> after, int limit) {
+    if (limit < 1 || limit > Inspection.MAX_PAGE) {
+      throw new IllegalArgumentException(
+          "the limit is %s, but must be 1–%s; for more deadlines, read further pages"
+              .formatted(limit, Inspection.MAX_PAGE));
+    }
+    Inspection inspection = named(name).inspection;
+    return StageFailures.unwrapped(() -> inspection.late(after, limit));
+  }
+
+  private RunningManager named(String name) {
+    RunningManager one = running.get(requireNonNull(name, "name"));
     if (one == null) {
       throw new IllegalArgumentException(
           "no process manager '%s' is started; there are %s".formatted(name, names()));
@@ -248,7 +253,7 @@ public final class Workflows {
   /**
    * For tests on a single node: completes when the stored events and the due deadlines are handled,
    * and so is all that follows from them. A parked event counts as handled, and so does a deadline
-   * that waits for its retry.
+   * that waits for its retry, or for a parked event.
    *
    * @param timeout up to a day
    * @return fails with a {@link TimeoutException} or a {@link NotHandledException}
@@ -263,11 +268,11 @@ public final class Workflows {
   private void awaitRound(Duration timeout, CompletableFuture<Void> idle) {
     long before = endedCalls.get();
     CompletionStage<Void> round = completedFuture(null);
-    for (Running one : running.values()) {
+    for (RunningManager one : running.values()) {
       round =
           round
               .thenCompose(done -> one.subscription().awaitCaughtUp(timeout))
-              .thenCompose(done -> one.deadlines().idle());
+              .thenCompose(done -> one.deadlines.idle());
     }
     round.whenCompleteAsync(
         (done, failure) -> {
@@ -292,7 +297,6 @@ public final class Workflows {
   }
 
   private void stopDeadlines() {
-    isStopped = true;
-    running.values().forEach(one -> one.deadlines().stop());
+    running.values().forEach(RunningManager::stopDeadlines);
   }
 }

@@ -12,7 +12,6 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -28,39 +27,25 @@ import io.holdfast.eventstore.decider.DecisionModel;
 import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.workflows.Doors.Lock;
 import io.holdfast.it.workflows.Doors.Visit;
-import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.serialization.MasterKey;
-import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
-import io.holdfast.testkit.TestClock;
 import io.holdfast.workflows.DeadlineStatus;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Step;
 import io.holdfast.workflows.UniqueKeyException;
 import io.holdfast.workflows.UniqueKeys;
-import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.WorkflowMetrics;
 import io.holdfast.workflows.Workflows;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,149 +54,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Processes, deadlines and keys with default settings, in memory and on Cassandra. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class WorkflowsContract {
-  sealed interface Signal {}
-
-  record Rang(String who) implements Signal {}
-
-  record Knocked(String house) implements Signal {}
-
-  record Counted(String what) {}
-
-  record Wake() {}
-
-  record Whisper(String person, String words) {}
-
-  record Unregistered() {}
-
-  record Enrol(String student) {}
-
-  record Enrolled(String student) {}
-
+abstract class WorkflowsContract extends AnswersContract {
   private static final String SECRET = "0123456789abcdef";
-
-  final TestClock clock = TestClock.at(Instant.now());
-  private final List<Workflows> started = new ArrayList<>();
-  private ActorSystem<?> system;
-  private EventStore store;
-
-  /** The name of this test's manager, and the type of its entities. */
-  private String name;
-
-  private int tests;
-  private volatile Consumer<Doors.Command> beforeDecision;
-
-  abstract TestCluster.Node start(UnaryOperator<EventStoreBuilder> builder);
-
-  @BeforeAll
-  void startStore(@TempDir Path folder) throws IOException {
-    String key = Base64.getEncoder().encodeToString(new byte[32]);
-    MasterKey master = MasterKey.ofFile(Files.writeString(folder.resolve("key"), key));
-    EventSerializer serializer =
-        JsonEventSerializer.create(
-            WorkflowEvent.class,
-            Signal.class,
-            Counted.class,
-            Wake.class,
-            Whisper.class,
-            Enrol.class,
-            Enrolled.class,
-            Doors.Command.class,
-            Doors.Event.class);
-    TestCluster.Node node =
-        start(
-            builder ->
-                builder
-                    .serializer(serializer)
-                    .clock(clock)
-                    .redaction(
-                        (type, payload) ->
-                            payload instanceof Whisper it && it.words().equals("redacted")
-                                ? Optional.of(new Whisper(it.person(), "nobody"))
-                                : Optional.empty())
-                    .encryption(
-                        master,
-                        (type, payload) ->
-                            payload instanceof Whisper it
-                                ? Optional.of(it.person())
-                                : Optional.empty()));
-    system = node.system();
-    store = node.store();
-    get(store.ready());
-  }
-
-  @BeforeEach
-  void nextName() {
-    name = "T" + ++tests;
-    beforeDecision = command -> {};
-  }
-
-  @AfterEach
-  void stopWorkflows() {
-    started.forEach(workflows -> get(workflows.stop()));
-    started.clear();
-  }
-
-  @AfterAll
-  void stopSystem() {
-    Stages.end(system);
-  }
-
-  private Workflows.Builder builder(EventStore view) {
-    return Workflows.builder(system, view)
-        .clock(clock)
-        .service(Doors.Command.class, Doors.on(view, command -> beforeDecision.accept(command)));
-  }
-
-  private Workflows start(Workflows.Builder builder) {
-    Workflows workflows = builder.start();
-    started.add(workflows);
-    return workflows;
-  }
-
-  private Workflows run(ProcessManager<?, ?> manager) {
-    return start(builder(store).run(manager));
-  }
-
-  private ProcessManager<Void, Void> onRing(ProcessManager.Reaction<Void, Void, Rang> reaction) {
-    return ProcessManager.named(name).sends(Visit.class).on(name, Rang.class, reaction);
-  }
-
-  private void ring(String id, String who) {
-    get(store.streams(name, Signal.class).append(id, new Rang(who)));
-  }
-
-  private static void idle(Workflows workflows) {
-    get(workflows.awaitIdle(Patience.LIMIT));
-  }
-
-  private List<String> visitorsAfter(Workflows workflows, Duration time) {
-    idle(workflows);
-    clock.advance(time);
-    idle(workflows);
-    return Doors.visitors(store, name);
-  }
-
-  private List<Object> stored(String processId) {
-    return get(store.streams(name + ".process", Object.class).read(processId)).payloads();
-  }
 
   @Test
   void firesEachDeadlineAtItsTimeAndNotBefore() {
@@ -381,34 +232,6 @@ abstract class WorkflowsContract {
     beforeDecision = command -> {};
     assertThat(visitorsAfter(workflows, Duration.ofMinutes(5))).containsExactly("good", "bad");
     assertThat(workflows.deadlines(name)).isEqualTo(new DeadlineStatus(0, 0, 0));
-  }
-
-  /** Stands between a caller and the methods of the store that return stages. */
-  private interface Watcher {
-    CompletionStage<?> call(List<Object> arguments, Supplier<CompletionStage<?>> real);
-  }
-
-  private EventStore watched(Watcher watcher) {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("streams")) {
-            return InvocationHandler.invokeDefault(proxy, method, arguments);
-          } else if (!method.getReturnType().equals(CompletionStage.class)) {
-            return method.invoke(store, arguments);
-          }
-          return watcher.call(
-              arguments == null ? List.of(method.getName()) : List.of(arguments),
-              () -> {
-                try {
-                  return (CompletionStage<?>) method.invoke(store, arguments);
-                } catch (ReflectiveOperationException e) {
-                  return failedFuture(e);
-                }
-              });
-        };
-    return (EventStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {EventStore.class}, handler);
   }
 
   @Test

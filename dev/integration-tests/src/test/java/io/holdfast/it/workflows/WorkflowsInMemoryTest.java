@@ -1,14 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
+import java.util.Collections;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class WorkflowsInMemoryTest extends WorkflowsContract {
   @Override
@@ -17,5 +32,32 @@ class WorkflowsInMemoryTest extends WorkflowsContract {
         ActorSystem.create(
             Behaviors.empty(), "test", TestConfig.PATIENT.withFallback(ConfigFactory.load())),
         builder.apply(InMemoryEventStore.builder()).start());
+  }
+
+  /** The handler appends as many events as it gets, so its backlog never becomes short. */
+  @Test
+  @Tag("slow")
+  void aSubscriptionWithASteadyBacklogPassesTheEarlierEvents() {
+    EventStore own = InMemoryEventStore.create(Wake.class);
+    IntFunction<CompletionStage<?>> append =
+        count ->
+            own.appendBatch(
+                AppendBatchInput.of("Busy|1", Collections.nCopies(count, NewEvent.of(new Wake()))));
+    IntStream.range(0, 110).forEach(i -> get(append.apply(100)));
+    AtomicInteger handled = new AtomicInteger();
+    DurableSubscription subscription =
+        DurableSubscription.named(name)
+            .startInBatches(
+                system,
+                own,
+                100,
+                events ->
+                    append.apply(events.size()).thenRun(() -> handled.addAndGet(events.size())));
+    try {
+      assertThat(get(subscription.awaitPassed(Patience.LIMIT))).isEmpty();
+      assertThat(handled).hasValueGreaterThanOrEqualTo(11_000);
+    } finally {
+      get(subscription.stop());
+    }
   }
 }

@@ -1,12 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.workflows.Workflows;
+import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("slow")
@@ -14,8 +22,34 @@ class WorkflowsOnCassandraTest extends WorkflowsContract {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
+  private String keyspace;
+
   @Override
   TestCluster.Node start(UnaryOperator<EventStoreBuilder> builder) {
-    return TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, "", builder).node(0);
+    keyspace = KEYSPACES.empty();
+    return TestCluster.start(CASSANDRA, keyspace, 1, "", builder).node(0);
+  }
+
+  @Test
+  void aDamagedTargetParksOnlyItsProcess() {
+    String damaged = name + "damaged";
+    List.of(false, true, false).forEach(isLocked -> lock(damaged, isLocked));
+    CASSANDRA
+        .session()
+        .execute(
+            "DELETE FROM %s.events WHERE persistence_id = 'Door|%s' AND partition_nr = 0 AND seq_nr = 2"
+                .formatted(keyspace, damaged));
+    Workflows workflows = run(onRing((step, rang) -> step.send(rang.who(), new Visit("a"))));
+    ring("1", damaged);
+    ring("2", name);
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("a");
+    assertThat(get(workflows.subscription(name).parked()))
+        .singleElement()
+        .satisfies(
+            parked -> {
+              assertThat(parked.streamId()).isEqualTo(name + ".process|1");
+              assertThat(parked.error()).contains("DamagedDataException", "Door|" + damaged);
+            });
   }
 }

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.ConcurrencyException;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.StreamClosedException;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.CommandResult;
+import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.DecidedAll;
+import io.holdfast.workflows.ProcessDecider.Answer;
+import io.holdfast.workflows.ProcessDecider.AnsweredException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Sends one command to its <em>target</em>, and stores the answer. Thread-safe.
+ *
+ * <p><b>The problem.</b> A command that is refused, or has no events, leaves no id in its target.
+ * Suppose that node A freezes before it sends a command. B sends it, gets a refusal, and the
+ * process compensates. Then A wakes and sends the command, which the target might now accept.
+ *
+ * <p><b>The idea.</b> The stream of the process stores one answer for each command. A command is
+ * sent in a transaction with that stream, which refuses if it has an answer already. So A's late
+ * command has no effect.
+ */
+record CommandDelivery(
+    ProcessStreams processes, Targets targets, Refusals refusals, InstantSource clock) {
+  String targetStreamOf(StoredMessage command) {
+    return serviceOf(command).streamId(command.target().orElseThrow());
+  }
+
+  private CommandService<Object, ?, ?> serviceOf(StoredMessage command) {
+    return targets.serviceFor(command.event().payload().getClass());
+  }
+
+  /** Completes with true when the command has an answer, from this call or from another. */
+  CompletionStage<Boolean> send(StoredMessage command) {
+    String target = command.target().orElseThrow();
+    Object payload = command.event().payload();
+    Answer accepted = answerTo(command, Input.accepted(target, payload));
+    return processes
+        .inTransaction(accepted)
+        .and(serviceOf(command).command(target, payload))
+        .withId(command.id())
+        .withMetadata(command.metadata())
+        .tryHandle()
+        .handle(
+            (result, failure) ->
+                failure == null
+                    ? afterDecision(command, accepted, result)
+                    : afterFailure(command, accepted, StageFailures.unwrap(failure)))
+        .thenCompose(stored -> stored.thenApply(done -> true))
+        .exceptionallyCompose(
+            failure ->
+                command.due().isPresent()
+                        && StageFailures.unwrap(failure) instanceof StreamClosedException
+                    ? sendAlone(command)
+                    : failedFuture(failure));
+  }
+
+  /** The answer to a timed command is no input. */
+  private Answer answerTo(StoredMessage command, Input input) {
+    return new Answer(
+        command.processId(),
+        command.id(),
+        /* isAccepted= */ !(input instanceof Input.Refusal),
+        command.due().isEmpty() ? Optional.of(input) : Optional.empty(),
+        clock.instant());
+  }
+
+  private CompletionStage<?> afterDecision(
+      StoredMessage command, Answer accepted, CommandResult<DecidedAll<List<Object>>> result) {
+    if (result instanceof CommandResult.Refused<?> refused) {
+      return refused.reason() instanceof AnsweredException
+          ? completedFuture(true)
+          : refuse(command, refused.reason());
+    }
+    // After a restore, only the target may have the command's id. Then nothing was written.
+    ProcessState<?> process = (ProcessState<?>) result.orThrow().state().get(0);
+    return process.awaits(command.id())
+        ? processes.answer(accepted, command.metadata())
+        : completedFuture(true);
+  }
+
+  private CompletionStage<?> afterFailure(StoredMessage command, Answer accepted, Throwable cause) {
+    if (cause instanceof ConcurrencyException conflict
+        && conflict.expected().equals(ExpectedVersion.any())) {
+      // The target has the id from an earlier release, which sent timed commands alone.
+      return processes.answer(accepted, command.metadata());
+    }
+    return cause instanceof StreamClosedException closed
+            && !closed.streamId().equals(command.envelope().streamId())
+        ? refuse(command, new CommandRefusedException(String.valueOf(closed.getMessage())))
+        : failedFuture(cause);
+  }
+
+  /** A closed process still sends its timed commands, but their answers must go elsewhere. */
+  private CompletionStage<Boolean> sendAlone(StoredMessage command) {
+    StreamDomainEvent<?> event = command.event();
+    String target = command.target().orElseThrow();
+    Supplier<CompletionStage<?>> send =
+        () ->
+            serviceOf(command)
+                .tryHandleOnce(target, command.id(), event.payload(), command.metadata());
+    return processes
+        .receipts
+        .isSettled(event)
+        .thenCompose(
+            isSettled ->
+                isSettled ? completedFuture(true) : StageFailures.ignoringClosed(send.get()))
+        .thenCompose(
+            sent -> processes.receipts.settle(event.streamId(), event.version(), event.version()));
+  }
+
+  private CompletionStage<?> refuse(StoredMessage command, CommandRefusedException reason) {
+    Input refusal =
+        new Input.Refusal<>(command.target().orElseThrow(), command.event().payload(), reason);
+    return refusals.store(command, targetStreamOf(command), answerTo(command, refusal), reason);
+  }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.UnhandledEvents;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** A manager's subscription, threads and timers on one node. The simulation replaces them. */
+interface Host {
+  /** Gets the events of a scan of the feed. */
+  interface Visitor {
+    /**
+     * Gets one event.
+     *
+     * @param timestamp {@link Long#MIN_VALUE} if the event cannot be read
+     */
+    void visit(String streamId, long version, long timestamp);
+  }
+
+  /** The subscription's stored offset; empty while it is at the beginning. */
+  CompletionStage<Optional<FeedOffset>> position();
+
+  /** Reads the events after an offset, and completes with the offset after them. */
+  CompletionStage<FeedOffset> scan(FeedFilter filter, FeedOffset from, Visitor visitor);
+
+  /** See {@link DurableSubscription#unhandled}. */
+  CompletionStage<List<UnhandledEvents>> unhandled();
+
+  /** See {@link DurableSubscription#awaitPassed}. */
+  CompletionStage<List<UnhandledEvents>> awaitPassed();
+
+  /** Whether an event is handled or discarded. False also if that is not known. */
+  CompletionStage<Boolean> isHandled(String streamId, long version);
+
+  /** Whether this node is the one that fires the manager's deadlines. */
+  boolean firesDeadlines();
+
+  /** Retries a call for as long as it fails because of an outage. */
+  <T> CompletionStage<T> throughOutages(Supplier<? extends CompletionStage<? extends T>> call);
+
+  /** Completes when the subscription has waited long enough for commands that begin now. */
+  CompletableFuture<?> sendingTime();
+
+  Executor executor();
+}

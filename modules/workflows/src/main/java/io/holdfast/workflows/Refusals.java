@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ReadConsistency;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.eventstore.StreamSnapshot;
+import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.Decided;
+import io.holdfast.workflows.ProcessDecider.Answer;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores, counts and finds the refusals of a manager's commands. Thread-safe.
+ *
+ * <p>The answer's metadata has the class of the exception. Its message may quote the command or the
+ * target's state, so it belongs to their subjects. It is saved as a snapshot of the process, which
+ * can be encrypted for a given subject. With several subjects, it is not saved.
+ */
+final class Refusals {
+  private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+  private static final String EXCEPTION = "refusal";
+  private static final String SNAPSHOT_PREFIX = "refusal-";
+  private static final int MAX_LISTED = 100;
+
+  private final ProcessManager<?, ?> manager;
+  private final ProcessStreams processes;
+  private final EventStore store;
+  private final StreamSubjects subjects;
+  private final AtomicLong count = new AtomicLong();
+  private final WarningSummary afterTheEnd = new WarningSummary();
+  private final WarningSummary withoutFunction = new WarningSummary();
+
+  Refusals(ProcessManager<?, ?> manager, ProcessStreams processes, EventStore store) {
+    this.manager = manager;
+    this.processes = processes;
+    this.store = store;
+    this.subjects = new StreamSubjects(store);
+  }
+
+  long count() {
+    return count.get();
+  }
+
+  /** The answer comes first, because the refusal is not final without it. */
+  CompletionStage<?> store(
+      StoredMessage command, String target, Answer answer, CommandRefusedException reason) {
+    return processes
+        .answer(answer, command.metadata().with(EXCEPTION, reason.getClass().getName()))
+        .thenCompose(
+            stored -> {
+              if (stored.isEmpty()) {
+                return completedFuture(null);
+              }
+              count.incrementAndGet();
+              answer.input().ifPresent(input -> warnIfLost(command, target, input, stored.get()));
+              return saveMessage(command, target, String.valueOf(reason.getMessage()));
+            });
+  }
+
+  private void warnIfLost(
+      StoredMessage command,
+      String target,
+      Input refusal,
+      Decided<? extends ProcessState<?>, Object> step) {
+    String text =
+        "Stream '%s' has refused a %s of '%s', and nobody receives the refusal: "
+            .formatted(target, command.event().type(), command.envelope().streamId());
+    if (!manager.reactsTo(refusal)) {
+      withoutFunction.warn(text + "the manager has no onRefused for it", null);
+    } else if (step.state().phase() == ProcessState.Phase.ENDED && step.events().size() == 1) {
+      afterTheEnd.warn(
+          text + "the process has ended; use endWhenAnswered() in place of end()", null);
+    }
+  }
+
+  private CompletionStage<Void> saveMessage(StoredMessage command, String target, String message) {
+    return subjects
+        .of(target, command.event().subject())
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(null)
+                    : saveFor(found.get().stream().findFirst().orElse(null), command, message))
+        .exceptionally(
+            failure -> {
+              LOG.debug("The message of a refusal by stream '{}' is not saved", target, failure);
+              return null;
+            });
+  }
+
+  private CompletionStage<Void> saveFor(
+      @Nullable String subject, StoredMessage command, String message) {
+    return store
+        .getStreamInfo(command.envelope().streamId(), ReadConsistency.OWNER)
+        .thenCompose(
+            process ->
+                store.saveSnapshot(
+                    new StreamSnapshot<>(
+                        process.streamId(),
+                        SNAPSHOT_PREFIX + command.id(),
+                        /* schemaVersion= */ 1,
+                        process.firstVersion(),
+                        command.envelope().version(),
+                        Notes.asState(message),
+                        subject)));
+  }
+
+  /** The latest refusals of a process, oldest first. */
+  CompletionStage<List<ProcessInfo.RefusedCommand>> of(String processId, StreamInfo process) {
+    Map<String, StreamDomainEvent<?>> answers = new HashMap<>();
+    Predicate<ReadStreamResult> collect =
+        page -> {
+          for (StreamDomainEvent<?> event : page.events()) {
+            if (event.payload() instanceof ProcessCommandAnswered answer
+                && Notes.string(event, EXCEPTION).isPresent()
+                && answers.size() < MAX_LISTED) {
+              answers.put(answer.id(), event);
+            }
+          }
+          return answers.size() < MAX_LISTED;
+        };
+    List<ProcessInfo.RefusedCommand> found = new ArrayList<>();
+    return Reads.pages(store, process.streamId(), ReadStreamOptions.all().reversed(), collect)
+        .thenCompose(done -> processes.messages.withIds(processId, answers.keySet()))
+        .thenCompose(
+            commands ->
+                Loop.each(
+                    commands.stream().filter(command -> !command.parts().isEmpty()).toList(),
+                    command ->
+                        describe(process, command, requireNonNull(answers.get(command.id())))
+                            .thenAccept(found::add)))
+        .thenApply(done -> found);
+  }
+
+  private CompletionStage<ProcessInfo.RefusedCommand> describe(
+      StreamInfo process, StoredMessage command, StreamDomainEvent<?> answer) {
+    return store
+        .readSnapshot(process, SNAPSHOT_PREFIX + command.id(), /* schemaVersion= */ 1)
+        .thenApply(
+            saved ->
+                new ProcessInfo.RefusedCommand(
+                    command.toMessage(),
+                    answer.recordedAt(),
+                    Notes.string(answer, EXCEPTION).orElseThrow(),
+                    saved.flatMap(Notes::contentOf)));
+  }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import io.holdfast.eventstore.ErasedPayload;
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
+import io.holdfast.workflows.WorkflowEvent.ProcessDeadlineSet;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * A command or a deadline in the stream of a process.
+ *
+ * @param envelope the {@link ProcessCommandQueued} or {@link ProcessDeadlineSet} that follows the
+ *     message, and says when and where it goes
+ * @param parts the message, unless it is deleted, or an upcaster drops or splits it
+ * @param failedAt the version of the first note that says that the command has failed; 0 if none
+ */
+record StoredMessage(
+    String processId,
+    StreamDomainEvent<?> envelope,
+    List<StreamDomainEvent<?>> parts,
+    long failedAt) {
+  /** The entry of the metadata that marks a repeated envelope as the note of a failure. */
+  static final String FAILED = "failedCommand";
+
+  /** Empty unless the payload is an envelope. */
+  static Optional<String> idIn(Object payload) {
+    if (payload instanceof ProcessDeadlineSet set) {
+      return Optional.of(set.id());
+    }
+    return payload instanceof ProcessCommandQueued it ? Optional.of(it.id()) : Optional.empty();
+  }
+
+  static boolean isNoteOfFailure(StreamDomainEvent<?> event) {
+    return event.payload() instanceof ProcessCommandQueued
+        && Notes.string(event, FAILED).isPresent();
+  }
+
+  String id() {
+    return idIn(envelope.payload()).orElseThrow();
+  }
+
+  /** Empty if the process itself gets it. */
+  Optional<String> target() {
+    return envelope.payload() instanceof ProcessDeadlineSet set
+        ? Optional.of(set.target()).filter(id -> !id.isEmpty())
+        : Optional.of(envelope.payloadAs(ProcessCommandQueued.class).target());
+  }
+
+  Optional<Instant> due() {
+    return envelope.payload() instanceof ProcessDeadlineSet set
+        ? Optional.of(Instant.ofEpochMilli(set.dueMillis()))
+        : Optional.empty();
+  }
+
+  /** Whether there is nothing to deliver. */
+  boolean isGone() {
+    return parts.isEmpty() || parts.get(0).payload() instanceof ErasedPayload;
+  }
+
+  StreamDomainEvent<?> event() {
+    if (parts.size() > 1) {
+      throw new IllegalStateException(
+          "an upcaster has split message %s of stream '%s' into %s parts; a message must stay one, so convert or drop it"
+              .formatted(envelope.version() - 1, envelope.streamId(), parts.size()));
+    }
+    return parts.get(0);
+  }
+
+  Message toMessage() {
+    return new Message(parts.get(0).payload(), target(), due());
+  }
+
+  /** The metadata of all that follows from it. */
+  EventMetadata metadata() {
+    return ProcessStreams.causedBy(parts.isEmpty() ? envelope : parts.get(0));
+  }
+
+  /** A message with a subject has personal data, which the text of a failure might quote. */
+  <T> CompletionStage<T> withheld(Supplier<CompletionStage<T>> delivery) {
+    return event().subject() == null ? delivery.get() : StageFailures.withheld(delivery);
+  }
+}
