@@ -92,6 +92,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- ServiceLifeTest follows the restore procedure. -->
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Only to compile the example of its page. -->
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-kafka</artifactId>
