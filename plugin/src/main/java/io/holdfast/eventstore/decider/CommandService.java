@@ -191,7 +191,7 @@ public final class CommandService<C, S, E> {
         store,
         decider,
         maxAttempts,
-        states,
+        snapshots == null ? states.emptyCopy() : states, // A wrapper may have dropped subjects.
         new SnapshotKeeper<>(options, wholeStream()::modelFrom),
         queue,
         streamIds);

@@ -14,6 +14,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.Destination;
+import io.holdfast.internal.eventstore.SnapshotSubjects;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
 import java.util.ArrayList;
@@ -227,7 +228,7 @@ final class Folding<S, E> {
     isInitial = false;
     try {
       // The stream's last events may be deleted or expired, or may not match.
-      folded = folded.after(read.events(), read.readTo());
+      folded = folded.after(withSubjects(read.events()), read.readTo());
     } catch (Throwable thrown) { // The caller gets the same exception, whatever its class.
       throw new CompletionException(thrown);
     }
@@ -341,12 +342,17 @@ final class Folding<S, E> {
 
   /** Adds the events of a successful append to the state. */
   void append(AppendBatchResult appended) {
+    List<StreamDomainEvent<?>> events = withSubjects(appended.events());
     folded =
         afterDecisions == null || appended.events().isEmpty()
-            ? folded.after(appended.events(), appended.currentVersion())
-            : folded.evolvedTo(afterDecisions, appended.events(), appended.currentVersion());
+            ? folded.after(events, appended.currentVersion())
+            : folded.evolvedTo(afterDecisions, events, appended.currentVersion());
     appendedEvents = appended.events().size();
     cacheNowOrOnRelease();
+  }
+
+  private List<StreamDomainEvent<?>> withSubjects(List<StreamDomainEvent<?>> events) {
+    return service.snapshots == null ? events : SnapshotSubjects.restore(destination, events);
   }
 
   /** Whether an appended version is a multiple of the number: true once in that many events. */

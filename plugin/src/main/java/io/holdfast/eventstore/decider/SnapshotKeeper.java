@@ -11,6 +11,7 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.SnapshotSubjects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,8 +62,8 @@ final class SnapshotKeeper<S> {
         .thenCompose(
             stream ->
                 mayHaveOne(stream)
-                    ? store
-                        .readSnapshot(stream, options.name(), options.schemaVersion())
+                    ? SnapshotSubjects.read(
+                            store, streamId, stream, options.name(), options.schemaVersion())
                         .thenApply(found -> found.flatMap(this::stateOf))
                     : completedFuture(Optional.empty()));
   }
@@ -117,7 +118,7 @@ final class SnapshotKeeper<S> {
     var unused =
         CompletableFuture.completedFuture(state)
             .thenApply(due -> snapshot(streamId, due)) // now, before the state changes again
-            .thenComposeAsync(store::saveSnapshot, SharedThreads.workers())
+            .thenComposeAsync(due -> SnapshotSubjects.save(store, due), SharedThreads.workers())
             .whenComplete(
                 (saved, failure) -> {
                   streamsBeingSaved.remove(streamId);

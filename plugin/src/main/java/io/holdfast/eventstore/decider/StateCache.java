@@ -15,8 +15,15 @@ final class StateCache<S> {
   @GuardedBy("this")
   private final Map<String, FoldedState<S>> states;
 
+  private final int maxStreams;
+
   StateCache(int maxStreams) {
+    this.maxStreams = maxStreams;
     this.states = new RecentEntries<>(maxStreams);
+  }
+
+  StateCache<S> emptyCopy() {
+    return new StateCache<>(maxStreams);
   }
 
   /** A state that its command may change in place leaves the cache until it is added again. */

@@ -6,6 +6,7 @@ import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,19 @@ public final class Destination {
     return reachedBy(store::config).stream().findFirst().map(one -> one.store().backend());
   }
 
+  /** The subjects of the store behind any wrappers; empty unless exactly one store is found. */
+  public static Optional<StoreSubjects> ownSubjects(EventStore store) {
+    if (store.subjects() instanceof StoreSubjects own) {
+      return Optional.of(own);
+    }
+    List<StreamEventStore> found =
+        Stream.concat(reachedBy(store::subjects).stream(), reachedBy(store::config).stream())
+            .map(Reached::store)
+            .distinct()
+            .toList();
+    return found.size() == 1 ? Optional.of(found.get(0).subjects()) : Optional.empty();
+  }
+
   /** Usually one store. A wrapper may also join several, or hide its store from both calls. */
   private List<Reached> reached() {
     List<Reached> found = reached;
@@ -87,6 +102,24 @@ public final class Destination {
 
   private List<StreamEventStore> stores() {
     return reached().stream().map(Reached::store).toList();
+  }
+
+  boolean isWrapped() {
+    return !(store instanceof StreamEventStore);
+  }
+
+  boolean isHidden() {
+    return reached().isEmpty();
+  }
+
+  /** Whether the stream has this id in its store. */
+  boolean hasId(String storedId) {
+    return reached().stream().anyMatch(one -> one.streamId().orElse(streamId).equals(storedId));
+  }
+
+  /** The subjects for which the stores would encrypt an event. */
+  Stream<String> subjectsOf(StreamDomainEvent<?> event) {
+    return reached().stream().flatMap(one -> one.store().subjectOf(event).stream());
   }
 
   /** The setting {@code append-timeout}. */

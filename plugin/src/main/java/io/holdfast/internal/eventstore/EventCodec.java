@@ -27,6 +27,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -141,6 +142,13 @@ record EventCodec(
     } catch (RuntimeException e) {
       throw rejection(streamId, e);
     }
+  }
+
+  /** Asks the application's function, which may throw. */
+  Optional<String> subjectOf(StreamDomainEvent<?> event) {
+    return serializer instanceof WithholdingSerializer withSubjects
+        ? withSubjects.subjectOf(event.type(), event.payload())
+        : Optional.empty();
   }
 
   /** Whether it can decode any event without {@link #toDecode}. */

@@ -41,7 +41,8 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
     return checked(
         () -> {
           reject(streamId, limits.checkStreamId(streamId));
-          return serialize(snapshot)
+          return serialize(
+                  codec.encryption() == null ? snapshot : SnapshotSubjects.onSave(snapshot))
               .thenCompose(
                   data -> {
                     reject(streamId, limits.checkSnapshot(data));
@@ -129,6 +130,11 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
               .readSnapshot(key)
               .thenCompose(
                   found -> found.map(this::readWithKey).orElse(completedFuture(Optional.empty())))
+              .thenApply(
+                  found -> {
+                    found.ifPresent(stored -> SnapshotSubjects.onRead(stream, stored));
+                    return found;
+                  })
               .exceptionally(
                   failure -> {
                     throw readFailure(streamId, failure);

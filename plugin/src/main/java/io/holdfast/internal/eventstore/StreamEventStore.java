@@ -24,7 +24,6 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.StreamSnapshot;
-import io.holdfast.eventstore.Subjects;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.protocol.StreamChange;
@@ -401,7 +400,8 @@ final class StreamEventStore implements EventStore {
   }
 
   @Override
-  public Subjects subjects() {
+  public StoreSubjects subjects() {
+    Destination.reach(this, Optional.empty());
     SubjectEncryption encryption = codec.encryption();
     if (encryption == null) {
       throw new IllegalStateException(
@@ -459,6 +459,10 @@ final class StreamEventStore implements EventStore {
           reject(streamId, limits.checkStreamId(streamId));
           return infos.info(streamId, consistency).thenApply(answer);
         });
+  }
+
+  Optional<String> subjectOf(StreamDomainEvent<?> event) {
+    return codec.subjectOf(event);
   }
 
   boolean encrypts(String streamId, NewEvent<?> event) {

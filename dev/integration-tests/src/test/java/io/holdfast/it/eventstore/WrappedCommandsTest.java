@@ -5,8 +5,10 @@ import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.AppendAllOutcome;
@@ -24,7 +26,9 @@ import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Commands;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.tracing.TracingEventStore;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.Streams;
@@ -74,6 +78,8 @@ class WrappedCommandsTest {
   private static final Told PERSONAL = new Told("ann");
   private static final EventMetadata USER = EventMetadata.empty().withUserId("user");
   private static final EventSerializer JSON = JsonEventSerializer.create(Told.class, Count.class);
+  private static final StateSnapshots<Count> EVERY_SECOND =
+      StateSnapshots.of("count", 1, Count.class).withInterval(2);
 
   private static TestCluster cluster;
 
@@ -314,6 +320,94 @@ class WrappedCommandsTest {
         RejectedException.class);
     get(transaction(hidden, hidden, PERSONAL));
     get(transaction(plain, withoutSources(encrypting), PUBLIC));
+  }
+
+  private CommandService<Told, Count, Told> withSnapshots(EventStore store) {
+    return service(store).withSnapshots(EVERY_SECOND);
+  }
+
+  private Optional<StreamSnapshot<?>> tenantsSnapshot() {
+    var info = get(encrypting.getStreamInfo(TenantStore.PREFIX + stream));
+    return get(encrypting.readSnapshot(info, "count", 1));
+  }
+
+  private StreamSnapshot<?> awaitSnapshot(long version) {
+    return await()
+        .until(
+            this::tenantsSnapshot, found -> found.isPresent() && found.get().version() == version)
+        .orElseThrow();
+  }
+
+  private void tell(CommandService<Told, Count, Told> service, Told... events) {
+    for (Told event : events) {
+      get(service.handle(stream, event));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(TenantStore.Loss.class)
+  void aSnapshotIsEncryptedAlthoughAWrapperDropsSubjects(TenantStore.Loss loss) {
+    EventStore tenant = new TenantStore(encrypting, loss);
+    tell(withSnapshots(tenant), PERSONAL, PUBLIC);
+    assertThat(awaitSnapshot(2).subject()).as("from an append").isEqualTo("ann");
+    tell(withSnapshots(tenant), PUBLIC, PUBLIC);
+    assertThat(awaitSnapshot(4).subject()).as("from a snapshot").isEqualTo("ann");
+  }
+
+  @Test
+  void aSnapshotHasTheSubjectOfAnEventFromAServiceWithoutSnapshots() {
+    var service = service(new TenantStore(encrypting, TenantStore.Loss.EVENTS));
+    tell(service, PERSONAL);
+    tell(service.withSnapshots(EVERY_SECOND), PUBLIC);
+    assertThat(awaitSnapshot(2).subject()).isEqualTo("ann");
+  }
+
+  @Test
+  void aSnapshotWithoutPersonalDataGetsNoSubject() {
+    EventStore tenant = new TenantStore(encrypting, TenantStore.Loss.EVENTS);
+    tell(service(tenant), new Told(other));
+    get(encrypting.subjects().erase(other));
+    tell(withSnapshots(tenant), PUBLIC);
+    assertThat(awaitSnapshot(2).subject()).isNull();
+  }
+
+  private static EventStore hiding(EventStore store) {
+    EventStore inner = withoutSources(store);
+    return Wrapper.proxy(
+        EventStore.class,
+        (self, method, arguments) ->
+            method.getName().equals("config") ? "" : Wrapper.call(inner, method, arguments));
+  }
+
+  @Test
+  void aHiddenStoreRefusesASnapshotWithoutASubjectOnlyIfItEncrypts() {
+    TenantStore tenant = new TenantStore(hiding(encrypting), TenantStore.Loss.EVENTS);
+    tell(withSnapshots(tenant), PERSONAL, PUBLIC);
+    assertThat(failure(get(tenant.firstSave), RejectedException.class))
+        .hasMessageContaining("config()");
+    assertThat(tenantsSnapshot()).isEmpty();
+
+    TenantStore unencrypted = new TenantStore(hiding(plain), TenantStore.Loss.EVENTS);
+    get(withSnapshots(unencrypted).handle(other, PUBLIC));
+    get(withSnapshots(unencrypted).handle(other, PUBLIC));
+    get(get(unencrypted.firstSave));
+  }
+
+  @Test
+  void aSubscriptionHearsOfErasuresThroughWrappedSubjects() {
+    EventStore tenant = new TenantStore(encrypting, TenantStore.Loss.SAVES);
+    tell(service(tenant), new Told(other));
+    List<String> erased = new CopyOnWriteArrayList<>();
+    DurableSubscription subscription =
+        DurableSubscription.named("erasures")
+            .filter(FeedFilter.all().category(TenantStore.PREFIX + "Diary"))
+            .instances(1)
+            .onErased(subject -> completedFuture(erased.add(subject)))
+            .start(cluster.node(0).system(), tenant, event -> completedFuture(null));
+    get(subscription.started());
+    get(tenant.subjects().erase(other));
+    await().until(() -> erased.contains(other));
+    get(subscription.stop());
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreSubjects;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys;
 import io.holdfast.internal.serialization.ErasureLog;
@@ -53,12 +54,13 @@ public record ErasureHandling(
 
   /** Throws an {@link IllegalStateException} if the store encrypts nothing for subjects. */
   public static ErasureHandling of(EventStore store, Callback callback) {
-    if (!(store.subjects() instanceof StoreSubjects subjects)) {
+    Optional<StoreSubjects> subjects = Destination.ownSubjects(store);
+    if (subjects.isEmpty()) {
       throw new IllegalStateException(
           "onErased needs the subjects() of Holdfast's own store, but %s has others; pass that method on"
               .formatted(store.getClass().getName()));
     }
-    SubjectKeys keys = subjects.encryption().keys();
+    SubjectKeys keys = subjects.get().encryption().keys();
     return new ErasureHandling(keys.erasures(), keys::forget, callback);
   }
 
