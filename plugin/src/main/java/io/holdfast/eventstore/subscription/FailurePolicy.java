@@ -40,9 +40,7 @@ public final class FailurePolicy {
    * DurableSubscription#discardParked discarded}, the later ones follow in order.
    *
    * <p>Other streams wait for at most a second of backoff. After that, the event gets its remaining
-   * attempts between their events. It counts as parked only when the last one has failed. With a
-   * {@link TransactionalFeedHandler}, they also wait while its offset has no room to name another
-   * such event.
+   * attempts between their events. It counts as parked only when the last one has failed.
    *
    * @param maxParked 1–10,000. An instance with this many parked events waits instead of parking
    *     another one

@@ -34,9 +34,10 @@ public interface TransactionalFeedHandler {
    * ask, too.
    *
    * <p>After a restore, the subscription repeats the lost events. That includes events which were
-   * parked or set aside at the time of the backup, because the offset names them, in up to 3,000
-   * characters. Rebuild instead if the backup is older than a rescale, or than the replay of a
-   * parked event that its offset had no room for. See also {@link #allowsOffsetsInReplays}.
+   * parked or set aside at the time of the backup, because the offset names them. Rebuild instead
+   * in two cases: the backup is older than a rescale; or a release that did not name parked events
+   * wrote its offsets, and one of those events has been handled since. See also {@link
+   * #allowsOffsetsInReplays}.
    *
    * @param instance the number of the instance, from 0
    * @return empty if none is stored: the instance then begins where the subscription began. If the

@@ -127,7 +127,8 @@ public record ParkedRows(
         .thenCompose(this::confirmed);
   }
 
-  private <T> CompletionStage<T> confirmed(T result) {
+  /** The result of a request, once the name is confirmed. */
+  public <T> CompletionStage<T> confirmed(T result) {
     return confirmName.get().thenApply(nameIsValid -> result);
   }
 

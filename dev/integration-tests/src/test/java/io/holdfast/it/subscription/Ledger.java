@@ -70,6 +70,11 @@ final class Ledger implements TransactionalFeedHandler {
     events.restore(savedEvents);
   }
 
+  /** Leaves the offsets as an earlier release stores them. */
+  synchronized void dropNotes() {
+    offsets.replaceAll((instance, offset) -> offset.replaceFirst("\\d+#owed:u[^/]*/", ""));
+  }
+
   synchronized void clear() {
     offsets.clear();
     events.clear();

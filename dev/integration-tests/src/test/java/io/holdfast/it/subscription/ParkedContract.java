@@ -127,6 +127,26 @@ interface ParkedContract {
   }
 
   @Test
+  default void repeatsMoreReplaysThanFitIntoAnOffset() {
+    String name = newName();
+    List<String> streams =
+        IntStream.range(0, 6).mapToObj(i -> name + "-" + i + "€".repeat(120)).toList();
+    Ledger ledger = new Ledger();
+    ledger.allowsOffsetsInReplays = true;
+    streams.forEach(stream -> ledger.events.refuse(stream + "@1"));
+    streams.forEach(stream -> pay(stream, 1));
+    DurableSubscription subscription = start(name, 1, FeedOffset.beginning(), ledger, true).get(0);
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    Runnable restore = ledger.backUp();
+    streams.forEach(stream -> ledger.events.accept(stream + "@1"));
+    assertThat(get(subscription.replayParked()).handled()).isEqualTo(streams.size());
+
+    restore.run();
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    assertThat(ledger.events.all()).hasSameSizeAs(streams).doesNotHaveDuplicates();
+  }
+
+  @Test
   default void replaysOnceAtTheSameTimeAndFromAnOldList() {
     String name = newName();
     Ledger ledger = new Ledger();

@@ -10,13 +10,13 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handler's database falls back to a time when events were parked or set aside. */
@@ -37,7 +38,7 @@ class RestoredParkedEventsTest {
 
   /** Together they are too long for one offset. */
   private static final List<String> LONG_IDS =
-      IntStream.range(10, 40).mapToObj(i -> i + "x".repeat(150)).toList();
+      IntStream.range(10, 70).mapToObj(i -> i + "x".repeat(150)).toList();
 
   private final EventStore store = InMemoryEventStore.create();
   private final Ledger ledger = new Ledger();
@@ -165,26 +166,41 @@ class RestoredParkedEventsTest {
     assertThat(ledger.events.all()).containsExactly("good@1", BAD + "@2", BAD + "@3");
   }
 
-  @Test
-  void parksMoreEventsThanAnOffsetCanName() {
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 1", "true, 2"})
+  void repeatsMoreEventsThanFitIntoAnOffset(boolean allowsOffsetsInReplays, int instances) {
+    ledger.allowsOffsetsInReplays = allowsOffsetsInReplays;
     DurableSubscription subscription = start(PARKS);
     appendFailingLongIds();
     get(subscription.awaitCaughtUp(Patience.LIMIT));
+    get(subscription.rescale(instances));
     assertThat(get(subscription.parked())).hasSize(3 + LONG_IDS.size());
     assertThat(get(ledger.offset(0)).orElseThrow()).hasSizeLessThan(3_100);
 
-    LONG_IDS.forEach(stream -> ledger.events.accept(stream + "@1"));
-    assertThat(get(subscription.replayParked()).handled()).isEqualTo(LONG_IDS.size());
+    // The backup has some replays, which must not come again.
+    replay(subscription, LONG_IDS.subList(0, 25));
+    Runnable restore = ledger.backUp();
+    replay(subscription, LONG_IDS.subList(25, LONG_IDS.size()));
+
+    restore.run();
     get(subscription.awaitCaughtUp(Patience.LIMIT));
-    assertThat(ledger.events.all()).hasSize(1 + LONG_IDS.size());
+    assertThat(ledger.events.all()).hasSize(1 + 2 * LONG_IDS.size()).doesNotHaveDuplicates();
+  }
+
+  /** Returns when the offsets record the replays: only then can later events follow. */
+  private void replay(DurableSubscription subscription, List<String> streams) {
+    streams.forEach(stream -> ledger.events.accept(stream + "@1"));
+    assertThat(get(subscription.replayParked()).handled()).isEqualTo(streams.size());
+    streams.forEach(this::append);
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
   }
 
   @Test
-  @Tag("slow")
-  void setsNoMoreEventsAsideThanAnOffsetCanName() {
+  void repeatsMoreRetriesThanFitIntoAnOffset() {
     DurableSubscription subscription = start(SETS_ASIDE);
     appendFailingLongIds();
-    await().until(() -> error(subscription).filter(text -> text.contains("no room")).isPresent());
+    append("good");
+    get(subscription.awaitHandled("good", 2, Patience.LIMIT));
     Runnable restore = ledger.backUp();
     ledger.events.accept(BAD + "@1");
     LONG_IDS.forEach(stream -> ledger.events.accept(stream + "@1"));
@@ -192,10 +208,33 @@ class RestoredParkedEventsTest {
 
     restore.run();
     get(subscription.awaitCaughtUp(Patience.LIMIT));
-    assertThat(ledger.events.all()).hasSize(4 + LONG_IDS.size()).doesNotHaveDuplicates();
+    assertThat(ledger.events.all()).hasSize(5 + LONG_IDS.size()).doesNotHaveDuplicates();
   }
 
-  private static Optional<String> error(DurableSubscription subscription) {
-    return get(subscription.status()).instances().get(0).error();
+  @Test
+  void repeatsEventsThatAnEarlierReleaseHasParked() {
+    ledger.allowsOffsetsInReplays = true;
+    DurableSubscription subscription = start(PARKS);
+    ParkedContract.pauseFully(subscription);
+    ledger.dropNotes();
+    get(subscription.resume());
+    append("good");
+    get(subscription.awaitHandled("good", 2, Patience.LIMIT));
+    Runnable restore = ledger.backUp();
+    ledger.events.accept(BAD + "@1");
+    get(subscription.replayParked());
+
+    restore.run();
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+    assertThat(ledger.events.all())
+        .containsExactly("good@1", "good@2", BAD + "@1", BAD + "@2", BAD + "@3");
+  }
+
+  @Test
+  @Tag("slow")
+  void reportsAnEventThatKeepsFailingWhileItIsSetAside() {
+    start("max-attempts = 1000, min-backoff = 501 ms, max-backoff = 501 ms");
+    await()
+        .until(() -> Measurements.get(system).recentProblems().containsKey("subscription-failing"));
   }
 }

@@ -33,7 +33,7 @@ public record Receipt(String stream, long version, OptionalInt part) {
   private static final String UNNUMBERED = "u";
   private static final String ABSENT = "a";
 
-  /** The head has the instances, the last handled erasure, and the {@link OwedEvents}. */
+  /** The head has the instances, the last handled erasure, and the {@link OwedNote}. */
   private static final Pattern NOTED =
       Pattern.compile(
           "(?<head>\\d+(?:#erased:\\d+:\\d+)?(?:#owed:[^#/]*)?)#parked:(?<form>[nua])"

@@ -97,11 +97,16 @@ final class EventSteps {
     return queues.parkedCount();
   }
 
+  /** The most consecutive failures of an event that is set aside. */
+  int failedRetries() {
+    return queues.retriedRows().stream().mapToInt(local.retries()::failures).max().orElse(0);
+  }
+
   /** Names an erasure, or else an event that is set aside, which is still retried. */
   Optional<String> retrying() {
     return erasures
         .flatMap(ErasureSteps::failure)
-        .or(() -> queues.firstRetried().map(local.retries()::describe));
+        .or(() -> queues.retriedRows().stream().findFirst().map(local.retries()::describe));
   }
 
   /**
@@ -123,7 +128,11 @@ final class EventSteps {
   private CompletionStage<InstanceInput> openAt(FeedOffset offset, UUID generation) {
     return afterErasures(
         erasures.map(steps -> steps.open(generation)),
-        () -> queues.open().thenApply(listed -> new InstanceInput.Opened(offset)));
+        () ->
+            queues
+                .open()
+                .thenCompose(session::recordParked)
+                .thenApply(done -> new InstanceInput.Opened(offset)));
   }
 
   private static CompletionStage<InstanceInput> afterErasures(
@@ -149,9 +158,11 @@ final class EventSteps {
               // A restored store may name a parked event whose row is gone.
               boolean isInPlace =
                   position.isPresent() && listed.map(position.get()::isCoveredBy).orElse(true);
+              List<ParkedEvent> known = listed.orElse(List.of());
               return isInPlace
                   ? afterErasures(
-                      followErasures(step), () -> replayDue(listed.orElse(List.of()), step))
+                      followErasures(step),
+                      () -> session.recordParked(known).thenCompose(done -> replayDue(known, step)))
                   : completedFuture(DISPLACED);
             });
   }

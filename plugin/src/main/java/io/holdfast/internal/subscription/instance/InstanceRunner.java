@@ -194,7 +194,7 @@ public final class InstanceRunner {
 
   private void pollUntilClosed() {
     if (!isClosed) {
-      watch.look(state, steps.parkedCount(), loop.now());
+      watch.look(state, steps.parkedCount(), steps.failedRetries(), loop.now());
       accept(new InstanceInput.Defined(orders()));
       accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);

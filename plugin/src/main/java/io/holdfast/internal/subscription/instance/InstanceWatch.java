@@ -102,14 +102,15 @@ final class InstanceWatch {
   }
 
   /** Updates the meters and reports problems. Must be called in each poll interval. */
-  void look(InstanceState state, int parked, Instant now) {
+  void look(InstanceState state, int parked, int failedRetries, Instant now) {
     InstanceProgress progress = state.progress();
     boolean isIdle = state.isWaiting() && progress.error() == null; // It has no event to pass.
     if (isIdle && !wasOfferedSinceLook && progress.state() == State.RUNNING) {
       lagSince = now;
     }
     setMeters(state, parked, now);
-    reportFailures(progress, parked);
+    boolean isPaused = progress.state() == State.PAUSED;
+    reportFailures(Math.max(progress.attempts(), isPaused ? 0 : failedRetries), parked);
     if (isIdle || hasPassedSinceLook) {
       lastMove = now;
       isStandstillLogged = false;
@@ -126,9 +127,9 @@ final class InstanceWatch {
     local.meters().set(number, new SubscriptionMeters.Instance(label, lag, parked));
   }
 
-  private void reportFailures(InstanceProgress progress, int parked) {
-    if (progress.attempts() >= REPORTED_FAILURES) {
-      String text = "has failed %s times in a row".formatted(progress.attempts());
+  private void reportFailures(int failures, int parked) {
+    if (failures >= REPORTED_FAILURES) {
+      String text = "has failed %s times in a row".formatted(failures);
       report(Problem.SUBSCRIPTION_FAILING, text);
     }
     if (parked > 0) {

@@ -58,7 +58,7 @@ final class ParkedQueues {
   /** By stream, the row of an event that has failed, but is still retried without an operator. */
   private final Map<String, ParkedEvent> retried = new LinkedHashMap<>();
 
-  private volatile Optional<ParkedEvent> firstRetried = Optional.empty();
+  private volatile List<ParkedEvent> retriedRows = List.of();
   private volatile int parkedCount;
   private int looksUntilListing;
 
@@ -74,12 +74,12 @@ final class ParkedQueues {
   }
 
   /** Can be called at any time. */
-  Optional<ParkedEvent> firstRetried() {
-    return firstRetried;
+  List<ParkedEvent> retriedRows() {
+    return retriedRows;
   }
 
   private void updateStatusFields() {
-    firstRetried = retried.values().stream().findFirst();
+    retriedRows = List.copyOf(retried.values());
     int inRetriedStreams = retried.keySet().stream().mapToInt(id -> queueOf(id).size()).sum();
     parkedCount = Math.max(0, rowCount.orElse(0) - inRetriedStreams);
   }
@@ -90,10 +90,15 @@ final class ParkedQueues {
     return isCounted ? OptionalInt.of(rowCount.getAsInt() - 1) : rowCount;
   }
 
-  /** Must precede the first delivery each time that the feed is opened. */
-  CompletionStage<?> open() {
+  /** Must precede the first delivery each time that the feed is opened. Returns the known rows. */
+  CompletionStage<List<ParkedEvent>> open() {
     addedIds.clear();
-    return list().thenRun(() -> looksUntilListing = 0);
+    return list()
+        .thenApply(
+            listing -> {
+              looksUntilListing = 0;
+              return listing.orElse(List.of());
+            });
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;
@@ -44,7 +45,9 @@ public record Discards(ParkedRows rows) {
 
   /** Removes the marks of replays among these. Those of discards must outlast a restore. */
   public CompletionStage<Void> unmarkReplayed(List<ParkedEvent> marks) {
-    return rows.removeRows(marks.stream().filter(mark -> mark.attempts() == REPLAYED).toList());
+    List<ParkedEvent> replayed =
+        marks.stream().filter(mark -> mark.attempts() == REPLAYED).toList();
+    return Stages.tryEach(replayed, mark -> rows.removeRows(List.of(mark)));
   }
 
   private CompletionStage<Void> mark(ParkedEvent event, int attempts, String reason) {

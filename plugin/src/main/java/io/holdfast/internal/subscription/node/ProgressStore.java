@@ -118,6 +118,11 @@ public interface ProgressStore {
     /** Moves on past an event whose row is stored. */
     CompletionStage<Commit> park(Delivery event);
 
+    /** Lets the store list those of the instance's rows that an earlier release has passed. */
+    default CompletionStage<Void> recordParked(List<ParkedEvent> listed) {
+      return CompletableFuture.completedFuture(null);
+    }
+
     /** Runs the callback for an erasure, at the instance's present offset. */
     CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
 

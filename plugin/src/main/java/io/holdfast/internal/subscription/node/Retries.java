@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 public final class Retries {
   private static final int MAX_EVENTS = 100_000;
 
-  private record Failure(int attempts, String error, Moment at) {}
+  private record Failure(int number, int attempts, String error, Moment at) {}
 
   private final SubscriptionNode node;
 
@@ -38,7 +38,8 @@ public final class Retries {
 
   private synchronized Failure last(ParkedEvent row) {
     return failures.computeIfAbsent(
-        row.generation(), id -> new Failure(-row.attempts(), row.error(), node.clocks().now()));
+        row.generation(),
+        id -> new Failure(-row.attempts(), -row.attempts(), row.error(), node.clocks().now()));
   }
 
   /**
@@ -60,6 +61,11 @@ public final class Retries {
     return last(row).attempts();
   }
 
+  /** Also counts outages and timeouts, which use no attempt. */
+  public int failures(ParkedEvent row) {
+    return last(row).number();
+  }
+
   /** Whether the backoff after the last failure is over. */
   public boolean isDue(ParkedEvent row) {
     Failure last = last(row);
@@ -79,7 +85,8 @@ public final class Retries {
   }
 
   public synchronized void failed(ParkedEvent row, int attempts, String error) {
-    failures.put(row.generation(), new Failure(attempts, error, node.clocks().now()));
+    failures.put(
+        row.generation(), new Failure(failures(row) + 1, attempts, error, node.clocks().now()));
   }
 
   public synchronized void forget(ParkedEvent row) {

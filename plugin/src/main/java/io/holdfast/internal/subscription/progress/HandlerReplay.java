@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.progress;
 
-import static io.holdfast.internal.subscription.progress.HandlerTransactions.outage;
+import static io.holdfast.internal.subscription.progress.HandlerTransactions.asOutage;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -16,11 +16,13 @@ import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.handler.OffsetText;
 import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.RangeReads;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,7 +66,10 @@ final class HandlerReplay {
         .thenCompose(done -> asOutage(rows.marks().unmark(event.streamId(), event.version())));
   }
 
-  /** The offset stays, so a mark asks the instance to take the event out of those owed. */
+  /**
+   * The offset stays, so a mark asks the instance to take the event out of those owed. An unnamed
+   * event needs one, too: {@link UnnamedRows} may be naming it.
+   */
   CompletionStage<Void> withoutOffset() {
     return ifDue(
         stored -> {
@@ -72,19 +77,8 @@ final class HandlerReplay {
               parts.isEmpty()
                   ? completedFuture(null)
                   : transactions.handle(instance, parts, Optional.empty());
-          boolean mayBeOwed = isOwed(stored) || placeIn(stored).isEmpty();
-          return mayBeOwed
-              ? applied.thenCompose(done -> asOutage(rows.marks().markReplayed(event)))
-              : applied;
+          return applied.thenCompose(done -> asOutage(rows.marks().markReplayed(event)));
         });
-  }
-
-  private static <T> CompletionStage<T> asOutage(CompletionStage<T> step) {
-    return step.exceptionallyCompose(failure -> failedFuture(outage(failure)));
-  }
-
-  private boolean isOwed(Optional<String> stored) {
-    return OwedEvents.in(stored).has(event.streamId(), event.version());
   }
 
   /** Empty during or after a rescale: the offset is for another number of instances. */
@@ -99,17 +93,22 @@ final class HandlerReplay {
               .formatted(instance),
           null);
     }
+    OwedNote.Change change = OwedNote.Change.removing(OwedEvents.of(List.of(event)));
+    return transactions
+        .withNote(instance, stored, owed -> completedFuture(change), left -> handle(stored, left))
+        .exceptionallyCompose(failure -> retryIfOffsetMoved(stored, failure, racesLeft - 1));
+  }
+
+  private CompletionStage<Void> handle(Optional<String> stored, OwedNote left) {
     int instances = definition.instances();
-    OwedEvents left = OwedEvents.in(stored).minus(OwedEvents.of(List.of(event)));
     String after =
         new Receipt(event.streamId(), event.version(), event.part())
-            .addTo(OwedEvents.withoutNotes(stored).map(at -> left.addTo(at, instances)), instances);
+            .addTo(OwedNote.withoutNotes(stored).map(at -> left.addTo(at, instances)), instances);
     OffsetChange change = new OffsetChange(instance, stored, after);
     return local
         .handling()
         .requireUnerased(parts) // Fails if the callback for their erasure may have run.
-        .thenCompose(unerased -> transactions.handle(instance, parts, Optional.of(change)))
-        .exceptionallyCompose(failure -> retryIfOffsetMoved(stored, failure, racesLeft - 1));
+        .thenCompose(unerased -> transactions.handle(instance, parts, Optional.of(change)));
   }
 
   private CompletionStage<Void> retryIfOffsetMoved(
@@ -139,7 +138,12 @@ final class HandlerReplay {
   }
 
   private CompletionStage<Void> requireTurn(Optional<String> stored) {
-    return asOutage(isAhead(stored).thenCombine(wouldOvertake(stored), Boolean::logicalOr))
+    return transactions
+        .owed(instance, stored)
+        .thenCompose(
+            owed ->
+                asOutage(
+                    isAhead(stored, owed).thenCombine(wouldOvertake(owed), Boolean::logicalOr)))
         .thenAccept(
             isEarly -> {
               if (isEarly) {
@@ -152,9 +156,11 @@ final class HandlerReplay {
   }
 
   /** Whether the instance will get the event again. If the offsets do not tell, the feed does. */
-  private CompletionStage<Boolean> isAhead(Optional<String> stored) {
+  private CompletionStage<Boolean> isAhead(Optional<String> stored, OwedEvents owed) {
     FeedOffset place = placeIn(stored).orElse(null);
-    if (place == null || isOwed(stored) || PassedOffsets.hasPassed(place, event)) {
+    if (place == null
+        || owed.has(event.streamId(), event.version())
+        || PassedOffsets.hasPassed(place, event)) {
       return completedFuture(false);
     }
     int slice = FeedFilter.sliceOf(event.streamId());
@@ -170,13 +176,13 @@ final class HandlerReplay {
   }
 
   /** The instance removes a mark after it has changed the offset, so that is read again. */
-  private CompletionStage<Boolean> wouldOvertake(Optional<String> stored) {
+  private CompletionStage<Boolean> wouldOvertake(OwedEvents owed) {
     if (!local.build().keepsOrder()) {
       return completedFuture(false);
     }
+    String stream = event.streamId();
     OwedEvents earlier =
-        OwedEvents.in(stored)
-            .filter((id, version) -> id.equals(event.streamId()) && version < event.version());
+        OwedEvents.of(Map.of(stream, owed.versionsOf(stream).headSet(event.version())));
     return rows.withoutMarks(earlier)
         .thenCompose(unmarked -> transactions.stillOwed(instance, unmarked))
         .thenApply(lost -> !lost.isEmpty());

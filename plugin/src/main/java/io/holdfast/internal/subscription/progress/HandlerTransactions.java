@@ -16,6 +16,8 @@ import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.OwedNote;
+import io.holdfast.internal.subscription.handler.OwedNote.Change;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
@@ -33,7 +35,7 @@ import java.util.function.Supplier;
 /**
  * Calls a {@link TransactionalFeedHandler} for {@link TransactionalProgress}, so that a parked
  * event takes effect once. A change names offsets without notes; this class adds the {@link
- * OwedEvents} and the receipt. Thread-safe.
+ * OwedNote} and the receipt. Thread-safe.
  *
  * <p>A parked event has rows in Cassandra, which cannot change together with the handler's
  * database. So the transaction adds a {@link Receipt} ("event 7 is applied") to the offset, and
@@ -50,15 +52,16 @@ final class HandlerTransactions {
   /** Changes the owed events. It is repeated if a replay or a restore has changed them first. */
   @FunctionalInterface
   interface Edit {
-    Edit NONE = CompletableFuture::completedFuture;
+    Edit NONE = before -> completedFuture(Change.NONE);
 
-    CompletionStage<OwedEvents> apply(OwedEvents before);
+    CompletionStage<Change> apply(OwedEvents before);
   }
 
   private final LocalSubscription local;
   private final TransactionalFeedHandler handler;
   private final HandlerCalls calls;
   private final boolean allowsOverlap;
+  private final OwedPages pages;
 
   /** The offsets as they were last seen, with their notes. */
   private final Map<Integer, Optional<String>> seen = new ConcurrentHashMap<>();
@@ -72,6 +75,7 @@ final class HandlerTransactions {
     this.handler = handler;
     this.calls = local.handling().calls();
     this.allowsOverlap = allowsOverlap;
+    this.pages = new OwedPages(local);
   }
 
   /** Orders single calls of the handler. {@link #queued} orders whole changes, with their reads. */
@@ -100,7 +104,7 @@ final class HandlerTransactions {
 
   /** The offset without notes. */
   CompletionStage<Optional<String>> offset(int instance) {
-    return readStored(instance).thenApply(OwedEvents::withoutNotes);
+    return readStored(instance).thenApply(OwedNote::withoutNotes);
   }
 
   /** The offset with its notes, after the rows of its receipt are removed. */
@@ -108,11 +112,43 @@ final class HandlerTransactions {
     return readStored(instance).thenCompose(stored -> removeAppliedRows(instance, stored));
   }
 
+  Optional<String> lastSeen(int instance) {
+    return seen.getOrDefault(instance, Optional.empty());
+  }
+
+  /** The events that an offset names. */
+  CompletionStage<OwedEvents> owed(int instance, Optional<String> stored) {
+    return pages.noteIn(instance, stored).thenApply(OwedNote::events);
+  }
+
+  /** Edits the note of an offset, and runs the transaction that stores the result. */
+  <T> CompletionStage<T> withNote(
+      int instance,
+      Optional<String> stored,
+      Edit edit,
+      Function<OwedNote, CompletionStage<T>> transaction) {
+    return pages
+        .noteIn(instance, stored)
+        .thenCompose(
+            note -> edit.apply(note.events()).thenCompose(change -> pages.prepare(note, change)))
+        .thenCompose(
+            note ->
+                transaction
+                    .apply(note)
+                    .thenApply(
+                        result -> {
+                          pages.remember(instance, note);
+                          return result;
+                        }));
+  }
+
   /** Those of some events that the offset names now. */
   CompletionStage<OwedEvents> stillOwed(int instance, OwedEvents events) {
     return events.isEmpty()
         ? completedFuture(events)
-        : readStored(instance).thenApply(now -> events.filter(OwedEvents.in(now)::has));
+        : readStored(instance)
+            .thenCompose(now -> owed(instance, now))
+            .thenApply(all -> events.filter(all::has));
   }
 
   /**
@@ -161,7 +197,7 @@ final class HandlerTransactions {
     return replace(
         change,
         made -> handle(change.instance(), events, Optional.of(made)),
-        owed -> completedFuture(afterApplying(events, owed)),
+        owed -> completedFuture(Change.removing(owedAmong(events, owed))),
         receipt);
   }
 
@@ -175,8 +211,9 @@ final class HandlerTransactions {
   }
 
   /** Fails if an event would overtake an owed one, which a restore may have just brought back. */
-  private OwedEvents afterApplying(List<FeedEvent> events, OwedEvents before) {
+  private OwedEvents owedAmong(List<FeedEvent> events, OwedEvents before) {
     OwedEvents owed = before;
+    OwedEvents applied = OwedEvents.NONE;
     for (FeedEvent given : events) {
       String stream = given.event().streamId();
       long version = given.event().version();
@@ -184,9 +221,10 @@ final class HandlerTransactions {
         throw new EarlierEventParkedException(stream, owed.versionsOf(stream).first());
       } else if (owed.has(stream, version)) {
         owed = owed.minus(OwedEvents.of(stream, version));
+        applied = applied.plus(OwedEvents.of(stream, version));
       }
     }
-    return owed;
+    return applied;
   }
 
   /** Replaces an offset in the transaction of the callback for an erasure. */
@@ -218,7 +256,7 @@ final class HandlerTransactions {
       Function<OffsetChange, CompletionStage<Void>> transaction,
       Edit edit,
       Optional<Receipt> receipt) {
-    String after(OwedEvents owed, int instances) {
+    String after(OwedNote owed, int instances) {
       String offset = owed.addTo(change.after(), instances);
       return receipt.map(note -> note.addTo(Optional.of(offset), instances)).orElse(offset);
     }
@@ -226,18 +264,20 @@ final class HandlerTransactions {
 
   /** The handler compares whole strings, so this puts back the notes that the caller lacks. */
   private Optional<String> beforeWithNotes(OffsetChange change) {
-    Optional<String> last = seen.getOrDefault(change.instance(), Optional.empty());
-    return OwedEvents.withoutNotes(last).equals(change.before()) ? last : change.before();
+    Optional<String> last = lastSeen(change.instance());
+    return OwedNote.withoutNotes(last).equals(change.before()) ? last : change.before();
   }
 
   /** Returns the offset that it has stored, with its notes. */
   private CompletionStage<String> tryCommit(Replacement wanted, Optional<String> before) {
     int instance = wanted.change().instance();
-    return removeAppliedRows(instance, before)
-        .exceptionallyCompose(failure -> failedFuture(outage(failure)))
-        .thenCompose(cleared -> wanted.edit().apply(OwedEvents.in(before)))
-        .thenApply(owed -> wanted.after(owed, local.definition().instances()))
-        .thenCompose(after -> commitOrRetry(wanted, new OffsetChange(instance, before, after)));
+    Function<OwedNote, CompletionStage<String>> transaction =
+        note -> {
+          String after = wanted.after(note, local.definition().instances());
+          return commitOrRetry(wanted, new OffsetChange(instance, before, after));
+        };
+    return asOutage(removeAppliedRows(instance, before))
+        .thenCompose(cleared -> withNote(instance, before, wanted.edit(), transaction));
   }
 
   /** Retries if only the notes have changed meanwhile (step 3 above). */
@@ -246,10 +286,10 @@ final class HandlerTransactions {
         now ->
             !now.equals(noted.before())
                 && !now.equals(Optional.of(noted.after()))
-                && OwedEvents.withoutNotes(now).equals(wanted.change().before());
+                && OwedNote.withoutNotes(now).equals(wanted.change().before());
     CompletionStage<String> committed =
         wanted.transaction().apply(noted).thenApply(done -> noted.after());
-    if (!handler.allowsOffsetsInReplays() && OwedEvents.in(noted.before()).isEmpty()) {
+    if (!handler.allowsOffsetsInReplays() && OwedNote.textIn(noted.before()).isEmpty()) {
       // No replay changes the notes, and the caller reads the offset after a failure.
       return committed;
     }
@@ -265,7 +305,9 @@ final class HandlerTransactions {
   }
 
   /** Marks a failure that is not the event's fault: the call is retried, and nothing is parked. */
-  static OutageException outage(Throwable failure) {
-    return new OutageException(HandlerException.of(failure).toString(), failure);
+  static <T> CompletionStage<T> asOutage(CompletionStage<T> step) {
+    return step.exceptionallyCompose(
+        failure ->
+            failedFuture(new OutageException(HandlerException.of(failure).toString(), failure)));
   }
 }

@@ -17,6 +17,8 @@ import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetText;
 import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.OwedNote;
+import io.holdfast.internal.subscription.handler.OwedNote.Change;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore;
@@ -100,12 +102,15 @@ record TransactionalProgress(
   public CompletionStage<Optional<Position>> read(
       Subscription definition, int instance, Optional<Progress> reported) {
     return readStoredText(instance)
-        .thenApply(
-            text -> OffsetText.parse(text).of(definition, instance).map(at -> position(at, text)));
+        .thenCompose(
+            text -> position(instance, OffsetText.parse(text).of(definition, instance), text));
   }
 
-  private static Position position(FeedOffset offset, Optional<String> stored) {
-    return new Position(offset, OwedEvents.in(stored).byStream());
+  private CompletionStage<Optional<Position>> position(
+      int instance, Optional<FeedOffset> offset, Optional<String> stored) {
+    return transactions
+        .owed(instance, stored)
+        .thenApply(owed -> offset.map(at -> new Position(at, owed.byStream())));
   }
 
   @Override
@@ -134,7 +139,7 @@ record TransactionalProgress(
             .discreet(transactions.open(instance))
             .thenCompose(
                 stored -> {
-                  Optional<String> text = OwedEvents.withoutNotes(stored);
+                  Optional<String> text = OwedNote.withoutNotes(stored);
                   OffsetText found = OffsetText.parse(text);
                   chain.beginAt(text, found.instances(), markIn(text, definition));
                   Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
@@ -151,11 +156,17 @@ record TransactionalProgress(
         OffsetChain.Link beforeRead = chain.last();
         return reads
             .get()
-            .thenApply(
+            .thenCompose(
                 stored -> // The string must be unchanged, or one that this session wrote.
-                beforeRead.leadsTo(OwedEvents.withoutNotes(stored))
-                        ? Optional.of(position(reported, stored))
-                        : Optional.empty());
+                beforeRead.leadsTo(OwedNote.withoutNotes(stored))
+                        ? position(instance, Optional.of(reported), stored)
+                        : completedFuture(Optional.empty()));
+      }
+
+      @Override
+      public CompletionStage<Void> recordParked(List<ParkedEvent> listed) {
+        return chain.discreet(
+            new UnnamedRows(transactions, new OwedRows(local), definition, instance).name(listed));
       }
 
       @Override
@@ -185,7 +196,9 @@ record TransactionalProgress(
 
       @Override
       public CompletionStage<Commit> park(Delivery event) {
-        Edit add = owed -> new OwedRows(local).add(owed, event.streamId(), event.version());
+        Edit add =
+            owed ->
+                completedFuture(Change.adding(OwedEvents.of(event.streamId(), event.version())));
         return chain.commit(List.of(), event.offset(), change -> transactions.commit(change, add));
       }
     };
@@ -194,7 +207,9 @@ record TransactionalProgress(
   /** Each owed event that has no row gets a new one, or leaves the offset if it has a mark. */
   private CompletionStage<Void> reconcile(int instance, Optional<String> stored, FeedOffset at) {
     OwedRows rows = new OwedRows(local);
-    return rows.withoutRows(OwedEvents.in(stored))
+    return transactions
+        .owed(instance, stored)
+        .thenCompose(owed -> rows.withoutRows(instance, owed))
         .thenCompose(
             lacking ->
                 rows.marksOf(lacking)
@@ -210,10 +225,10 @@ record TransactionalProgress(
       return completedFuture(OwedEvents.NONE);
     }
     OwedEvents marked = OwedEvents.of(marks);
-    Optional<String> offset = OwedEvents.withoutNotes(stored);
+    Optional<String> offset = OwedNote.withoutNotes(stored);
     OffsetChange inPlace = new OffsetChange(instance, offset, offset.orElseThrow());
     return transactions
-        .commit(inPlace, owed -> completedFuture(owed.minus(marked)))
+        .commit(inPlace, owed -> completedFuture(Change.removing(marked)))
         .thenCompose(done -> new OwedRows(local).marks().unmarkReplayed(marks))
         .thenApply(done -> marked);
   }
@@ -305,7 +320,8 @@ record TransactionalProgress(
     for (int i = 0; i < newOffsets.size(); i++) {
       // In this order, no string is replaced before all its owed events are in the new ones.
       int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
-      Edit inherit = any -> inherited(old, instance);
+      Edit inherit =
+          owed -> inherited(old, instance).thenApply(own -> new Change(own, owed.minus(own)));
       UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
           () ->
@@ -320,12 +336,14 @@ record TransactionalProgress(
     int next = old.nextInstances();
     int first = instance * old.instances() / next;
     return Stages.results(
-            Math.max(1, old.instances() / next), i -> transactions.readStored(first + i))
+            Math.max(1, old.instances() / next),
+            i ->
+                transactions
+                    .readStored(first + i)
+                    .thenCompose(text -> transactions.owed(first + i, text)))
+        .thenApply(each -> each.stream().reduce(OwedEvents.NONE, OwedEvents::plus))
         .thenApply(
-            texts -> texts.stream().map(OwedEvents::in).reduce(OwedEvents.NONE, OwedEvents::plus))
-        .thenApply(
-            all -> all.filter((id, version) -> InstanceSlices.instanceOf(id, next) == instance))
-        .thenCompose(own -> new OwedRows(local).shorten(own, own.streams()));
+            all -> all.filter((id, version) -> InstanceSlices.instanceOf(id, next) == instance));
   }
 
   /**

@@ -18,6 +18,8 @@ import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
 import io.holdfast.internal.subscription.handler.OffsetText;
 import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.OwedNote;
+import io.holdfast.internal.subscription.handler.Receipt;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,6 +87,7 @@ final class ModelDatabase {
   final Kind kind;
   private final World world;
   private final ModelLog log;
+  private final ModelRows rows;
   private final PlantedBug bug;
   private final boolean keepsOrder;
   private final boolean hasTimeout;
@@ -92,6 +95,9 @@ final class ModelDatabase {
   private Tables tables = new Tables();
   private Tables backup = new Tables();
   private boolean wasRestored;
+
+  /** The owed events that an earlier release has dropped, until an offset names them again. */
+  private final Set<Event> unnamed = new HashSet<>();
 
   /** The offsets before the last restore, until the next transaction. */
   private @Nullable Map<Integer, String> remembered;
@@ -116,12 +122,14 @@ final class ModelDatabase {
   ModelDatabase(
       World world,
       ModelLog log,
+      ModelRows rows,
       PlantedBug bug,
       Kind kind,
       boolean keepsOrder,
       boolean hasTimeout) {
     this.world = world;
     this.log = log;
+    this.rows = rows;
     this.bug = bug;
     this.kind = kind;
     this.keepsOrder = keepsOrder;
@@ -167,6 +175,24 @@ final class ModelDatabase {
     return kind == Kind.LEDGER || hasOffsetsInReplays;
   }
 
+  /** Rewrites the offsets like an earlier release, which relies on the rows of parked events. */
+  void dropNotes() {
+    for (Map.Entry<Integer, String> offset : tables.offsets().entrySet()) {
+      Optional<String> text = Optional.of(offset.getValue());
+      if (!wasRestored && Receipt.in(text).isEmpty()) {
+        OwedEvents owed = rows.owedIn(offset.getValue());
+        log.events().stream()
+            .filter(event -> owed.has(event.stream, event.version))
+            .forEach(unnamed::add);
+        offset.setValue(OwedNote.withoutNotes(text).orElseThrow());
+      }
+    }
+  }
+
+  boolean namesAllOwed() {
+    return unnamed.stream().filter(log::isRequired).allMatch(this::has);
+  }
+
   void backUp() {
     backup = tables.copy();
   }
@@ -174,6 +200,7 @@ final class ModelDatabase {
   void restore() {
     remembered = tables.offsets();
     wasRestored = true;
+    unnamed.clear();
     restoredAt = world.millis();
     rebuild = null;
     replace(backup.copy());
@@ -231,12 +258,15 @@ final class ModelDatabase {
     }
     int instances = stored.instances() == OffsetText.ANY ? firstInstances : stored.instances();
     Map<String, Set<Long>> owed = new HashMap<>(draft.parked());
-    owed.putAll(OwedEvents.in(Optional.of(text)).byStream());
+    OwedEvents named = rows.owedIn(text);
+    owed.putAll(named.byStream());
+    unnamed.removeIf(event -> named.has(event.stream, event.version));
     for (Event event :
         log.before(stored.offset().get(), InstanceSlices.slicesOf(instance, instances))) {
       world.require(
           !log.isRequired(event)
               || draft.effects().contains(event)
+              || unnamed.contains(event)
               || owed.getOrDefault(event.stream, Set.of()).contains(event.version),
           Rule.RECORDS_WHAT_IS_OWED,
           () -> "the offset %s has passed %s".formatted(text, event));

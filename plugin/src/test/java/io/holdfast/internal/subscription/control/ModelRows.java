@@ -7,6 +7,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.MemorySubscriptions;
+import io.holdfast.internal.subscription.handler.OwedEvents;
+import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.Retirement;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,8 @@ final class ModelRows {
   /** The row that a planted bug keeps showing to each process. */
   private final Map<World.Machine, Subscription> stale = new HashMap<>();
 
+  private final Map<String, String> pages = new HashMap<>();
+
   /** When a row of a parked event was last stored or removed. */
   long parkedAt = -1;
 
@@ -81,6 +86,18 @@ final class ModelRows {
         .mapToObj(instance -> now(all.ofInstance(instance)).orElseThrow())
         .flatMap(List::stream)
         .toList();
+  }
+
+  /** The events that an offset names, by the pages that were stored so far. */
+  OwedEvents owedIn(String offset) {
+    String text = OwedNote.textIn(Optional.of(offset));
+    return now(OwedNote.read(
+            text, id -> CompletableFuture.completedFuture(pages.getOrDefault(id, ""))))
+        .events();
+  }
+
+  private static boolean isPage(Object row) {
+    return row instanceof ParkedEvent parked && parked.version() == 0;
   }
 
   boolean hasRunSince(World.Machine machine, int instance, long millis) {
@@ -114,6 +131,8 @@ final class ModelRows {
       }
       return Objects.equals(lease, values[2]);
     } else if (name.equals("park") && bug == PlantedBug.PARKS_NO_ROW) {
+      return null;
+    } else if (name.equals("park") && bug == PlantedBug.STORES_NO_PAGE && isPage(values[1])) {
       return null;
     } else if (name.equals("park") && ParkedRows.isRetried((ParkedEvent) values[1])) {
       values[1] = plantedAside((ParkedEvent) values[1]);
@@ -175,7 +194,11 @@ final class ModelRows {
   }
 
   private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
-    if (name.equals("park")) {
+    if ((name.equals("park") || name.equals("removeParked")) && isPage(values[1])) {
+      ParkedEvent page = (ParkedEvent) values[1];
+      pages.put(page.streamId(), page.error());
+      return;
+    } else if (name.equals("park")) {
       ParkedEvent row = (ParkedEvent) values[1];
       log.event(row.streamId(), row.version()).isParkedAnew = true;
     }

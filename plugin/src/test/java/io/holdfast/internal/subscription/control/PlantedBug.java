@@ -48,6 +48,8 @@ enum PlantedBug {
   DROPS_RECEIPTS(Rule.REPLAYS_ONCE),
   /** The transaction that passes a parked event does not record that it is owed. */
   RECORDS_NOTHING_OWED(Rule.RECORDS_WHAT_IS_OWED),
+  /** An offset names a page of owed events that is not stored. */
+  STORES_NO_PAGE(Rule.RECORDS_WHAT_IS_OWED),
   /** A renaming does not copy the parked events. */
   RENAMES_WITHOUT_ROWS(Rule.KEEPS_ORDER),
   /** A node does not see that its subscription is deleted or renamed. */

@@ -43,17 +43,8 @@ final class SubscriptionHistory {
 
   private static final Duration WAIT = Duration.ofSeconds(5);
 
-  /** One stream in each quarter of the slices. */
-  private static final List<String> STREAMS =
-      IntStream.range(0, 4)
-          .mapToObj(
-              quarter ->
-                  Stream.iterate(0, i -> i + 1)
-                      .map(i -> "s" + i)
-                      .filter(id -> InstanceSlices.instanceOf(id, 4) == quarter)
-                      .findFirst()
-                      .orElseThrow())
-          .toList();
+  /** An offset has no room for two streams with this prefix, which it must encode. */
+  private static final String LONG_PREFIX = "€".repeat(170);
 
   final World world;
   final PlantedBug bug;
@@ -84,6 +75,7 @@ final class SubscriptionHistory {
   /** Whether the subscription is renamed among the faults, and deleted at the end. */
   private final boolean retires;
 
+  private final List<String> streams;
   private final SubscriptionStore tool;
   private boolean rollsOut;
   private long backedUpAt;
@@ -99,6 +91,7 @@ final class SubscriptionHistory {
     Kind kind =
         world.any(
             List.of(Kind.ONE_BY_ONE, Kind.BATCHES, Kind.TRANSACTIONS, Kind.LEDGER, Kind.LEDGER));
+    this.streams = oneInEachQuarter(kind == Kind.TRANSACTIONS && seed % 13 < 6 ? LONG_PREFIX : "s");
     this.policy =
         kind != Kind.LEDGER && world.oneIn(3)
             ? FailurePolicy.parkEvent()
@@ -111,7 +104,7 @@ final class SubscriptionHistory {
     this.hasFilters = world.oneIn(2);
     this.log = new ModelLog(world, bug);
     this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
-    this.database = new ModelDatabase(world, log, bug, kind, policy.keepsOrder(), hasTimeout);
+    this.database = new ModelDatabase(world, log, rows, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
     database.hasOffsetsInReplays = seed % 5 != 0 || erases;
     database.firstInstances = rows.definition().instances();
@@ -119,6 +112,18 @@ final class SubscriptionHistory {
     this.backedUpIn = rows.definition().generation();
     world.trace(
         () -> "%s, %s, timeout %s, filters %s".formatted(kind, policy, hasTimeout, hasFilters));
+  }
+
+  private static List<String> oneInEachQuarter(String prefix) {
+    return IntStream.range(0, 4)
+        .mapToObj(
+            quarter ->
+                Stream.iterate(0, i -> i + 1)
+                    .map(i -> prefix + i)
+                    .filter(id -> InstanceSlices.instanceOf(id, 4) == quarter)
+                    .findFirst()
+                    .orElseThrow())
+        .toList();
   }
 
   FeedFilter filter(boolean isNewBuild) {
@@ -219,7 +224,7 @@ final class SubscriptionHistory {
           node.isNewBuild && world.oneIn(2)
               ? ModelLog.NEW
               : world.oneIn(6) ? ModelLog.OTHER : ModelLog.OLD;
-      Event event = log.append(world.any(STREAMS), type, node.since);
+      Event event = log.append(world.any(streams), type, node.since);
       event.isPoison = world.oneIn(10);
       event.subject = erases ? "person-" + log.events().size() / 3 : null;
     }
@@ -263,6 +268,7 @@ final class SubscriptionHistory {
   /** A backup from the middle of a handover does not say whose final offsets it has. */
   private void backUp() {
     if (!rows.definition().isRescaling()
+        && database.namesAllOwed()
         && (database.recordsReplays() || rows.parked().isEmpty())) {
       database.backUp();
       backedUpAt = world.millis();
@@ -297,6 +303,8 @@ final class SubscriptionHistory {
           node.ledger.rebuild();
         } else if (database.kind != Kind.TRANSACTIONS) {
           tool.reset(name, FeedOffset.beginning());
+        } else if (!rows.definition().isRescaling()) {
+          database.dropNotes();
         }
       }
       case 4, 5 -> tool.requestInstances(name, 1 << world.random.nextInt(3));
@@ -474,12 +482,12 @@ final class SubscriptionHistory {
     if (!rows.parked().isEmpty()) {
       return; // A frozen former owner has stored a row after the repair.
     }
-    if (log.stream(STREAMS.get(0)).size() % 2 == 1) {
-      log.append(STREAMS.get(0), ModelLog.OLD, 0); // An even version is parked at once.
+    if (log.stream(streams.get(0)).size() % 2 == 1) {
+      log.append(streams.get(0), ModelLog.OLD, 0); // An even version is parked at once.
     }
-    Event bad = log.append(STREAMS.get(0), ModelLog.OLD, 0);
+    Event bad = log.append(streams.get(0), ModelLog.OLD, 0);
     bad.isPoison = true;
-    Event good = log.append(STREAMS.get(1), ModelLog.OLD, 0);
+    Event good = log.append(streams.get(1), ModelLog.OLD, 0);
     long work = 10 * database.millisPerEvent;
     world.require(
         world.run(2_000 + work, () -> database.has(good)),
@@ -490,6 +498,13 @@ final class SubscriptionHistory {
             && bad.failures >= maxAttempts,
         Rule.GIVES_ALL_ATTEMPTS,
         () -> "%s has failed %s times: %s".formatted(bad, bad.failures, rows.parked()));
+    if (database.kind == Kind.TRANSACTIONS) {
+      database.dropNotes();
+      world.require(
+          world.run(30_000, database::namesAllOwed),
+          Rule.RECORDS_WHAT_IS_OWED,
+          () -> "no offset names %s again".formatted(bad));
+    }
   }
 
   private List<Event> missing() {
