@@ -39,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Reads count with the bytes that they may take, although nothing has shown their size yet. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class CountedReadsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -236,6 +236,7 @@ abstract class WorkflowsContract extends AnswersContract {
 
   @Test
   @Tag("slow")
+  @Tag("feed")
   void retriesThroughAnOutageWithoutParking() {
     AtomicInteger failures = new AtomicInteger();
     EventStore failing =
@@ -252,6 +253,7 @@ abstract class WorkflowsContract extends AnswersContract {
 
   @Test
   @Tag("slow")
+  @Tag("feed")
   void theNextRunnerSkipsWaitingDeadlinesAndLaterWorksThemOffWithBackpressure() {
     int count = 3_000;
     Instant midnight = clock.instant().plus(Duration.ofDays(7));
