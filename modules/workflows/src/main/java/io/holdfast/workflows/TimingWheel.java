@@ -8,7 +8,6 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
@@ -127,8 +126,8 @@ final class TimingWheel {
    * An entry for work on an event that the subscription does not wait for; see {@link Engine#fire}.
    * It is due at once, and has the event's stream in place of a process.
    */
-  static DeadlineQueued chore(StreamDomainEvent<?> event) {
-    return new DeadlineQueued(event.streamId(), event.version(), CHORE, CHORE, /* failures= */ 0);
+  static DeadlineQueued chore(String streamId, long version) {
+    return new DeadlineQueued(streamId, version, CHORE, CHORE, /* failures= */ 0);
   }
 
   static boolean isChore(DeadlineQueued entry) {
