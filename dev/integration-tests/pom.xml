@@ -13,6 +13,10 @@
   <name>Holdfast: integration tests</name>
   <description>The plugin against a real Cassandra and real clusters.</description>
 
+  <properties>
+    <flyway.version>11.7.2</flyway.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
@@ -99,16 +103,34 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Only to compile the example of its page. -->
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-kafka</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- It brings the broker. -->
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-test-common-runtime</artifactId>
+      <scope>test</scope>
       <exclusions>
+        <!-- spring-jcl has the same classes. -->
         <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
+          <groupId>commons-logging</groupId>
+          <artifactId>commons-logging</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-mysql</artifactId>
+      <version>${flyway.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-database-postgresql</artifactId>
+      <version>${flyway.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -262,6 +284,10 @@
           <forkCount>2</forkCount>
           <!-- The tests that wait most begin, while other modules keep the cores busy. -->
           <runOrder>reversealphabetical</runOrder>
+          <environmentVariables>
+            <!-- Spring Boot would run Flyway in each application, also in child processes. -->
+            <SPRING_FLYWAY_ENABLED>false</SPRING_FLYWAY_ENABLED>
+          </environmentVariables>
           <systemPropertyVariables>
             <holdfast.test.maven>${maven.home}/bin/mvn</holdfast.test.maven>
             <holdfast.test.repository>${settings.localRepository}</holdfast.test.repository>
