@@ -113,6 +113,7 @@
          test annotations. "serial": in a package named "internal", javac warns of each lambda for one of Pekko's
          serializable interfaces. -->
     <javac.lint>-Xlint:all,-processing,-classfile,-serial</javac.lint>
+    <javac.fail-on-warning>true</javac.fail-on-warning>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
@@ -635,7 +636,7 @@
           <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
+            <failOnWarning>${javac.fail-on-warning}</failOnWarning>
             <parameters>true</parameters>
             <compilerArgs>
               <arg>${javac.lint}</arg>
@@ -766,6 +767,17 @@
         <module>dev/integration-tests</module>
         <module>sample-app</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Each JDK adds kinds of warnings. The sources are held to those of 17, and must build with any later one. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape</javac.lint>
+        <javac.fail-on-warning>false</javac.fail-on-warning>
+      </properties>
     </profile>
     <profile>
       <!-- Chaos runs and benchmarks. The fast tier does not build them. -->

@@ -91,9 +91,13 @@ final class ConfigFiles {
     String name = NodeMain.class.getPackageName().replace('.', '/');
     Path target = Files.createDirectories(directory.resolve(name));
     for (String childClass : CHILD_CLASSES) {
-      try (InputStream in = open(NodeMain.class, childClass + ".class")) {
-        Files.write(target.resolve(childClass + ".class"), in.readAllBytes());
-      }
+      Files.write(target.resolve(childClass + ".class"), childClass(childClass));
+    }
+  }
+
+  static byte[] childClass(String simpleName) throws IOException {
+    try (InputStream in = open(NodeMain.class, simpleName + ".class")) {
+      return in.readAllBytes();
     }
   }
 

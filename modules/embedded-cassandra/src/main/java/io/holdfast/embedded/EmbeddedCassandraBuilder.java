@@ -88,9 +88,12 @@ public final class EmbeddedCassandraBuilder {
   }
 
   /**
-   * The Java installation that runs the node, version 17 or 11. Default: the system property {@code
-   * holdfast.cassandra.java-home}, otherwise the environment variable {@code
-   * HOLDFAST_CASSANDRA_JAVA_HOME}, otherwise the Java that runs this code.
+   * The Java installation that runs the node, version 11, or 17 or later. Default: the system
+   * property {@code holdfast.cassandra.java-home}, otherwise the environment variable {@code
+   * HOLDFAST_CASSANDRA_JAVA_HOME}, otherwise the Java that runs this code. If that one is above 17,
+   * a Java 17 in one of the usual folders, such as {@code /usr/lib/jvm}, is preferred.
+   *
+   * <p>On a Java above 17, the node cannot run user-defined functions.
    */
   public EmbeddedCassandraBuilder javaHome(Path home) {
     this.javaHome = home;

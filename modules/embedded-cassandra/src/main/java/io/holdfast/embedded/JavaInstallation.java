@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Java installation on which Cassandra can run. */
@@ -18,12 +19,18 @@ record JavaInstallation(Path home, int feature) {
   static final String PROPERTY = "holdfast.cassandra.java-home";
   static final String VARIABLE = "HOLDFAST_CASSANDRA_JAVA_HOME";
 
-  private static final String REMEDY =
-      "Cassandra runs on Java 17 or 11. Name one with -D"
+  static final String HOW_TO_CHOOSE =
+      "Name one with -D"
           + PROPERTY
           + "=<folder>, the environment variable "
           + VARIABLE
           + " or javaHome(Path) of the builder.";
+
+  /** The latest Java that Cassandra supports. */
+  private static final int PREFERRED = 17;
+
+  private static final String REMEDY =
+      "The embedded Cassandra runs on Java 17 or later, or on 11. " + HOW_TO_CHOOSE;
   private static final Pattern RELEASE = Pattern.compile("(?m)^JAVA_VERSION=\"([^\"]+)\"");
   private static final Pattern BANNER = Pattern.compile("version \"([^\"]+)\"");
   private static final long BANNER_TIMEOUT_SECONDS = 120;
@@ -32,9 +39,14 @@ record JavaInstallation(Path home, int feature) {
     return home.resolve("bin").resolve("java");
   }
 
+  /** Such a Java runs Cassandra only without its {@link FunctionSandbox}. */
+  boolean isNewerThanCassandra() {
+    return feature > PREFERRED;
+  }
+
   /**
    * Finds the Java installation: the one that the builder chose, else the system property, else the
-   * environment variable, else the Java of this JVM.
+   * environment variable, else a Java 17 of this machine, else the Java of this JVM.
    */
   static JavaInstallation find(@Nullable Path chosen) {
     if (chosen != null) {
@@ -48,7 +60,25 @@ record JavaInstallation(Path home, int feature) {
     if (variable != null && !variable.isBlank()) {
       return at(Path.of(variable.strip()), "environment variable " + VARIABLE);
     }
-    return at(Path.of(System.getProperty("java.home")), "the Java that runs this code");
+    return at(Path.of(System.getProperty("java.home")), "the Java that runs this code")
+        .orPreferredAmong(JavaHomes.candidates());
+  }
+
+  /** The first Java 17 that starts, if this one is newer. */
+  JavaInstallation orPreferredAmong(Stream<Path> homes) {
+    if (!isNewerThanCassandra()) {
+      return this;
+    }
+    return homes
+        .filter(other -> isPreferred(versionInReleaseFile(other)))
+        .map(other -> new JavaInstallation(other, PREFERRED))
+        .filter(java -> isPreferred(versionInBanner(java.executable())))
+        .findFirst()
+        .orElse(this);
+  }
+
+  private static boolean isPreferred(Optional<String> version) {
+    return version.isPresent() && feature(version.get()) == PREFERRED;
   }
 
   private static JavaInstallation at(Path home, String source) {
@@ -68,7 +98,7 @@ record JavaInstallation(Path home, int feature) {
                         "Cannot tell the version of the Java at %s (%s). %s"
                             .formatted(home, source, REMEDY)));
     int feature = feature(version);
-    if (feature != 17 && feature != 11) {
+    if (feature < PREFERRED && feature != 11) {
       throw new EmbeddedCassandraException(
           Reason.UNSUITABLE_JAVA,
           "Found Java " + version + " at " + home + " (" + source + "). " + REMEDY);

@@ -33,7 +33,7 @@ final class NodeCommand {
     List<String> command = new ArrayList<>();
     command.add(java.executable().toString());
     command.addAll(options("jvm.options"));
-    command.addAll(options("jvm" + java.feature() + ".options"));
+    command.addAll(options(java.feature() == 11 ? "jvm11.options" : "jvm17.options"));
     // The heap grows when needed: most nodes in tests never need all of it.
     command.add("-Xms" + settings.heapMebibytes() / 4 + "m");
     command.add("-Xmx" + settings.heap());

@@ -46,6 +46,7 @@ final class NodeLauncher implements AutoCloseable {
   /** Checks everything that can be checked before the process starts, and opens the data folder. */
   static NodeLauncher prepare(NodeSettings settings) {
     JavaInstallation java = JavaInstallation.find(settings.javaHome());
+    FunctionSandbox.check(java, settings.overrides());
     List<Path> jars = CassandraJars.find(settings.jars());
     NodeFolder folder = NodeFolder.open(settings.dataFolder());
     try {
@@ -102,6 +103,7 @@ final class NodeLauncher implements AutoCloseable {
     ports.requireFree(settings.address());
     try {
       ConfigFiles.write(folder, settings, ports);
+      FunctionSandbox.prepare(java, folder.file("child"));
       folder.rememberPorts(ports);
       Files.deleteIfExists(folder.output());
       return NodeProcess.start(
