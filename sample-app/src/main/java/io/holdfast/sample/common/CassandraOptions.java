@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The command-line options that choose the Cassandra to use. */
 public final class CassandraOptions {
-  private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
+  private static final Pattern KEYSPACE = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,47}");
   private static final Pattern CONTACT_POINTS =
       Pattern.compile("[^,:\\s]+:\\d{1,5}(,[^,:\\s]+:\\d{1,5})*");
 
@@ -85,7 +85,7 @@ public final class CassandraOptions {
     Usage.check(
         spec,
         keyspace == null || KEYSPACE.matcher(keyspace).matches(),
-        "--keyspace '%s' is not 1 to 48 characters of a-z, 0-9 and _, the first a letter"
+        "--keyspace '%s' is not 1 to 48 characters of A-Z, a-z, 0-9 and _, the first a letter"
             .formatted(keyspace));
   }
 

@@ -12,6 +12,7 @@ import io.holdfast.sample.common.Stages;
 import io.holdfast.sample.orders.DriverSession;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,7 +39,12 @@ final class CassandraNodes {
 
   CassandraNodes(ActorSystem<?> system) {
     this.session = new DriverSession(system, CompletableFuture::completedFuture);
-    this.keyspace = system.settings().config().getString("holdfast.cassandra.keyspace");
+    this.keyspace =
+        system
+            .settings()
+            .config()
+            .getString("holdfast.cassandra.keyspace")
+            .toLowerCase(Locale.ROOT);
   }
 
   CompletionStage<ObjectNode> json() {

@@ -28,7 +28,7 @@ class DemoCommandTest {
         "--clients=0                      | --clients is 0; it must be 1 to 1000",
         "--nodes=10                       | --nodes is 10; it must be 1 to 9",
         "--events=some                    | 'some' is not an int",
-        "--keyspace=Big                   | --keyspace 'Big' is not",
+        "--keyspace=a-b                   | --keyspace 'a-b' is not",
         "--contact-points=here            | --contact-points 'here' is not HOST:PORT",
         "--color                          | Unknown option",
         "log.ndjson --seed=2              | not for a FILE",
@@ -36,7 +36,7 @@ class DemoCommandTest {
         "one two                          | Unmatched argument",
         "serve --nodes=0                  | --nodes is 0; it must be 1 to 9",
         "serve --http-port=70000          | --http-port is 70000; it must be 0 to 65535",
-        "serve --keyspace=Big             | --keyspace 'Big' is not",
+        "serve --keyspace=a-b             | --keyspace 'a-b' is not",
         "node                             | name --seed-nodes"
       })
   void refusesWrongUsage(String arguments, String message) {

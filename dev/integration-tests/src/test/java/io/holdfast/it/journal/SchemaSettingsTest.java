@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
@@ -50,6 +51,18 @@ class SchemaSettingsTest {
 
   private JournalSystem start(String settings) {
     return JournalSystem.start(CASSANDRA, keyspace, settings);
+  }
+
+  @Test
+  void foldsTheCapitalsOfAKeyspaceAsCqlDoes() {
+    keyspace = KEYSPACES.empty();
+    try (JournalSystem journal =
+        start("holdfast.cassandra.keyspace = " + keyspace.toUpperCase(Locale.ROOT))) {
+      journal.store("a", 1, "1");
+    }
+    try (JournalSystem journal = start("")) {
+      assertThat(journal.replay("a").texts()).containsExactly("1");
+    }
   }
 
   @Test
@@ -275,7 +288,8 @@ class SchemaSettingsTest {
     "consistency, all",
     "partition-size, 0",
     "partition-size, 10000001",
-    "keyspace, Upper",
+    "keyspace, with-hyphen",
+    "keyspace, Select",
     "connect.timeout, 0 s",
     "connect.retry-interval, -1 s"
   })

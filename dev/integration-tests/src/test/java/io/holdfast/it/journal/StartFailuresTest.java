@@ -120,7 +120,7 @@ class StartFailuresTest {
             "holdfast.cassandra.driver-profile = nobody",
             List.of("no execution profile 'nobody'", "datastax-java-driver.profiles.nobody")),
         arguments(
-            "holdfast.cassandra.keyspace = Upper",
+            "holdfast.cassandra.keyspace = with-hyphen",
             List.of("holdfast.journal cannot be used", "holdfast.cassandra.keyspace", "must be")),
         arguments(
             "holdfast.cassandra.consistency = one",
@@ -351,7 +351,7 @@ class StartFailuresTest {
     Map<String, String> wrong =
         Map.of(
             "holdfast.snapshot-store.chunk-size = 0", "holdfast.snapshot-store.chunk-size",
-            "holdfast.cassandra.keyspace = Upper", "holdfast.cassandra.keyspace");
+            "holdfast.cassandra.keyspace = with-hyphen", "holdfast.cassandra.keyspace");
     wrong.forEach(
         (settings, cause) -> {
           try (JournalSystem journal =

@@ -11,6 +11,7 @@ import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.ReadSettings;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -60,7 +61,7 @@ public record CassandraSettings(
   /** The least value of {@code largestEventBytes}, because other nodes may allow larger events. */
   private static final int LARGE_EVENT_BYTES = 1 << 20;
 
-  private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
+  private static final Pattern KEYSPACE = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,47}");
 
   public static CassandraSettings of(Config root, String store) {
     Section ofStore = Section.ofStore(root, store);
@@ -108,16 +109,20 @@ public record CassandraSettings(
     return store + "." + key;
   }
 
+  /** In lower case, as CQL reads a name without quotes. */
   private static String keyspace(Section section) {
     String name = section.text("keyspace");
+    String folded = name.toLowerCase(Locale.ROOT);
     if (!KEYSPACE.matcher(name).matches()) {
       throw section.refused(
-          "keyspace", "'" + name + "'", "1 to 48 characters of a-z, 0-9 and _, the first a letter");
-    } else if (!CqlIdentifier.fromInternal(name).asCql(true).equals(name)) { // needs quotes
+          "keyspace",
+          "'" + name + "'",
+          "1 to 48 characters of A-Z, a-z, 0-9 and _, the first a letter");
+    } else if (!CqlIdentifier.fromInternal(folded).asCql(true).equals(folded)) { // needs quotes
       throw section.refused(
           "keyspace", "'" + name + "'", "another word, because CQL reserves this one");
     }
-    return name;
+    return folded;
   }
 
   private static Consistency consistency(Section section) {
