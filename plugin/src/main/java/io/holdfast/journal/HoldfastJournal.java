@@ -14,8 +14,9 @@ import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.internal.journal.PartsRequest;
 import io.holdfast.internal.journal.ReplayBackpressure;
-import io.holdfast.internal.journal.ScalaFutures;
 import io.holdfast.internal.journal.StateWrite;
+import io.holdfast.internal.pekko.MessageCases;
+import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.pekko.ReplayRequest;
 import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
@@ -28,13 +29,11 @@ import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
-import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -46,7 +45,7 @@ import scala.runtime.BoxedUnit;
  * one actor in order, including a recovery that overtakes a write of the actor's previous
  * incarnation.
  */
-public sealed class HoldfastJournal extends AsyncWriteJournal
+public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2Plugin.Journal
     permits HoldfastJournal.WithOtherStorage {
   /** Lets tests and benchmarks in this package replace {@link #storage}. */
   abstract static non-sealed class WithOtherStorage extends HoldfastJournal {
@@ -83,6 +82,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
   }
 
   private JournalParts build(Config config, String path) {
+    PekkoVersion.check();
     ActorSystem system = context().system();
     String store = Section.storeAround(system.settings().config(), path, config);
     InstantSource clock =
@@ -141,7 +141,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
 
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
-    return ReceiveBuilder.create()
+    return new MessageCases()
         .match(OwnerRequest.class, request -> parts().ownerRequests().execute(request))
         .match(StateWrite.class, write -> write.run(parts().writer()))
         .match(PartsRequest.class, request -> request.result().complete(parts()))
@@ -154,11 +154,11 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
 
   /** Only for callers of the plugin's SPI. {@link #aroundReceive} takes the writes of actors. */
   @Override
-  public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
+  public PluginFuture<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
     List<AtomicWrite> all = new ArrayList<>();
     messages.forEach(all::add);
-    return ScalaFutures.of(parts().writes().write(all));
+    return PluginFuture.of(parts().writes().write(all));
   }
 
   /** Writes bypass Pekko's handling, which costs a timer and a change of threads for each. */
@@ -173,6 +173,9 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
       parts().writes().execute(write, () -> write.adapted(this::preparePersistentBatch));
       return;
     }
+    if (ReplayRequest.offersBatches(message)) {
+      return;
+    }
     ReplayRequest replay = ReplayRequest.of(message);
     if (replay != null) {
       lastReplayRequest = replay; // Pekko does not tell a journal for which actor it replays.
@@ -182,24 +185,25 @@ public sealed class HoldfastJournal extends AsyncWriteJournal
 
   /** Pekko calls this while it receives a request to replay, and replays afterwards. */
   @Override
-  public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    return ScalaFutures.of(
+  public PluginFuture<Long> doAsyncReadHighestSequenceNr(
+      String persistenceId, long fromSequenceNr) {
+    return PluginFuture.of(
         parts().recoveries().recover(persistenceId, fromSequenceNr, lastReplayRequest));
   }
 
   @Override
-  public Future<Void> doAsyncReplayMessages(
+  public PluginFuture<Void> doAsyncReplayMessages(
       String persistenceId,
       long fromSequenceNr,
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replay) {
-    return ScalaFutures.of(
+    return PluginFuture.of(
         parts().recoveries().replay(persistenceId, fromSequenceNr, toSequenceNr, max, replay));
   }
 
   @Override
-  public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return ScalaFutures.of(parts().writes().deleteTo(persistenceId, toSequenceNr));
+  public PluginFuture<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
+    return PluginFuture.of(parts().writes().deleteTo(persistenceId, toSequenceNr));
   }
 }

@@ -9,13 +9,14 @@ import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
-import io.holdfast.internal.journal.ScalaFutures;
 import io.holdfast.internal.journal.SnapshotSelection;
 import io.holdfast.internal.journal.SnapshotStoreSettings;
 import io.holdfast.internal.journal.Stopwatch;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.metrics.TimedOperation;
+import io.holdfast.internal.pekko.MessageCases;
+import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.settings.Section;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
@@ -32,7 +32,6 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.jspecify.annotations.Nullable;
 import scala.PartialFunction;
-import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -45,7 +44,7 @@ import scala.runtime.BoxedUnit;
  * same sequence number are based on the same events. A rejected event is no exception: the journal
  * fills its sequence number before the actor hears of the rejection.
  */
-public final class HoldfastSnapshotStore extends SnapshotStore {
+public final class HoldfastSnapshotStore extends SnapshotStore implements Pekko2Plugin.Snapshots {
   /** Set if the settings are wrong; then the path is the only other field that is set. */
   private @Nullable MisconfiguredPlugin refusal;
 
@@ -74,6 +73,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
   }
 
   private void initialize(Config config) {
+    PekkoVersion.check();
     ActorSystem system = context().system();
     this.settings = SnapshotStoreSettings.of(Section.at(config, path));
     String store = Section.storeAround(system.settings().config(), path, config);
@@ -94,23 +94,23 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
 
   @Override
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
-    return ReceiveBuilder.create()
+    return new MessageCases()
         .match(SaveSnapshotFailure.class, failure -> failed = failure.metadata())
         .build()
         .onMessage();
   }
 
   @Override
-  public Future<Optional<SelectedSnapshot>> doLoadAsync(
+  public PluginFuture<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return ScalaFutures.of(
+    return PluginFuture.of(
         Stopwatch.start(measurements, TimedOperation.SNAPSHOT_LOAD)
             .stopAfter(selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));
   }
 
   @Override
-  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    return ScalaFutures.of(
+  public PluginFuture<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
+    return PluginFuture.of(
         Stopwatch.start(measurements, TimedOperation.SNAPSHOT_SAVE)
             .stopAfter(row(metadata, snapshot), this::save));
   }
@@ -159,13 +159,13 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
 
   @Override
   @SuppressWarnings("ReferenceEquality") // a deletion by the application may be equal
-  public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
+  public PluginFuture<Void> doDeleteAsync(SnapshotMetadata metadata) {
     if (metadata == failed) {
       // After a failed save, Pekko deletes the possible remains. This store leaves none. But an
       // earlier save may have stored a snapshot at that sequence number, and it may be the only
       // record of deleted events.
       failed = null;
-      return ScalaFutures.of(completedFuture(null));
+      return PluginFuture.of(completedFuture(null));
     }
     // As in Pekko's own stores, a timestamp of 0 means any timestamp.
     boolean any = metadata.timestamp() == 0;
@@ -179,12 +179,13 @@ public final class HoldfastSnapshotStore extends SnapshotStore {
   }
 
   @Override
-  public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
+  public PluginFuture<Void> doDeleteAsync(
+      String persistenceId, SnapshotSelectionCriteria criteria) {
     return delete(PersistenceIds.checked(persistenceId), criteria(criteria));
   }
 
-  private Future<Void> delete(String persistenceId, SnapshotCriteria criteria) {
-    return ScalaFutures.of(
+  private PluginFuture<Void> delete(String persistenceId, SnapshotCriteria criteria) {
+    return PluginFuture.of(
         Stopwatch.start(measurements, TimedOperation.SNAPSHOT_DELETION)
             .stopAfter(storage.delete(PersistenceIds.checked(persistenceId), criteria)));
   }

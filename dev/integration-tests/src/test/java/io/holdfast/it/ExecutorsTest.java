@@ -1,20 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it;
 
+import static io.holdfast.it.LibraryCalls.LIBRARIES;
+import static io.holdfast.it.LibraryCalls.callsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.jdbc.JdbcReadModel;
-import io.holdfast.spring.EventSubscription;
-import io.holdfast.testkit.InMemoryEventStore;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -27,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * loader than the application, and on two cores it starts a thread for each task.
  */
 class ExecutorsTest {
+  private static final Set<String> UNCHECKED = Set.of("io.holdfast.kafka", "io.holdfast.workflows");
   private static final Pattern ASYNC =
       Pattern.compile(
           "((run|supply|complete|handle|whenComplete)|(then|exceptionally|runAfter)\\w*|\\w+Either)Async");
@@ -34,23 +29,6 @@ class ExecutorsTest {
       Pattern.compile(
           ".*\\.(orTimeout|completeOnTimeout|delayedExecutor|defaultExecutor|commonPool)\\(.*"
               + "|scala\\.concurrent\\.ExecutionContext.*\\.global\\(.*|.*\\.FutureConverters.*");
-
-  private static final JavaClasses LIBRARIES =
-      ArchConfiguration.withThreadLocalScope(
-          settings -> {
-            settings.setResolveMissingDependenciesFromClassPath(false);
-            return new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importUrls(
-                    Stream.of(
-                            EventStore.class,
-                            InMemoryEventStore.class,
-                            EmbeddedCassandra.class,
-                            JdbcReadModel.class,
-                            EventSubscription.class)
-                        .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                        .toList());
-          });
 
   @Test
   void noTaskRunsOnTheDefaultExecutor() {
@@ -86,21 +64,13 @@ class ExecutorsTest {
             || target.getName().equals("runWith"));
   }
 
+  private static Stream<String> calls(Predicate<JavaCodeUnitAccess<?>> wanted) {
+    return LibraryCalls.calls(
+        wanted.and(call -> !UNCHECKED.contains(call.getOriginOwner().getPackageName())));
+  }
+
   private static boolean hasExecutor(JavaCodeUnitAccess<?> call) {
     return call.getTarget().getRawParameterTypes().stream()
         .anyMatch(type -> type.isEquivalentTo(Executor.class));
-  }
-
-  private static Stream<String> calls(Predicate<JavaCodeUnitAccess<?>> wanted) {
-    return LIBRARIES.stream()
-        .flatMap(type -> type.getCodeUnits().stream())
-        .flatMap(ExecutorsTest::callsOf)
-        .filter(wanted)
-        .map(call -> call.getName() + " " + call.getSourceCodeLocation());
-  }
-
-  private static Stream<JavaCodeUnitAccess<?>> callsOf(JavaCodeUnit method) {
-    return Stream.concat(
-        method.getMethodCallsFromSelf().stream(), method.getMethodReferencesFromSelf().stream());
   }
 }

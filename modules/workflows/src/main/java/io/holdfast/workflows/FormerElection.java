@@ -22,7 +22,7 @@ record FormerElection(ActorRef<Object> candidate) implements AutoCloseable {
 
   static FormerElection win(ActorSystem<?> system, EventStore store, String manager) {
     String key = PREFIX + ProcessDecider.idOf(store.config(), manager);
-    Behavior<Object> untilAnyMessage = Behaviors.receiveMessage(any -> Behaviors.stopped());
+    Behavior<Object> untilAnyMessage = Behaviors.receive((context, any) -> Behaviors.stopped());
     ActorRef<Object> candidate =
         system.systemActorOf(
             untilAnyMessage, PREFIX + "000000000000-" + UUID.randomUUID(), Props.empty());

@@ -42,8 +42,8 @@ final class AppendAllActor {
   }
 
   private Behavior<AppendAll> behavior() {
-    return Behaviors.receiveMessage(
-        append -> {
+    return Behaviors.receive(
+        (context, append) -> {
           Map<String, StreamReply.ToAppend> rejected = rejected(append);
           if (rejected.isEmpty()) {
             sendInTurn(append)

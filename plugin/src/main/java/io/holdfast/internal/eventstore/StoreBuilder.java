@@ -16,6 +16,7 @@ import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys;
 import io.holdfast.internal.eventstore.encryption.WithholdingSerializer;
 import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.pekko.PekkoVersion;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -63,6 +64,7 @@ public final class StoreBuilder implements EventStoreBuilder {
   /** See {@link EventStore#builder}. */
   public static StoreBuilder of(ActorSystem<?> system) {
     requireNonNull(system, "system");
+    PekkoVersion.check();
     return new StoreBuilder(
         path -> EventStoreSettings.of(system.settings().config(), path),
         (settings, clock) -> sharded(system, settings, clock),

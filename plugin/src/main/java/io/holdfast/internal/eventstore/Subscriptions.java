@@ -15,6 +15,7 @@ import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.DecodedSources.Ready;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.pekko.PortableCalls;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Duration;
@@ -90,7 +91,8 @@ final class Subscriptions {
 
     Source<Ready<VersionedEvent>, NotUsed> events() {
       return RestartSource.onFailuresWithBackoff(
-              BACKOFF.withRestartOn(failure -> begun && isTransient(failure)), this::followOnce)
+              PortableCalls.restartOn(BACKOFF, failure -> begun && isTransient(failure)),
+              this::followOnce)
           .map(
               event -> {
                 nextVersion = event.item().version() + 1;
@@ -138,7 +140,8 @@ final class Subscriptions {
   private Source<Ready<FeedItem>, NotUsed> followWithRestarts(FeedFilter filter, FeedOffset begin) {
     AtomicReference<FeedOffset> resumeAt = new AtomicReference<>(begin);
     return RestartSource.onFailuresWithBackoff(
-            BACKOFF.withRestartOn(this::isTransient), () -> followUntilFailure(filter, resumeAt))
+            PortableCalls.restartOn(BACKOFF, this::isTransient),
+            () -> followUntilFailure(filter, resumeAt))
         .map(
             ready -> {
               resumeAt.set(ready.item().offset());

@@ -3,6 +3,7 @@ package io.holdfast.internal.failover;
 
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -10,7 +11,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -65,12 +65,14 @@ public final class Failover {
     if (settings.isOn()) {
       standIns =
           system.systemActorOf(
-              Props.create(StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
+              PortableCalls.props(
+                      StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
                   .withDispatcher(dispatcherPath),
               settings.standInsName());
       failoverActor =
           system.systemActorOf(
-              Props.create(FailoverActor.class, () -> new FailoverActor(this, region, connect))
+              PortableCalls.props(
+                      FailoverActor.class, () -> new FailoverActor(this, region, connect))
                   // Callbacks of the application must not delay the reports.
                   .withDispatcher("pekko.actor.internal-dispatcher"),
               settings.actorName());

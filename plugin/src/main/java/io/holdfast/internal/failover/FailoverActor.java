@@ -9,6 +9,7 @@ import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.RoutingRule.All;
 import io.holdfast.internal.failover.RoutingRule.Divert;
 import io.holdfast.internal.failover.RoutingRule.View;
+import io.holdfast.internal.pekko.MessageCases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ final class FailoverActor extends AbstractActorWithTimers {
 
   @Override
   public Receive createReceive() {
-    return receiveBuilder()
+    return new MessageCases()
         .matchEquals(Tick.INSTANCE, tick -> onTick(System.nanoTime()))
         .match(ActorIdentity.class, this::onIdentity)
         .match(Ask.class, this::onAsk)

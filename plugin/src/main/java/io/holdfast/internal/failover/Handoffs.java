@@ -6,6 +6,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.OpenRequests.Request;
+import io.holdfast.internal.pekko.MessageCases;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +23,6 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.cluster.Cluster;
@@ -69,7 +70,7 @@ public final class Handoffs {
     this.ownRegion = region;
     this.watcher =
         system.systemActorOf(
-            Props.create(Watcher.class, () -> new Watcher())
+            PortableCalls.props(Watcher.class, () -> new Watcher())
                 .withDispatcher("pekko.actor.internal-dispatcher"),
             failover.settings.handoffsName());
     OptionalTask.add(
@@ -170,7 +171,7 @@ public final class Handoffs {
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder()
+      return new MessageCases()
           .matchEquals(Tick.INSTANCE, tick -> onTick())
           .match(StartEntityAck.class, ack -> onFirstAnswer(ack.shardId(), getSender()))
           .match(ActorIdentity.class, this::onFurtherAnswer)

@@ -7,6 +7,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
+import io.holdfast.internal.pekko.MessageCases;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Map;
@@ -22,7 +24,6 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.InvalidActorNameException;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.sharding.ClusterSharding;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
@@ -95,7 +96,8 @@ public final class Readiness {
     ReadyAllocation allocation = new ReadyAllocation(usual, interval, readiness::stateOf, locate);
     try {
       readiness.system.systemActorOf(
-          Props.create(Answers.class, () -> new Answers(connect, allocation)), readiness.name);
+          PortableCalls.props(Answers.class, () -> new Answers(connect, allocation)),
+          readiness.name);
     } catch (InvalidActorNameException exists) {
       // An earlier start of this store has failed at a later step.
     }
@@ -153,7 +155,7 @@ public final class Readiness {
 
     @Override
     public Receive createReceive() {
-      return receiveBuilder()
+      return new MessageCases()
           .matchEquals(QUESTION, question -> answer(getSender()))
           .match(ActorRef.class, stoppingRegion -> moveNextShards(stoppingRegion, getSender()))
           .build();

@@ -6,6 +6,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.failover.Failover.Diverted;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.pekko.MessageCases;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ final class StandIns extends AbstractActorWithTimers {
 
   @Override
   public Receive createReceive() {
-    return receiveBuilder()
+    return new MessageCases()
         .match(Diverted.class, request -> send(request.route(), request.envelope()))
         .match(ShardingEnvelope.class, request -> deliver(request.entityId(), request.message()))
         .match(Stopped.class, this::onStopped)

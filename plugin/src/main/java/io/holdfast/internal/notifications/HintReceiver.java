@@ -29,8 +29,8 @@ public final class HintReceiver {
     ActorSystem<?> typed = Adapter.toTyped(system.classicSystem());
     ActorRef<LogHint> receiver =
         typed.systemActorOf(
-            Behaviors.receiveMessage(
-                hint -> {
+            Behaviors.receive(
+                (context, hint) -> {
                   listener.accept(hint.writer(), hint.end());
                   return Behaviors.same();
                 }),

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.pekko;
 
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
 
 /** The versions of Pekko that this build runs on. The read journals need an interface of 1.2. */
 public final class PekkoVersion {
-  private static final Pattern FIRST_MAJOR = Pattern.compile("1\\.(\\d{1,6})\\..*");
-  private static final int LOWEST_MINOR = 2;
+  private static final Pattern SUPPORTED = Pattern.compile("(1\\.([2-9]|\\d{2,})|2\\.\\d+)\\..*");
 
   private PekkoVersion() {}
 
@@ -20,11 +18,10 @@ public final class PekkoVersion {
   }
 
   static void check(String version) {
-    Matcher parts = FIRST_MAJOR.matcher(version);
-    if (!parts.matches() || Integer.parseInt(parts.group(1)) < LOWEST_MINOR) {
+    if (!SUPPORTED.matcher(version).matches()) {
       throw new IllegalStateException(
-          "Pekko %s is on the class path, but Holdfast needs 1.%s.0 or later, below 2.0. Import org.apache.pekko:pekko-bom_2.13 in such a version; another library, such as pekko-persistence-cassandra, may have brought this one"
-              .formatted(version, LOWEST_MINOR));
+          "Pekko %s is on the class path, but Holdfast needs 1.2.0 or later, below 3.0. Import org.apache.pekko:pekko-bom_2.13 in such a version; another library, such as pekko-persistence-cassandra, may have brought this one"
+              .formatted(version));
     }
   }
 }

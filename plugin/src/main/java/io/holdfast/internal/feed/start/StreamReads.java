@@ -24,6 +24,7 @@ import io.holdfast.internal.fence.FenceStorage;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.metrics.Quantity;
+import io.holdfast.internal.pekko.PortableCalls;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
@@ -106,10 +107,9 @@ public final class StreamReads {
    */
   public Source<FeedRow, NotUsed> rows(
       StreamGroups groups, FeedPages pages, Function<FeedRange, Source<FeedRow, NotUsed>> logged) {
-    return Source.fromMaterializer(
-            (materializer, attrs) ->
+    return PortableCalls.fromAttributes(
+            attrs ->
                 groups.read(resumeAfter).mapAsync(1, group -> find(group, WaitListener.in(attrs))))
-        .mapMaterializedValue(ignored -> NotUsed.getInstance())
         // In lists, since each element of an inner source costs a message.
         .flatMapConcat(group -> events(group, pages))
         .mapConcat(events -> events)

@@ -7,6 +7,7 @@ import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.pekko.PortableCalls;
 import io.holdfast.internal.query.MapConcat;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.KillSwitches;
@@ -25,6 +25,7 @@ import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import scala.PartialFunction;
 import scala.util.Failure;
 import scala.util.Success;
 import scala.util.Try;
@@ -116,18 +117,17 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   /** An unreadable event fails the source. It is delivered as such, and the source is reopened. */
   private static Source<List<Delivery>, NotUsed> events(
       Function<FeedOffset, Source<FeedEvent, NotUsed>> read, FeedOffset from) {
-    var resumeAfterUnreadable =
-        new PFBuilder<Throwable, Graph<SourceShape<Delivery>, NotUsed>>()
-            .match(
-                UnreadableEventException.class,
-                failure -> failure.offset().isPresent(),
-                failure -> {
-                  FeedOffset after = failure.offset().orElseThrow();
-                  return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
-                      .concatLazy(Source.lazySource(() -> readableParts(read, after)));
-                });
+    PartialFunction<Throwable, Graph<SourceShape<Delivery>, NotUsed>> resumeAfterUnreadable =
+        PortableCalls.partial(
+            UnreadableEventException.class,
+            failure -> failure.offset().isPresent(),
+            failure -> {
+              FeedOffset after = failure.offset().orElseThrow();
+              return Source.<Delivery>single(new Delivery.Unreadable(failure, after))
+                  .concatLazy(Source.lazySource(() -> readableParts(read, after)));
+            });
     return readableParts(read, from)
-        .recoverWithRetries(-1, resumeAfterUnreadable.build()) // -1: without a limit
+        .recoverWithRetries(-1, resumeAfterUnreadable) // -1: without a limit
         .via(joiningParts());
   }
 
@@ -173,6 +173,6 @@ public record StreamedFeed(ActorSystem<?> system, EventStore store) implements F
   private static <T> Source<Try<T>, NotUsed> failureAsElement(Source<T, NotUsed> source) {
     return source
         .<Try<T>>map(Success::new)
-        .recover(new PFBuilder<Throwable, Try<T>>().matchAny(Failure::new).build());
+        .recover(PortableCalls.partial(Throwable.class, any -> true, Failure::new));
   }
 }
