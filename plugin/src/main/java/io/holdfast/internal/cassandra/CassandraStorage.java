@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import io.holdfast.internal.writerlog.BatchNote;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -347,7 +348,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         .thenAccept(stored -> connection.logSignals().written(writer, row));
   }
 
-  @Override
+  @Override public boolean keepsNotes() { return true; }
+
+@Override public CompletionStage<Void> insertNotes(List<BatchNote> notes) { return with(tables -> tables.commitLog().annex().insertNotes(notes)); }
+
+@Override
   public @Nullable ByteBuffer copyOf(Batch<EventRow> batch, LogEntry entry) {
     return connection.makesCopies() ? CopyFormat.encode(batch, entry) : null;
   }

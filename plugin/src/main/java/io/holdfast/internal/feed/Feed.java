@@ -77,8 +77,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * share what they read. Thread-safe.
  *
  * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events
- * are delivered in order and without gaps the first time. After a stream has moved to another node,
- * events may be delivered again.
+ * are delivered in order and without gaps the first time. A batch that is logged twice is delivered once, unless the offset leaves open whether the reader has had it.
  *
  * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
  * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,

@@ -85,7 +85,6 @@ final class Claim {
     this.writer = writer;
     this.clocks = clocks;
     this.epochs = new Epochs(clocks.wall());
-    this.revoker = new Revoker(storage);
     this.cold = cold;
     this.bidding = bidding;
     this.proof = new LogProof(storage);
@@ -93,7 +92,8 @@ final class Claim {
     this.losses = new LostBatches(storage);
     this.ownLog = ownLog;
     this.hasFeed = settings.maxOpenLogRows() > 0;
-    this.listener = listener;
+    this.revoker = new Revoker(storage, hasFeed ? new Arrivals(storage, clocks) : null);
+this.listener = listener;
   }
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {

@@ -106,7 +106,7 @@ public final class EntryResolver {
   }
 
   /** Whether a claim, a revocation or a {@link LogClosing} has ended the epoch. */
-  private CompletionStage<Boolean> hasEnded(UUID writer, String id, long epoch) {
+  CompletionStage<Boolean> hasEnded(UUID writer, String id, long epoch) {
     return storage
         .readOwnership(id)
         .thenApply(row -> row.isEmpty() || !row.get().hasEpoch(epoch))

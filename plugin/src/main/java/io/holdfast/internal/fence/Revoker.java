@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import org.jspecify.annotations.Nullable;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.internal.GroupCommit;
 import java.util.HashMap;
@@ -18,11 +19,12 @@ final class Revoker {
   private record Lost(String persistenceId, long epoch) {}
 
   private final FenceStorage<?> storage;
+private final @Nullable Arrivals arrivals; // null with the feed off
 
   @GuardedBy("groups")
   private final Map<UUID, GroupCommit<Lost>> groups = new HashMap<>();
 
-  Revoker(FenceStorage<?> storage) {
+  Revoker(FenceStorage<?> storage, @Nullable Arrivals arrivals) { this.arrivals = arrivals;
     this.storage = storage;
   }
 
@@ -44,7 +46,7 @@ final class Revoker {
         entries -> {
           Map<String, Long> streams = new HashMap<>();
           entries.forEach(lost -> streams.merge(lost.persistenceId(), lost.epoch(), Math::max));
-          return storage.revoke(owner, streams);
+          return arrivals == null ? storage.revoke(owner, streams) : arrivals.note(owner, streams::containsKey).thenCompose(noted -> storage.revoke(owner, streams));
         });
   }
 

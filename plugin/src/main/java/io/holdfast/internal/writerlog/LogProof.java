@@ -42,10 +42,10 @@ public final class LogProof {
    * @param last the entry of the last batch, if it was found and proves that batch
    */
   public record Result(
-      Map<UUID, Long> after, List<LogEntry> unproved, Optional<LogSearch.Found> last) {
+      Map<UUID, Long> after, List<StoredBatch> unproved, Optional<LogSearch.Found> last) {
     public static final Result NOTHING = new Result(Map.of(), List.of());
 
-    Result(Map<UUID, Long> after, List<LogEntry> unproved) {
+    Result(Map<UUID, Long> after, List<StoredBatch> unproved) {
       this(after, unproved, Optional.empty());
     }
   }
@@ -83,7 +83,7 @@ public final class LogProof {
   }
 
   private CompletionStage<Result> search(
-      PreviousOwner previous, Optional<StoredBatch> candidate, List<LogEntry> unproved) {
+      PreviousOwner previous, Optional<StoredBatch> candidate, List<StoredBatch> unproved) {
     if (candidate.isEmpty()) {
       return afterDeletedEvents(previous, unproved);
     }
@@ -105,7 +105,7 @@ public final class LogProof {
    * closing sweeps such streams before it records the log's end.
    */
   private CompletionStage<Result> checkLimit(
-      PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<LogEntry> unproved) {
+      PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<StoredBatch> unproved) {
     Optional<LogSearch.Found> ifTail = unproved.isEmpty() ? Optional.of(found) : Optional.empty();
     Result proved = new Result(Map.of(batch.writer(), found.position() + 1), unproved, ifTail);
     return batch.entry().lastSequenceNr() > previous.head()
@@ -116,23 +116,23 @@ public final class LogProof {
                 limit ->
                     found.position() < limit
                         ? completedFuture(proved)
-                        : searchAdopted(previous, batch.entry(), unproved));
+                        : searchAdopted(previous, batch, unproved));
   }
 
   private CompletionStage<Result> searchDeletedLogRows(
-      PreviousOwner previous, StoredBatch batch, List<LogEntry> unproved) {
+      PreviousOwner previous, StoredBatch batch, List<StoredBatch> unproved) {
     return logs.wasInDeletedRows(batch)
         .thenCompose(
             logged ->
                 logged
                     ? afterWholeLog(batch.writer(), unproved)
-                    : searchAdopted(previous, batch.entry(), unproved));
+                    : searchAdopted(previous, batch, unproved));
   }
 
   private CompletionStage<Result> searchAdopted(
-      PreviousOwner previous, LogEntry batch, List<LogEntry> unproved) {
+      PreviousOwner previous, StoredBatch batch, List<StoredBatch> unproved) {
     return storage
-        .readAdoption(batch)
+        .readAdoption(batch.entry())
         .thenCompose(
             place ->
                 place.isEmpty()
@@ -141,9 +141,9 @@ public final class LogProof {
   }
 
   private CompletionStage<Result> checkAdoption(
-      PreviousOwner previous, LogEntry batch, AdoptionPlace place, List<LogEntry> unproved) {
+      PreviousOwner previous, StoredBatch batch, AdoptionPlace place, List<StoredBatch> unproved) {
     Result proved = new Result(Map.of(place.writer(), place.position() + 1), unproved);
-    return isAdoptedAt(place, batch)
+    return isAdoptedAt(place, batch.entry())
         .thenCompose(
             adopted -> adopted ? completedFuture(proved) : searchBefore(previous, batch, unproved));
   }
@@ -165,15 +165,15 @@ public final class LogProof {
   }
 
   private CompletionStage<Result> searchBefore(
-      PreviousOwner previous, LogEntry batch, List<LogEntry> unproved) {
-    List<LogEntry> allUnproved = new ArrayList<>(unproved.size() + 1);
+      PreviousOwner previous, StoredBatch batch, List<StoredBatch> unproved) {
+    List<StoredBatch> allUnproved = new ArrayList<>(unproved.size() + 1);
     allUnproved.add(batch);
     allUnproved.addAll(unproved);
-    long before = batch.firstSequenceNr() - 1;
+    long before = batch.entry().firstSequenceNr() - 1;
     return before <= previous.deletedTo()
         ? afterDeletedEvents(previous, allUnproved)
         : storage
-            .readBatch(batch.persistenceId(), before)
+            .readBatch(batch.entry().persistenceId(), before)
             .thenCompose(found -> search(previous, found, allUnproved));
   }
 
@@ -183,13 +183,13 @@ public final class LogProof {
    * unproved batches.
    */
   private CompletionStage<Result> afterDeletedEvents(
-      PreviousOwner previous, List<LogEntry> unproved) {
+      PreviousOwner previous, List<StoredBatch> unproved) {
     return previous.deletedTo() == 0
         ? completedFuture(new Result(Map.of(), unproved))
         : afterWholeLog(previous.writer(), unproved);
   }
 
-  private CompletionStage<Result> afterWholeLog(UUID writer, List<LogEntry> unproved) {
+  private CompletionStage<Result> afterWholeLog(UUID writer, List<StoredBatch> unproved) {
     return storage.readLogEnd(writer).thenApply(end -> new Result(Map.of(writer, end), unproved));
   }
 }

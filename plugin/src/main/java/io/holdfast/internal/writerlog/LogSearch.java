@@ -89,10 +89,17 @@ public final class LogSearch {
     }
   }
 
-  private final LogReads storage;
+  /** Reads a page like {@link LogReads#readLog(UUID, long, int)}, but may exceed the limit. */
+public interface Pages { CompletionStage<List<LogRow>> read(UUID writer, long from, int maxRows); }
+
+private final LogReads storage;
+private final Pages pages;
 
   public LogSearch(LogReads storage) {
-    this.storage = storage;
+    this(storage, storage::readLog); }
+
+/** A search whose {@code find} reads these pages. */
+public LogSearch(LogReads storage, Pages pages) { this.storage = storage; this.pages = pages;
   }
 
   public CompletionStage<Optional<Found>> find(StoredBatch batch) {
@@ -117,8 +124,7 @@ public final class LogSearch {
 
   private CompletionStage<Optional<Found>> readOn(
       Query query, long position, @Nullable Found soFar) {
-    return storage
-        .readLog(query.writer(), position, query.pageRows(position))
+    return pages.read(query.writer(), position, query.pageRows(position))
         .thenCompose(
             rows -> {
               Found found = scan(rows, query.wanted(), soFar);

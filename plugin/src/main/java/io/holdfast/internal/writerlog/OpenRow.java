@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import java.util.UUID;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import java.util.List;
@@ -44,7 +45,12 @@ final class OpenRow {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 
-  boolean isDecided() {
+  /** A note for each batch that the row adopts. */
+List<BatchNote> notes(BatchNote.Kind kind, UUID log) {
+  return row.adopted().isEmpty() ? List.of() : waiting.stream().flatMap(one -> one.adopted.stream()).map(batch -> BatchNote.of(batch, kind, log, row.position())).toList();
+}
+
+boolean isDecided() {
     return stored && undecided == 0;
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.StorageException;
 import java.util.List;
 import java.util.UUID;
@@ -28,4 +29,10 @@ public interface WriterStorage extends WriterListStorage {
    * durable state}, this makes its outcome certain instead.
    */
   CompletionStage<Void> recordUnlogged(LogEntry batch);
+
+/** Whether {@link #insertNotes} stores anything. The fence does not depend on notes. */
+default boolean keepsNotes() { return false; }
+
+/** Stores notes for ever. Storing one again is harmless. */
+default CompletionStage<Void> insertNotes(List<BatchNote> notes) { return completedFuture(null); }
 }

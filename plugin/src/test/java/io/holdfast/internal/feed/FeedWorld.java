@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
@@ -49,8 +50,7 @@ final class FeedWorld {
     OFFSETS_FORGET_AWAITED_ENTRIES,
     A_REFUSED_REVOCATION_COUNTS,
     ROWS_HAVE_NO_DEPENDENCIES,
-    NOBODY_COMPLETES_A_CLAIM
-  }
+    NOBODY_COMPLETES_A_CLAIM, ARRIVALS_ARE_NOT_NOTED, ADOPTIONS_ARE_NOT_NOTED, A_LATE_EVENT_COUNTS_AS_ARRIVED, AN_ORIGINAL_IGNORES_ITS_ADOPTION }
 
   static final List<String> STREAMS = List.of("a", "b", "c", "d");
   private static final int FAULTY_MILLIS = 20_000;
@@ -60,6 +60,7 @@ final class FeedWorld {
   final Random random;
   final Bug bug;
   final ModelKeyspace keyspace = new Keyspace();
+final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
 
   /** The highest acknowledged sequence number of each stream. */
   final Map<String, Long> acknowledged = new TreeMap<>();
@@ -185,7 +186,7 @@ final class FeedWorld {
     }
   }
 
-  private void closeLog(UUID writer) {
+  private void closeLog(UUID writer) { allowedRepeats.closingBegins(writer);
     Adoption sweep = adoption(janitor, writer::equals);
     tolerate(
         new LogClosing(janitor.storage, janitor.clocks)
@@ -293,7 +294,25 @@ final class FeedWorld {
   private final class Keyspace extends ModelKeyspace {
     private final Set<String> unsettled = new HashSet<>();
 
-    @Override
+    @Override public CompletionStage<Void> contest(String id, long claimedEpoch) { allowedRepeats.claimBegins(id); return super.contest(id, claimedEpoch); }
+
+@Override public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> lost) { lost.forEach(allowedRepeats::revoked); return super.copyRevocation(owner, lost); }
+
+@Override public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+  List<BatchNote> stored = new ArrayList<>(notes);
+  stored.removeIf(note -> bug == (note.kind() == BatchNote.Kind.ARRIVED ? Bug.ARRIVALS_ARE_NOT_NOTED : Bug.ADOPTIONS_ARE_NOT_NOTED));
+  if (bug == Bug.A_LATE_EVENT_COUNTS_AS_ARRIVED) {
+    for (BatchNote note : notes) { stored.add(new BatchNote(note.writer(), note.logPosition(), note.batch(), BatchNote.Kind.ARRIVED, note.log(), 0)); }
+  }
+  return super.insertNotes(stored);
+}
+
+@Override public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+  boolean isHidden = bug == Bug.AN_ORIGINAL_IGNORES_ITS_ADOPTION && to == Long.MAX_VALUE;
+  return super.readNotes(writer, from, isHidden ? from : to);
+}
+
+@Override
     public void reportUnsettled(String id, long epoch) {
       if (bug != Bug.NOBODY_COMPLETES_A_CLAIM && unsettled.add(id)) {
         Adoption claim = adoption(janitor, any -> true);

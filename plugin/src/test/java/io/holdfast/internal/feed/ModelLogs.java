@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import java.util.Collection;
+import io.holdfast.internal.writerlog.BatchNote;
+import java.util.LinkedHashSet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.log.Lanes;
@@ -42,6 +45,7 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   final List<RegisteredWriter> writers = new ArrayList<>();
   private final Map<UUID, Log> logs = new HashMap<>();
   private final List<LogEntry> unlogged = new ArrayList<>();
+private final Set<BatchNote> notes = new LinkedHashSet<>();
 
   private Log log(UUID writer) {
     return logs.computeIfAbsent(writer, first -> new Log());
@@ -60,7 +64,12 @@ abstract class ModelLogs implements LogStorage, LogQueries {
     return log(writer).begin;
   }
 
-  /** All entries that were ever logged from a position on. */
+  long limit(UUID writer) { return log(writer).limit; }
+
+/** All rows that were ever stored. */
+Collection<LogRow> allRows(UUID writer) { return log(writer).rows.values(); }
+
+/** All entries that were ever logged from a position on. */
   Stream<LogEntry> entries(UUID writer, long from) {
     return log(writer).rows.tailMap(from).values().stream()
         .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
@@ -237,4 +246,11 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   public CompletionStage<List<RegisteredWriter>> readSummary() {
     return completedFuture(List.of());
   }
+
+@Override public boolean keepsNotes() { return true; }
+
+@Override public CompletionStage<Void> insertNotes(List<BatchNote> more) { notes.addAll(more); return completedFuture(null); }
+
+@Override public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+return completedFuture(notes.stream().filter(note -> note.writer().equals(writer) && note.logPosition() >= from && note.logPosition() < to).toList()); }
 }

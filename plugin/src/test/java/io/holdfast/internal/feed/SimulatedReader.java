@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -37,7 +39,7 @@ import java.util.stream.Collectors;
 
 /**
  * A consumer of the real {@code StreamReads} and {@link LogCursor} in a {@link FeedWorld}, which
- * checks all that it gets. It filters no duplicates, like a reader that has seen too many streams.
+ * checks all that it gets. It remembers no streams, like a reader that has seen too many.
  */
 final class SimulatedReader {
   private static final String STORE = "0123456789abcdef";
@@ -82,7 +84,10 @@ final class SimulatedReader {
   /** The ends of the logs before a start at the present. Nothing comes from earlier rows. */
   private final Map<UUID, Long> skippedTo = new HashMap<>();
 
-  private FeedPosition offset;
+  /** The events before the offset that came from the logs. */
+private final Set<String> fromLogs = new HashSet<>();
+
+private FeedPosition offset;
   private boolean hasEnded;
 
   private SimulatedReader(
@@ -211,7 +216,9 @@ final class SimulatedReader {
       offset = offset.withoutAwaited();
     }
     if (isLive) {
-      new SimulatedReader(world, offset, false, delivered).runAfter(world.random.nextInt(8_000));
+      SimulatedReader resumed = new SimulatedReader(world, offset, false, delivered);
+resumed.fromLogs.addAll(fromLogs);
+resumed.runAfter(world.random.nextInt(8_000));
     }
   }
 
@@ -300,7 +307,9 @@ final class SimulatedReader {
         world.violate("goes back: " + SimulatedReader.this + " gets " + entry);
       }
       for (long next = part.fromSequenceNr(); next <= entry.lastSequenceNr(); next++) {
-        deliver(entry.persistenceId(), next, row.offsetAfter(part, next));
+        String id = entry.persistenceId();
+if (next > world.keyspace.deletedTo(id) && !fromLogs.add(id + next) && !world.allowedRepeats.contains(entry)) { world.violate("a repeat: " + SimulatedReader.this + " gets " + entry); }
+deliver(id, next, row.offsetAfter(part, next));
       }
     }
 

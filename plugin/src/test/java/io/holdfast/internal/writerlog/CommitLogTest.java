@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
+import java.util.stream.Stream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -295,7 +296,7 @@ class CommitLogTest {
   void sendsARowAgainUnchangedAndFailsWhatWaits() {
     CompletableFuture<Void> first = append("a", completedFuture(null));
     CompletableFuture<Void> waiting = append("b", completedFuture(null));
-    CompletionStage<Void> adoption = log.adopt(List.of(entry("c")));
+    CompletionStage<Void> adoption = log.adopt(storedBatches(entry("c")));
     loseAnswer();
     assertThat(first).isCompletedExceptionally();
     assertThat(waiting).isCompletedExceptionally();
@@ -340,14 +341,14 @@ class CommitLogTest {
     log.close();
     loseAnswer();
     append("b");
-    CompletionStage<Void> adopted = log.adopt(List.of(entry("c")));
+    CompletionStage<Void> adopted = log.adopt(storedBatches(entry("c")));
     CompletableFuture<Void> ended = log.end().toCompletableFuture();
     pauses.remove().complete(null);
     assertThat(appended).allSatisfy(one -> assertThat(one).isCompletedExceptionally());
     assertThat(adopted.toCompletableFuture()).isCompletedExceptionally();
     assertThat(ended).isCompletedExceptionally();
     assertThat(append("d", completedFuture(null))).isCompletedExceptionally();
-    assertThat(log.adopt(List.of(entry("e"))).toCompletableFuture()).isCompletedExceptionally();
+    assertThat(log.adopt(storedBatches(entry("e"))).toCompletableFuture()).isCompletedExceptionally();
     assertThat(log.end().toCompletableFuture()).isCompletedExceptionally();
     assertThat(storage.sent).hasSize(1);
     assertThat(storage.retired).isEmpty();
@@ -396,7 +397,7 @@ class CommitLogTest {
 
   @Test
   void anAdoptionThatWasRefusedFails() {
-    CompletableFuture<Void> adopted = log.adopt(List.of(entry("a"))).toCompletableFuture();
+    CompletableFuture<Void> adopted = log.adopt(storedBatches(entry("a"))).toCompletableFuture();
     refuse();
     assertThat(adopted).isCompletedExceptionally();
     assertThat(storage.sent.get(1).adopted()).isEmpty();
@@ -456,7 +457,7 @@ class CommitLogTest {
   void logsAnAdoptionOfManyBatchesInSeveralRows() {
     int half = LogRow.MAX_BYTES / 2;
     CompletableFuture<Void> adopted =
-        log.adopt(List.of(tagged("a", half), tagged("a", half - 200), tagged("a", half)))
+        log.adopt(storedBatches(tagged("a", half), tagged("a", half - 200), tagged("a", half)))
             .toCompletableFuture();
     append("b");
     answer();
@@ -472,7 +473,7 @@ class CommitLogTest {
   void logsNothingOfAnAdoptionBehindAPartThatFailed() {
     int size = LogRow.MAX_BYTES;
     CompletableFuture<Void> adopted =
-        log.adopt(List.of(tagged("a", size), tagged("a", size))).toCompletableFuture();
+        log.adopt(storedBatches(tagged("a", size), tagged("a", size))).toCompletableFuture();
     refuse();
     answer();
     assertThat(adopted).isCompletedExceptionally();
@@ -519,7 +520,7 @@ class CommitLogTest {
   void adoptionsHaveRowsOfTheirOwn() {
     append("a");
     append("b");
-    CompletionStage<Void> adopted = log.adopt(List.of(entry("c"), entry("d")));
+    CompletionStage<Void> adopted = log.adopt(storedBatches(entry("c"), entry("d")));
     answer();
     assertThat(storage.sent.get(1).adopted()).containsExactly(entry("c"), entry("d"));
     assertThat(storage.sent.get(1).entries()).isEmpty();
@@ -767,4 +768,6 @@ class CommitLogTest {
   private static RegisteredWriter writer(long number, Instant lastHeartbeat, OptionalLong end) {
     return new RegisteredWriter(number, new UUID(0, 100 + number), lastHeartbeat, end);
   }
+
+private static List<StoredBatch> storedBatches(LogEntry... entries) { return Stream.of(entries).map(entry -> new StoredBatch(entry, new UUID(0, 0), 1, null)).toList(); }
 }

@@ -116,7 +116,9 @@ public final class CommitLogTable {
   private static final TableStatement SELECT_LAST =
       DEFINITION.statement(SELECT_IN_BUCKET + " AND position < ? ORDER BY position DESC LIMIT 1");
 
-  public static final long BUCKET_SIZE = 10_000;
+  private static final LogAnnex.Cql ANNEX = LogAnnex.Cql.of(DEFINITION);
+
+public static final long BUCKET_SIZE = 10_000;
 
   private static final long BEGIN = LogRow.FIRST_POSITION - 1;
   private static final long LIMIT = -BUCKET_SIZE;
@@ -152,7 +154,9 @@ public final class CommitLogTable {
     this.statements = statements;
   }
 
-  public CompletionStage<Void> insert(UUID writer, LogRow row) {
+  public LogAnnex annex() { return new LogAnnex(requests, statements, ANNEX); }
+
+public CompletionStage<Void> insert(UUID writer, LogRow row) {
     return insert(writer, row, ROW_WRITE_TIME);
   }
 

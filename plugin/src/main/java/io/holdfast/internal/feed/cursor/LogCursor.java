@@ -103,7 +103,8 @@ public final class LogCursor {
   /** Null until the beginning is checked. */
   private @Nullable LogMerge openedMerge;
 
-  private boolean hasTimer;
+  private @Nullable TakenRows openedRows;
+private boolean hasTimer;
   private boolean isStopped;
 
   public LogCursor(Node node, EntryFilter filter, FeedRange range, Host host, WaitListener waits) {
@@ -147,6 +148,7 @@ public final class LogCursor {
     selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their verdicts must be read again.
     openedMerge =
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
+openedRows = new TakenRows(logs, selection, openedMerge, this::onAnswer);
   }
 
   void stop() {
@@ -191,18 +193,22 @@ public final class LogCursor {
 
   public void goOn() {
     LogMerge merge = openedMerge;
-    if (merge == null || isStopped) {
+    TakenRows rows = openedRows;
+if (merge == null || rows == null || isStopped) {
       return;
     } else if (logs.writers() != merge.writers()) {
       fail(LogCache.listReplaced()); // The object changes only if the stored list is replaced.
       return;
     }
-    readAll(merge);
+    List<WantedRow> wanted = new ArrayList<>(); // Passing a row adds its wanted batches here.
+if (rows.holdsRow() && !(host.hasDemand() && rows.passHeld(wanted))) { return; }
+readAll(merge);
     if (host.hasDemand()) {
       undecidedRows.askForAwaited(); // Requests the verdicts of the awaited entries.
     }
-    boolean hasOnlySkipped = host.hasDemand() && emitOrSkip(merge);
-    if (merge.isAtEnd() && undecidedRows.mayEnd()) {
+    boolean hasOnlySkipped = host.hasDemand() && emitOrSkip(merge, rows, wanted);
+if (rows.holdsRow()) { return; }
+if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
     } else if (hasOnlySkipped) {
@@ -231,21 +237,20 @@ public final class LogCursor {
   }
 
   /** Takes rows, and emits the wanted ones. Returns true if it took some, and none was wanted. */
-  private boolean emitOrSkip(LogMerge merge) {
-    List<WantedRow> wanted = new ArrayList<>(); // Passing a row adds its wanted batches here.
-    boolean hasMoved = undecidedRows.passDecided(merge, wanted); // rows whose verdicts have come
-    if (hasMoved) {
+  private boolean emitOrSkip(LogMerge merge, TakenRows rows, List<WantedRow> wanted) {
+    boolean hasMoved = undecidedRows.passDecided(merge, rows, wanted); // rows with verdicts
+if (hasMoved && !rows.holdsRow()) {
       readAll(merge);
     }
     long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead()) - sizeOf(wanted);
-    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE && room > 0; takenRows++) {
+    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE && room > 0 && !rows.holdsRow(); takenRows++) {
       Taken taken = merge.take(readsInFlight).orElse(null); // A read may still bring an older row.
       if (taken == null) {
         break;
       }
       hasMoved = true;
       int firstAdded = wanted.size();
-      selection.pass(taken, /* missing= */ List.of(), merge, wanted);
+      rows.pass(taken, /* missing= */ List.of(), wanted);
       room -= sizeOf(wanted.subList(firstAdded, wanted.size()));
       if (merge.ids().contains(taken.writer())) {
         read(merge, taken.writer());

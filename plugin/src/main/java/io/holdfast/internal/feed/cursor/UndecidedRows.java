@@ -226,7 +226,7 @@ final class UndecidedRows {
    * @param wanted gets their events
    * @return whether it has passed a row
    */
-  boolean passDecided(LogMerge merge, List<WantedRow> wanted) {
+  boolean passDecided(LogMerge merge, TakenRows rows, List<WantedRow> wanted) {
     boolean isWithinRow = selection.positions().usedPart() != null;
     if (!isWithinRow) { // The rest of a partly delivered row comes before all other events.
       selection.deliver(awaited.with(Verdict.VALID::equals), wanted);
@@ -234,8 +234,8 @@ final class UndecidedRows {
     forgetDecided(merge);
     boolean hasPassed = false;
     for (Wait wait : waits.values()) {
-      if (wait.verdicts != null && isStillUndecided(merge, wait)) {
-        pass(merge, wait, wait.verdicts, wanted);
+      if (wait.verdicts != null && !rows.holdsRow() && isStillUndecided(merge, wait)) {
+        pass(merge, rows, wait, wait.verdicts, wanted);
         hasPassed = true;
       }
     }
@@ -243,7 +243,7 @@ final class UndecidedRows {
   }
 
   /** Takes the row out of the merge, delivers its valid entries, and awaits the unrevoked ones. */
-  private void pass(LogMerge merge, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
+  private void pass(LogMerge merge, TakenRows rows, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();
     for (int index = 0; index < verdicts.size(); index++) {
@@ -255,6 +255,6 @@ final class UndecidedRows {
         missing.add(new Awaited(place, wait.writer, wait.row));
       }
     }
-    selection.pass(merge.decide(wait.writer, leftOut), missing, merge, wanted);
+    rows.pass(merge.decide(wait.writer, leftOut), missing, wanted);
   }
 }

@@ -108,7 +108,13 @@ public final class LogCache {
     return firstReader;
   }
 
-  public int readers() {
+  /** For reads that bypass this cache. */
+public LogStorage storage() { return storage; }
+
+/** For reads that bypass this cache. */
+public LogQueries queries() { return queries; }
+
+public int readers() {
     return listeners.size();
   }
 

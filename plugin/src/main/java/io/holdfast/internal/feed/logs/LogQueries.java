@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.logs;
 
+import java.util.List;
+import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
@@ -21,8 +23,13 @@ public interface LogQueries {
 
   CompletionStage<Boolean> contains(UUID writer, long position);
 
-  static LogQueries of(CassandraStorage storage) {
+  /** The notes on a writer's batches with log positions from {@code from} to below {@code to}. */
+CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to);
+
+static LogQueries of(CassandraStorage storage) {
     return new LogQueries() {
+@Override public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) { return storage.with(tables -> tables.commitLog().annex().readNotes(writer, from, to)); }
+
       @Override
       public CompletionStage<LogPage> read(UUID writer, long from, Lanes lanes) {
         return storage.with(tables -> tables.commitLog().read(writer, from, lanes));

@@ -107,7 +107,7 @@ public final class FeedPosition extends FeedOffset {
       return atTime(time.timestamp());
     }
     throw new IllegalArgumentException(
-        "offset %s (%s): the feed goes by FeedOffset, NoOffset and TimestampOffset"
+        "offset %s (%s): the feed goes by FeedOffset, NoOffset and TimestampOffset. If a projection has stored this offset with another journal, remove it with ProjectionManagement.clearOffset, and wrap the source provider in SourceProviders.beginningAt, with the offset that 'holdfast import' has printed"
             .formatted(offset, offset.getClass().getSimpleName()));
   }
 

@@ -97,7 +97,7 @@ public record LogPositions(
   boolean namesSameEvent(LogPositions other) {
     return usedPart == null
         ? Objects.equals(streams, other.streams)
-        : usedPart.equals(other.usedPart)
+        : usedPart.endsWithSameEvent(other.usedPart)
             && firstNeeded(usedPart.writer()) == other.firstNeeded(usedPart.writer());
   }
 
@@ -105,7 +105,7 @@ public record LogPositions(
   LogPositions beforeEvent() {
     return usedPart == null
         ? withStreams(requireNonNull(streams).beforeEvent())
-        : at(new UsedPart(usedPart.writer(), usedPart.entry(), usedPart.sequenceNr() - 1));
+        : at(usedPart.beforeEvent());
   }
 
   /** The same positions, with the streams to read before the logs. */

@@ -16,6 +16,9 @@ final class LogPositionsText {
 
   private static final String AWAITED = "@w";
 
+/** A leading zero, which earlier builds accept and drop. */
+private static final String KEEPS_AWAITED = "0";
+
   private LogPositionsText() {}
 
   static String format(LogPositions logPositions) {
@@ -31,7 +34,8 @@ final class LogPositionsText {
     }
     UsedPart usedPart = logPositions.usedPart();
     if (usedPart != null) {
-      text.append('@').append(usedPart.writer()).append('.').append(usedPart.entry());
+      text.append('@').append(usedPart.keepsAwaited() ? KEEPS_AWAITED : "");
+text.append(usedPart.writer()).append('.').append(usedPart.entry());
       text.append('.').append(usedPart.sequenceNr());
     }
     StreamPlace streams = logPositions.streams();
@@ -106,7 +110,7 @@ final class LogPositionsText {
     String[] parts = text.split("\\.", -1);
     UsedPart usedPart =
         new UsedPart(
-            positiveNumber(parts[0]), Integer.parseInt(parts[1]), positiveNumber(parts[2]));
+            positiveNumber(parts[0]), Integer.parseInt(parts[1]), positiveNumber(parts[2]), text.startsWith(KEEPS_AWAITED));
     boolean isOpen =
         logPositions.positions().containsKey(usedPart.writer())
             || logPositions.unread().contains(usedPart.writer());

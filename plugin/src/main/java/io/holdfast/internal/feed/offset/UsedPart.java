@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
+import org.jspecify.annotations.Nullable;
 /**
  * The used part of a row.
  *
@@ -8,5 +9,12 @@ package io.holdfast.internal.feed.offset;
  * @param entry the index of the last entry of which events have been used; all entries before it
  *     are completely used
  * @param sequenceNr the last event of that entry that has been used
+ * @param keepsAwaited whether the row adopts batches, and the offset still awaits those of their originals that the reader awaited before the row. Offsets of earlier builds do not
  */
-public record UsedPart(long writer, int entry, long sequenceNr) {}
+public record UsedPart(long writer, int entry, long sequenceNr, boolean keepsAwaited) {
+public UsedPart(long writer, int entry, long sequenceNr) { this(writer, entry, sequenceNr, false); }
+
+boolean endsWithSameEvent(@Nullable UsedPart other) { return other != null && writer == other.writer && entry == other.entry && sequenceNr == other.sequenceNr; }
+
+UsedPart beforeEvent() { return new UsedPart(writer, entry, sequenceNr - 1, keepsAwaited); }
+}

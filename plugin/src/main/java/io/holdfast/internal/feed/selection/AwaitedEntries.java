@@ -114,11 +114,11 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Returns the entries that must be delivered before a row, and removes those that the row logs
+   * Returns the entries that must be delivered before a row. Adds those to {@code relogged} that the row logs
    * again, and so delivers itself. Suppose event 5 is awaited. If the row logs event 6, even in a
    * void entry, event 5 must be stored by now, and is due.
    */
-  List<Awaited> overtakenBy(Taken taken) {
+  List<Awaited> overtakenBy(Taken taken, List<Awaited> relogged) {
     LogRow row = taken.row();
     List<Awaited> due = new ArrayList<>();
     for (Awaited one : with(any -> true)) {
@@ -134,7 +134,7 @@ public final class AwaitedEntries {
       Stream<LogEntry> validOrVoid =
           Stream.concat(row.entries().stream(), row.adopted().stream()).filter(endsAtOrAfter);
       if (valid.anyMatch(other -> other.firstSequenceNr() <= awaitedSequenceNr)) {
-        remove(one); // A batch of the row contains the awaited event.
+        relogged.add(one); // A batch of the row contains the awaited event.
       } else if (validOrVoid.anyMatch(other -> other.firstSequenceNr() > awaitedSequenceNr)) {
         due.add(one); // A batch of the row follows it.
       }

@@ -17,6 +17,9 @@ public interface EntryFilter {
   /** Whether the reader may want an entry. Changes nothing. */
   boolean selects(LogEntry entry);
 
+/** Like {@link #selects}, but false if the reader remembers that it has had the batch. */
+default boolean mayBeNew(LogEntry entry) { return selects(entry); }
+
   /** The slices of all entries that it may want. */
   FeedFilter.SliceRange slices();
 }

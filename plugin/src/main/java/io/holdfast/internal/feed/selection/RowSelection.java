@@ -41,11 +41,12 @@ public record RowSelection(
    * @param wanted gets the events to deliver
    */
   public void pass(Taken taken, List<Awaited> missing, LogMerge logs, List<WantedRow> wanted) {
-    if (!awaited.isEmpty() || !missing.isEmpty()) {
-      deliver(awaited.overtakenBy(taken), wanted);
+    List<Awaited> relogged = new ArrayList<>();
+if (!awaited.isEmpty() || !missing.isEmpty()) {
+      deliver(awaited.overtakenBy(taken, relogged), wanted);
       awaited.addAll(missing, Verdict.UNREVOKED);
     }
-    selectAndPass(taken, logs).ifPresent(wanted::add);
+    selectAndPass(taken, relogged, logs).ifPresent(wanted::add);
   }
 
   /** Ends the wait for entries whose events have arrived. Each has one event, so one offset. */
@@ -75,12 +76,12 @@ public record RowSelection(
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
-  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. */
-  private Optional<WantedRow> selectAndPass(Taken taken, LogMerge logs) {
+  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. Offsets within the row still await the {@code relogged} entries, or {@link Repeats} would take them for delivered. */
+  private Optional<WantedRow> selectAndPass(Taken taken, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writerNr = logs.numberOf(taken.writer());
     List<EntryPart> wanted = wantedParts(taken, writerNr);
-    if (wanted.isEmpty()) {
+    if (wanted.isEmpty()) { relogged.forEach(awaited::remove);
       logs.pass(taken);
       return Optional.empty();
     }
@@ -90,14 +91,16 @@ public record RowSelection(
           Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
     }
     LogPositions before = positions.current();
-    logs.pass(taken);
+UsedPart resumed = positions.usedPart();
+boolean keepsAwaited = !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
+relogged.forEach(awaited::remove); logs.pass(taken);
     EntryPart last = wanted.get(wanted.size() - 1);
-    UsedPart lastEvent = new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr());
+    UsedPart lastEvent = new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
     // The offset after the row also names the event to which it belongs.
     FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent));
     WantedRow.Offsets withinRow =
         (part, sequenceNr) -> {
-          UsedPart used = new UsedPart(writerNr, part.index(), sequenceNr);
+          UsedPart used = new UsedPart(writerNr, part.index(), sequenceNr, keepsAwaited);
           return FeedPosition.of(before.at(used)).in(storeId);
         };
     return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));

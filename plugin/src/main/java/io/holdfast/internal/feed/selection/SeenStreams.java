@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * The highest sequence numbers that one reader has seen in its most recent streams. If a writer
  * dies just after logging event 5, the stream's next owner may log it again. The reader skips that
- * second entry. Events of streams that it has forgotten may be delivered again. Not thread-safe.
+ * second entry. For streams that it has forgotten, it asks {@link Repeats}, which costs reads. Not thread-safe.
  */
 public final class SeenStreams {
   private static final int MAX_STREAMS = 10_000;
@@ -48,7 +48,9 @@ public final class SeenStreams {
           && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
     }
 
-    @Override
+    @Override public boolean mayBeNew(LogEntry batch) { return selects(batch) && !seen.isSeen(batch); }
+
+@Override
     public boolean wants(LogEntry batch, long from) {
       if (from > batch.lastSequenceNr() || !selects(batch)) {
         return false;

@@ -132,6 +132,7 @@ class SchemaTest {
         || cql.equals(EventsTable.SCAN_ENDS.cql())
         || cql.contains("lane_entries[?..?]")
         || cql.contains("lane_copies[?..?]")
+        || cql.startsWith("SELECT position, lane_entries") // LogAnnex has no other column.
         || cql.startsWith("SELECT summary FROM")
         || cql.contains("writetime(timestamp)")
         || cql.startsWith("SELECT seq_nr FROM")

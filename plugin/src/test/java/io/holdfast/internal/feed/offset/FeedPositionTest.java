@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
+import org.apache.pekko.persistence.query.Offset;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -241,4 +243,10 @@ class FeedPositionTest {
     }
     assertThatIllegalArgumentException().isThrownBy(() -> FeedOffset.merge(Map.of()));
   }
+
+@Test
+void namesTheRemedyForAnOffsetOfAnotherJournal() {
+Offset leftover = Offset.timeBasedUUID(UUID.fromString("d2177dd0-eaa2-11de-a572-001b779c76e3"));
+assertThatThrownBy(() -> FeedPosition.convert(leftover)).hasMessageContainingAll("TimeBasedUUID", "clearOffset", "SourceProviders.beginningAt");
+}
 }

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.query;
+
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.apache.pekko.persistence.journal.Tagged;
+import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.TestEvent;
+import java.util.List;
+import java.io.IOException;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.testkit.CassandraExtension;
+import org.junit.jupiter.api.AfterEach;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.it.fixtures.JournalSystem;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import java.time.Duration;
+import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.Tag;
+import io.holdfast.it.fixtures.WriterLogs;
+import org.junit.jupiter.api.Test;
+import org.apache.pekko.persistence.AtomicWrite;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.awaitility.Awaitility.await;
+import org.apache.pekko.persistence.query.EventEnvelope;
+
+/** After a crash, a query resumes at each offset without a repeat, although claims log batches again. */
+@Tag("feed")
+class ExactResumptionTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  private final String keyspace = KEYSPACES.empty();
+  private final CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+  private JournalSystem surviving;
+  private JournalSystem crashing;
+  private CassandraStorage storage;
+  private Reader reader;
+  private UUID writer;
+
+  @BeforeEach
+  void storeTheFirstEvent() {
+    surviving = JournalSystem.start(CASSANDRA, keyspace, "holdfast.advanced.feed.settle-delay = 100 ms");
+    storage = new CassandraStorage(surviving.system());
+    get(storage.connect());
+    reader = Reader.of(surviving);
+    crashing = JournalSystem.start(CASSANDRA, keyspace, gate.settings() + WriterLogs.NO_VOIDING);
+    crashing.write(event(1));
+    writer = get(storage.readWriter(1)).orElseThrow().id();
+    WriterLogs.awaitSettled(storage, writer);
+  }
+
+  @AfterEach
+  void stop() { gate.kill(); crashing.close(); surviving.close(); gate.close(); }
+
+  @Test
+  void aClaimRepeatsNoEventOfTheLastRow() {
+    Offset caughtUp = crashAndCatchUp();
+    surviving.replay("Cart|1");
+    surviving.write(event(3));
+
+    assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
+    assertThat(reader.all(reader.journal().currentEventsBySlices("Cart", 0, 1023, caughtUp))).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void aClosingAndFurtherClaimsRepeatNoEvent() {
+    Offset caughtUp = crashAndCatchUp();
+    Sweeper.sweepUntil(storage, Duration.ofHours(1), () -> get(storage.readWriter(1)).orElseThrow().end().isPresent());
+    get(Sweeper.newWriter(storage).recover("Cart|1"));
+    surviving.replay("Cart|1");
+    surviving.write(event(3));
+
+    assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
+  }
+
+  @Test
+  @Tag("slow")
+  void anEntryThatArrivesAfterItsAdoptionIsNoRepeat() throws IOException {
+    gate.holdRequests(CqlRequest.LOG_WRITE);
+    crashing.send(event(2));
+    await().until(() -> gate.heldAnswers() > 0 && get(storage.readBatch("Cart|1", 2)).isPresent());
+    get(Sweeper.newWriter(storage).recover("Cart|1"));
+    Offset caughtUp = after(Offset.noOffset()).get(1).offset();
+    long end = get(storage.readLogEnd(writer));
+    gate.releaseAnswers();
+    await().until(() -> get(storage.readLogEnd(writer)) > end);
+    surviving.replay("Cart|1");
+    surviving.write(event(3));
+
+    assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
+  }
+
+  @Test
+  @Tag("slow")
+  void anEventThatTheReaderHasRuledOutComesWithItsAdoption() throws IOException {
+    gate.holdRequests(CqlRequest.EVENT_WRITE.of("Cart|1"));
+    long end = get(storage.readLogEnd(writer));
+    crashing.send(event(2));
+    await().until(() -> gate.heldAnswers() > 0 && get(storage.readLogEnd(writer)) > end);
+    assertThat(after(Offset.noOffset())).hasSize(1);
+    gate.refuse(CqlRequest.LOG_WRITE.or(CqlRequest.CONTEST));
+    gate.releaseAnswers();
+    await().until(() -> get(storage.readBatch("Cart|1", 2)).isPresent());
+    gate.kill();
+    surviving.replay("Cart|1");
+
+    assertThat(Reader.sequenceNrs(after(FeedOffset.parse("2:1." + (end + 1))))).containsExactly(2L);
+  }
+
+  private Offset crashAndCatchUp() {
+    gate.holdRequests(CqlRequest.marker());
+    crashing.write(event(2));
+    await().until(() -> gate.heldAnswers() == 1);
+    gate.kill();
+    return FeedOffset.parse(after(Offset.noOffset()).get(1).offset().toString());
+  }
+
+  private List<EventEnvelope> after(Offset offset) { return reader.all(reader.journal().currentEventsByTag("carts", offset)); }
+
+  private static AtomicWrite event(long sequenceNr) {
+    return JournalSystem.atomic(List.of(JournalSystem.event("Cart|1", sequenceNr, new Tagged(new TestEvent("added"), Set.of("carts")))));
+  }
+}
