@@ -234,6 +234,7 @@ final class DeadlineRunner {
       List<Long> versions =
           room < MIN_ROOM ? List.of() : slot.take(due, now, Math.min(room, TimingWheel.PAGE));
       if (!versions.isEmpty()) {
+        checkIfNeeded(); // The next check runs while these entries are read.
         fireOrMove(slot, versions);
         worked = true;
       }

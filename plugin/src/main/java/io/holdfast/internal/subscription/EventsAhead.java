@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription;
 
+import java.util.Optional;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param events by stream id: the range of unhandled versions, with the time of the last one
  */
-public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
+public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag, Optional<Delivery> last) {
   private static final int MAX_EVENTS = 10_000;
 
   /** Reads the events that the feed has for an instance after an offset. */
@@ -57,6 +58,7 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
   private static final class Counter {
     private final long nowMillis;
     private final Map<String, AwaitedEvents> streams = new HashMap<>();
+    private Optional<Delivery> last = Optional.empty();
     private int count;
     private boolean isUnreadable;
     private Duration firstAge = Duration.ZERO;
@@ -80,6 +82,7 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
       if (count == 0) {
         firstAge = Duration.ofMillis(Math.max(0, nowMillis - at));
       }
+      last = Optional.of(event);
       return ++count < MAX_EVENTS;
     }
 
@@ -90,7 +93,7 @@ public record EventsAhead(Map<String, AwaitedEvents> events, Lag lag) {
 
     EventsAhead result() {
       Lag counted = new Lag(count, isUnreadable || count == MAX_EVENTS, firstAge);
-      return new EventsAhead(streams, counted);
+      return new EventsAhead(streams, counted, last);
     }
   }
 }

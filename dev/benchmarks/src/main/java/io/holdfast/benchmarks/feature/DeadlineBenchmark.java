@@ -43,6 +43,10 @@ final class DeadlineBenchmark {
   private static final int FOR_EACH_PROCESS = 200;
   private static final int IN_FLIGHT = 256;
   private static final int TRICKLE_RATE = 50;
+
+  /** On two cores, the JIT compilers take a third of the CPU time for more than a minute. */
+  private static final int WARM_UP_ROUNDS = 10;
+
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final long DAY = Duration.ofDays(1).toMillis();
 
@@ -118,8 +122,11 @@ final class DeadlineBenchmark {
   void warmUp(int deadlines) {
     midnight(deadlines);
     direct(deadlines);
-    trickle();
     untimed();
+    for (int round = 1; round <= WARM_UP_ROUNDS; round++) {
+      List<Long> late = trickle();
+      System.err.printf("Warm-up %s: p99 %s ms%n", round, late.get(late.size() * 99 / 100));
+    }
     requestsWithNone = idleRequests();
   }
 

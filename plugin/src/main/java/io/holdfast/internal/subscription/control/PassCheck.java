@@ -47,7 +47,13 @@ final class PassCheck {
 
   private volatile String obstacle = "the feed or a database is slow to answer";
 
-  PassCheck(LocalSubscription local, HandledCalls calls) {
+  private final HandledPlaces known;
+
+  /** By instance, the last event that is listed. */
+  private final Map<Integer, Delivery> lastListed = new ConcurrentHashMap<>();
+
+  PassCheck(LocalSubscription local, HandledCalls calls, HandledPlaces known) {
+    this.known = known;
     this.local = local;
     this.calls = calls;
   }
@@ -84,6 +90,7 @@ final class PassCheck {
 
   private CompletionStage<Void> begin() {
     ahead.clear();
+    lastListed.clear();
     unhandled.clear();
     return local
         .read()
@@ -111,23 +118,26 @@ final class PassCheck {
             position ->
                 position.isEmpty() // The number of instances is changing.
                     ? completedFuture(false)
-                    : listAhead(local.reads(row, instance), position.get().offset()));
+                    : listAhead(row, instance, position.get().offset()));
   }
 
-  private CompletionStage<Boolean> listAhead(RangeReads reads, FeedOffset offset) {
+  private CompletionStage<Boolean> listAhead(Subscription row, int instance, FeedOffset offset) {
+    RangeReads reads = local.reads(row, instance);
     Delivery target = targets.get(reads.slices());
     if (target != null
-        && PassedOffsets.hasPassed(
-            offset, local.newRow(target.streamId(), target.version(), target.offset(), 0, ""))) {
+ && HandledPlaces.hasPassed(local, offset, target)) {
       return completedFuture(true);
     }
-    return EventsAhead.read(reads, offset)
+    FeedOffset from = known.orStored(local, row, instance, offset);
+    return EventsAhead.read(reads, from)
         .thenCompose(
             found -> {
               if (!found.lag().atLeast()) {
                 ahead.putAll(found.events());
+                found.last().ifPresent(event -> lastListed.put(instance, event));
                 return completedFuture(true);
               }
+              known.forget(instance); // That place may be the cause, if it has expired.
               obstacle = "an instance is far behind, or cannot read an event; see its status";
               return target == null ? findTarget(reads, offset) : completedFuture(false);
             });
@@ -156,6 +166,9 @@ final class PassCheck {
               if (!local.definition().generation().equals(row.generation())) {
                 run(beginLater());
               } else if (ahead.isEmpty()) {
+                if (found.isEmpty()) { // Otherwise, an event may still be ahead, behind a parked one.
+                  known.add(local, row, lastListed);
+                }
                 result.complete(found);
               } else if (!result.isDone()) {
                 Duration longer = local.settings().pollInterval().plus(FIRST_ROUND);

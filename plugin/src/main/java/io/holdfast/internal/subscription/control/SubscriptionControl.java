@@ -58,6 +58,7 @@ public final class SubscriptionControl {
   private final String name;
   private final Executor executor;
   private final CompletableFuture<Started> started;
+  private final HandledPlaces handledPlaces = new HandledPlaces();
   private final HandledCalls calls; // The calls of awaitHandled.
   private final EventConsumer consumer;
   private final Clocks clocks;
@@ -239,13 +240,13 @@ public final class SubscriptionControl {
   }
 
   public CompletionStage<List<UnhandledEvents>> unhandled() {
-    return afterStart(local -> new PassCheck(local, calls).list(), ONLY_READS);
+    return afterStart(local -> new PassCheck(local, calls, handledPlaces).list(), ONLY_READS);
   }
 
   public CompletionStage<List<UnhandledEvents>> awaitPassed(Duration timeout) {
     HandledCalls.check(timeout);
     return Stages.unwrapped(
-        afterStart(local -> completedFuture(new PassCheck(local, calls)), ONLY_READS)
+        afterStart(local -> completedFuture(new PassCheck(local, calls, handledPlaces)), ONLY_READS)
             .thenCompose(check -> check.await(timeout)));
   }
 
