@@ -134,7 +134,7 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
           isNote
               ? host.throughOutages(() -> engine.outbox.sendFor(owner.get(), event.version()))
               : completedFuture(event);
-      return isLast ? sent.thenCompose(done -> sendBriefly(owner.get())) : sent;
+      return isLast ? sent.thenCompose(done -> sendBriefly(owner.get(), event)) : sent;
     }
 
     /** An event that fails may be discarded later. Its chore then records that. */
@@ -143,14 +143,12 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
           .whenComplete(
               (taken, failure) -> {
                 if (failure != null) {
-                  chores.add(TimingWheel.chore(event.streamId(), event.version()));
+                  chores.add(TimingWheel.chore(event));
                 }
-              })
-          // A step that was stored during a crash may reach the feed only with a sweep.
-          .thenCompose(repeatFor -> repeatFor.map(this::sendBriefly).orElse(completedFuture(null)));
+              });
     }
 
-    private CompletionStage<Void> sendBriefly(String processId) {
+    private CompletionStage<Void> sendBriefly(String processId, StreamDomainEvent<?> request) {
       CompletableFuture<Boolean> timeIsUp = host.sendingTime().thenApply(over -> false);
       return engine
           .outbox
@@ -162,7 +160,7 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
               timeIsUp,
               areSent -> {
                 if (!areSent) {
-                  chores.add(TimingWheel.chore(engine.routing.processes().streamId(processId), 0));
+                  chores.add(TimingWheel.chore(request));
                 }
               });
     }

@@ -43,21 +43,13 @@ final class Engine {
     this.outbox = new Outbox(processes, delivery, start, host, worked);
   }
 
-  /**
-   * Gives the event of an entity to its process, if it has one. Completes with that process if the
-   * event is a repeat.
-   */
-  CompletionStage<Optional<String>> take(StreamDomainEvent<?> event, ManagerStart.Marks marks) {
+  /** Gives the event of an entity to its process, if it has one. */
+  CompletionStage<?> take(StreamDomainEvent<?> event, ManagerStart.Marks marks) {
     Optional<Input.Event> input =
         routing
             .inputOf(event)
             .filter(it -> !marks.precedesFunction(event, manager.inputTypeOf(it)));
-    return input.isEmpty()
-        ? completedFuture(Optional.empty())
-        : processes
-            .take(event, input.get())
-            .thenApply(
-                isNew -> isNew ? Optional.<String>empty() : manager.processIdOf(input.get()));
+    return input.isEmpty() ? completedFuture(event) : processes.take(event, input.get());
   }
 
   /** Carries out an entry of the {@link TimingWheel}. Completes with false if it must wait. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import io.holdfast.eventstore.NewEvent;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.EventStore;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The stream {@code NAME.start|marks} has a {@link StartMark} for each set of event types that a
  * build has reacted to. So a function that was added later does not get earlier events either. A
  * build stores its mark before it handles anything. The mark's note follows one note per stream
- * that has parked events, which a replay must still be able to deliver.
+ * that the {@link MarkSurvey} names, such as those with parked events.
  *
  * <p>A build may find the subscription reset, as after a restore that has lost its mark. The place
  * then says nothing, so its added functions get only events after the manager's last step.
@@ -42,6 +44,7 @@ final class ManagerStart {
   private static final String OFFSET = "offset";
   private static final String UNTIL = "untilMillis";
   private static final String STREAM = "stream";
+  private static final String PASSED = "passedStream";
   private static final String VERSION = "version";
 
   /**
@@ -145,18 +148,22 @@ final class ManagerStart {
   private static Marks parse(List<StreamDomainEvent<?>> notes) {
     List<StartMark> marks = new ArrayList<>();
     Map<Optional<String>, Map<String, Long>> owedByMark = new HashMap<>();
+    Map<Optional<String>, Map<String, StartMark.Passed>> passedByMark = new HashMap<>();
     Map<String, Long> added = new HashMap<>();
     for (StreamDomainEvent<?> note : notes) {
       var owed = owedByMark.computeIfAbsent(Notes.string(note, MARK), id -> new HashMap<>());
+      var passed = passedByMark.computeIfAbsent(Notes.string(note, MARK), id -> new HashMap<>());
+      long version = Notes.number(note, VERSION).orElse(0L);
       long until = Notes.number(note, UNTIL).orElse(Long.MAX_VALUE);
       Notes.string(note, ADDED).ifPresent(type -> added.putIfAbsent(type, until));
       Notes.string(note, STREAM)
-          .ifPresent(stream -> owed.put(stream, Notes.number(note, VERSION).orElseThrow()));
+          .ifPresent(stream -> owed.put(stream, version));
+      Notes.string(note, PASSED).ifPresent(stream -> passed.put(stream, new StartMark.Passed(version, until)));
       Notes.string(note, OFFSET)
           .ifPresent(
               place ->
                   marks.add(
-                      0, new StartMark(FeedOffset.parse(place), note.timestamp(), until, owed)));
+                      0, new StartMark(FeedOffset.parse(place), note.timestamp(), until, owed, passed)));
     }
     return new Marks(marks, notes.get(0).timestamp(), added);
   }
@@ -201,49 +208,36 @@ final class ManagerStart {
         .thenApply(end -> times.getCount() == 0 ? Optional.empty() : Optional.of(times.getMax()));
   }
 
-  /** The parked events are listed after the offset is read, so that none falls between them. */
+  /** The first note is an event after the place, so the survey always finds a time. */
   private CompletionStage<Boolean> storeAt(Optional<FeedOffset> position) {
     if (position.isEmpty()) {
       return append(Map.of(TYPES, types));
     }
     FeedOffset place = position.get();
-    Backlog backlog = new Backlog();
-    return host.unhandled()
-        .thenAccept(all -> all.forEach(it -> backlog.owed.put(it.streamId(), it.fromVersion())))
-        .thenCompose(listed -> host.scan(routing.filter(), place, backlog))
-        .thenCompose(scanned -> Loop.allPass(backlog.notes(place), this::append));
+    String id = UUID.randomUUID().toString(); // Several nodes may store marks at once.
+    return append(Map.of(MARK, id))
+        .thenCompose(begun -> MarkSurvey.of(place, routing.filter(), host))
+        .thenCompose(survey -> appendAll(notesOf(id, place, survey)));
+  }
+
+  private List<Map<String, ?>> notesOf(String id, FeedOffset place, MarkSurvey survey) {
+    List<Map<String, ?>> notes = new ArrayList<>();
+    survey.owed.forEach(
+        (stream, first) -> notes.add(Map.of(MARK, id, STREAM, stream, VERSION, first)));
+    survey.passed.forEach(
+        (stream, last) ->
+            notes.add(
+                Map.of(MARK, id, PASSED, stream, VERSION, last.version(), UNTIL, last.millis())));
+    notes.add(Map.of(MARK, id, TYPES, types, OFFSET, place.toString(), UNTIL, survey.untilMillis));
+    return notes;
+  }
+
+  private CompletionStage<Boolean> appendAll(List<Map<String, ?>> notes) {
+    List<NewEvent<?>> events = notes.stream().<NewEvent<?>>map(Notes::of).toList();
+    return Appends.inBatches(store, streamId, events, () -> {}).thenApply(stored -> true);
   }
 
   private CompletionStage<Boolean> append(Map<String, ?> entries) {
     return Notes.append(store, streamId, Notes.of(entries)).thenApply(stored -> true);
-  }
-
-  /** Finds a time such that each event after the place is later, or else is named as owed. */
-  private final class Backlog implements Host.Visitor {
-    final Map<String, Long> owed = new TreeMap<>();
-    private final Map<String, Long> earliest = new HashMap<>();
-    private long earliestMillis = Long.MAX_VALUE;
-
-    @Override
-    public void visit(String stream, long version, long timestamp) {
-      if (timestamp == Long.MIN_VALUE) {
-        owed.merge(stream, version, Math::min);
-      } else if (timestamp <= earliestMillis) {
-        if (timestamp < earliestMillis) {
-          earliest.clear();
-          earliestMillis = timestamp;
-        }
-        earliest.merge(stream, version, Math::min);
-      }
-    }
-
-    List<Map<String, ?>> notes(FeedOffset place) {
-      String id = UUID.randomUUID().toString(); // Several nodes may store marks at once.
-      List<Map<String, ?>> notes = new ArrayList<>();
-      earliest.forEach((stream, version) -> owed.merge(stream, version, Math::min));
-      owed.forEach((stream, first) -> notes.add(Map.of(MARK, id, STREAM, stream, VERSION, first)));
-      notes.add(Map.of(MARK, id, TYPES, types, OFFSET, place.toString(), UNTIL, earliestMillis));
-      return notes;
-    }
   }
 }

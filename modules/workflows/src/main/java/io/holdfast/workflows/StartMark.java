@@ -19,11 +19,18 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Offsets have no order, so an event cannot be compared with the place. If it is not younger
  * than the mark, a scan of the feed from the place decides. After a restore, or after {@code
- * feed.retention}, the feed no longer has the place, and the event's timestamp decides alone.
+ * feed.retention}, the feed no longer has the place, and the result of the {@link MarkSurvey} decides alone.
  */
 final class StartMark {
   /** With more streams in its backlog, a scan is given up. */
   private static final int MAX_OWED = 100_000;
+
+  /** The events of a stream up to a version. The time excludes those that reuse a lost version. */
+  record Passed(long version, long millis) {
+    Passed plus(Passed other) {
+      return new Passed(Math.max(version, other.version), Math.max(millis, other.millis));
+    }
+  }
 
   final long storedMillis;
 
@@ -33,9 +40,13 @@ final class StartMark {
   /** By stream, the first version that is not before the mark, whatever its timestamp. */
   private final Map<String, Long> owed;
 
+  /** By stream, events that are before the mark although their timestamps are later. */
+  private final Map<String, Passed> passed;
+
   private Optional<FeedOffset> scannedTo;
 
-  StartMark(FeedOffset place, long storedMillis, long untilMillis, Map<String, Long> owed) {
+  StartMark(FeedOffset place, long storedMillis, long untilMillis, Map<String, Long> owed, Map<String, Passed> passed) {
+    this.passed = passed;
     this.scannedTo = Optional.of(place);
     this.storedMillis = storedMillis;
     this.untilMillis = Math.min(untilMillis, storedMillis);
@@ -51,7 +62,10 @@ final class StartMark {
 
   private boolean mayBeEarlier(FeedEvent item) {
     StreamDomainEvent<?> event = item.event();
-    return event.timestamp() <= (scannedTo.isPresent() ? storedMillis : untilMillis)
+    Passed last = passed.get(event.streamId());
+    boolean isPassed =
+        last != null && event.version() <= last.version() && event.timestamp() <= last.millis();
+    return (isPassed || event.timestamp() <= (scannedTo.isPresent() ? storedMillis : untilMillis))
         && event.version() < owed.getOrDefault(event.streamId(), Long.MAX_VALUE);
   }
 

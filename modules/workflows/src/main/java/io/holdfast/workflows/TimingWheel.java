@@ -8,6 +8,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
@@ -70,7 +71,6 @@ final class TimingWheel {
   }
 
   static final int PAGE = 1_000;
-  private static final int MAX_BATCH = 500;
   private static final long MINUTE = 60_000;
   static final Ring NEAR = new Ring(/* number= */ 0, /* slots= */ 32, /* widthMillis= */ MINUTE);
   static final List<Ring> RINGS =
@@ -126,8 +126,8 @@ final class TimingWheel {
    * An entry for work on an event that the subscription does not wait for; see {@link Engine#fire}.
    * It is due at once, and has the event's stream in place of a process.
    */
-  static DeadlineQueued chore(String streamId, long version) {
-    return new DeadlineQueued(streamId, version, CHORE, CHORE, /* failures= */ 0);
+  static DeadlineQueued chore(StreamDomainEvent<?> event) {
+    return new DeadlineQueued(event.streamId(), event.version(), CHORE, CHORE, /* failures= */ 0);
   }
 
   static boolean isChore(DeadlineQueued entry) {
@@ -163,25 +163,8 @@ final class TimingWheel {
     return streamId(ring, Math.floorMod(timeMillis / ring.widthMillis(), ring.slots()));
   }
 
-  /** The limits of a batch depend on settings, so one that is rejected goes in two halves. */
   private CompletionStage<Void> append(String slot, List<NewEvent<?>> events) {
-    if (events.size() > MAX_BATCH) {
-      return appendHalves(slot, events);
-    }
-    return store()
-        .appendBatch(AppendBatchInput.of(slot, events))
-        .thenRun(() -> grown.accept(slot))
-        .exceptionallyCompose(
-            failure ->
-                StageFailures.unwrap(failure) instanceof RejectedException && events.size() > 1
-                    ? appendHalves(slot, events)
-                    : failedFuture(failure));
-  }
-
-  private CompletionStage<Void> appendHalves(String slot, List<NewEvent<?>> events) {
-    int half = events.size() / 2;
-    return append(slot, events.subList(0, half))
-        .thenCompose(done -> append(slot, events.subList(half, events.size())));
+    return Appends.inBatches(store(), slot, events, () -> grown.accept(slot));
   }
 
   /**

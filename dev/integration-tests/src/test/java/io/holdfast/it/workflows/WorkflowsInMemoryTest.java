@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
+import java.time.Duration;
+import io.holdfast.feed.FeedOffset;
+import java.time.Instant;
+import io.holdfast.workflows.Workflows;
+
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +37,20 @@ class WorkflowsInMemoryTest extends WorkflowsContract {
         ActorSystem.create(
             Behaviors.empty(), "test", TestConfig.PATIENT.withFallback(ConfigFactory.load())),
         builder.apply(InMemoryEventStore.builder()).start());
+  }
+
+  /** In memory, one clock gives the times of the events and of the feed, as on a real node. */
+  @Test
+  void aResetKeepsOutAnEarlierEventOfANodeWhoseClockIsAhead() {
+    Instant now = clock.instant();
+    clock.advance(Duration.ofHours(1));
+    ring("1", "before the start");
+    clock.set(now);
+    Workflows workflows = run(visits().from(FeedOffset.now()));
+    get(workflows.subscription(name).started());
+    ring("1", "after the start");
+
+    assertThat(visitorsAfterReset(workflows)).containsExactly("after the start");
   }
 
   /** The handler appends as many events as it gets, so its backlog never becomes short. */
