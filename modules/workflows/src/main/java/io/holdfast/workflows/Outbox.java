@@ -71,37 +71,45 @@ final class Outbox {
     return inTurn(
         processId,
         goesOn,
-        () -> load(processId).thenCompose(state -> sendOpen(processId, state, goesOn)));
+        () -> load(processId).thenCompose(state -> state.commands().isEmpty() ? confirm(processId) : sendOpen(processId, state, goesOn)));
   }
 
   /** Delivers a deadline or a timed command, unless it has its answer already. */
   CompletionStage<Boolean> fire(DeadlineQueued due, BooleanSupplier goesOn) {
     // After a restore, another deadline may have the version of a lost one.
     Optional<Instant> time = Optional.of(Instant.ofEpochMilli(due.dueMillis()));
+    String id = due.processId();
     return inTurn(
-        due.processId(),
+        id,
         goesOn,
-        () ->
-            calls
-                .run("", () -> processes.messages.at(due.processId(), due.version()))
-                .thenApply(found -> found.filter(message -> message.due().equals(time)))
-                .thenCompose(
-                    found -> found.isEmpty() ? completedFuture(true) : fire(found.get(), goesOn)));
+        () -> {
+          CompletionStage<ProcessState<?>> loaded = load(id);
+          return calls
+              .run("", () -> processes.messages.at(id, due.version()))
+              .thenApply(found -> found.filter(message -> message.due().equals(time)))
+              .thenCompose(
+                  found ->
+                      found.isEmpty()
+                          ? completedFuture(true)
+                          : loaded.thenCompose(state -> fire(found.get(), state, goesOn)));
+        });
   }
 
-  private CompletionStage<Boolean> fire(StoredMessage message, BooleanSupplier goesOn) {
-    Function<Boolean, CompletionStage<Boolean>> afterCommands =
-        areSent ->
-            areSent
-                ? counted(StageFailures.<Boolean>caught(() -> deliver(message, goesOn)))
-                : completedFuture(false);
-    return load(message.processId())
+  private CompletionStage<Boolean> fire(
+      StoredMessage message, ProcessState<?> state, BooleanSupplier goesOn) {
+    if (!state.awaits(message.id())) {
+      return confirm(message.processId());
+    }
+    return sendWithFollowUps(message.processId(), state, goesOn, MAX_ROUNDS)
         .thenCompose(
-            state ->
-                state.awaits(message.id())
-                    ? sendWithFollowUps(message.processId(), state, goesOn, MAX_ROUNDS)
-                        .thenCompose(afterCommands)
-                    : completedFuture(true));
+            areSent ->
+                areSent
+                    ? counted(StageFailures.<Boolean>caught(() -> deliver(message, goesOn)))
+                    : completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> confirm(String processId) {
+    return counted(calls.run("", () -> processes.confirm(processId)));
   }
 
   private CompletionStage<Boolean> sendWithFollowUps(

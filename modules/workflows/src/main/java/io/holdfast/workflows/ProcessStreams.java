@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import io.holdfast.eventstore.AppendBatchInput;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -35,6 +37,7 @@ final class ProcessStreams {
   final Receipts receipts;
   final StoredMessages messages;
 
+  private final TypedStreams<Object> streams;
   private final ProcessManager<?, ?> manager;
   private final CommandService<ProcessDecider.Call, ? extends ProcessState<?>, Object> processes;
 
@@ -43,6 +46,7 @@ final class ProcessStreams {
    */
   ProcessStreams(ProcessManager<?, ?> manager, TypedStreams<Object> streams, Targets targets) {
     this.manager = manager;
+    this.streams = streams;
     this.receipts = new Receipts(manager.storedName(), streams);
     this.messages = new StoredMessages(streams);
     this.processes = serviceOf(manager, streams, targets);
@@ -73,6 +77,20 @@ final class ProcessStreams {
     return processes.load(processId).thenApply(Decided::state);
   }
 
+  /**
+   * Call this when a read shows that some work is done already. Its node may have died before the
+   * step reached the feed, which drives all that follows. An empty append brings it there. If a
+   * wrapper of the store refuses that, the store's sweep does it later.
+   */
+  CompletionStage<Boolean> confirm(String processId) {
+    AppendBatchInput nothing = AppendBatchInput.of(streams.streamId(processId), List.of());
+    return StageFailures.caught(() -> streams.store().appendBatch(nothing))
+        .thenApply(done -> true)
+        .exceptionallyCompose(
+            failure ->
+                StageFailures.isOutage(failure) ? failedFuture(failure) : completedFuture(true));
+  }
+
   /** Gives an event to its process, if it has one. */
   CompletionStage<Boolean> take(StreamDomainEvent<?> event, Input.Event input) {
     Optional<String> found = manager.processIdOf(input);
@@ -91,7 +109,7 @@ final class ProcessStreams {
               return receipts
                   .admit(event, id, takesEvents ? seen.version() : seen.version() - 1)
                   .thenCompose(
-                      isNew -> isNew ? store(take, causedBy(event)) : completedFuture(false));
+                      isNew -> isNew ? store(take, causedBy(event)) : confirm(id));
             })
         .exceptionallyCompose(
             failure ->

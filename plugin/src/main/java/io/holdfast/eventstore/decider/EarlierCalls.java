@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.eventstore.Destination;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.AppendBatchResult;
@@ -22,8 +24,15 @@ import java.util.function.BiFunction;
  * Reads the events that an earlier call with the same command id has stored in one stream, so that
  * a retry of {@link CommandService#handleOnce} gets the first call's result. Such events have a tag
  * with the id. The index {@link CommandIds} has only hashes, so it tells only where to read.
+ *
+ * <p>The retry acknowledges these events, so they must be in the feed, even if the node of the
+ * first call has died before it logged them.
  */
-record EarlierCalls(EventStore store, String streamId) {
+record EarlierCalls(EventStore store, String streamId, SharedRead<?> inFeed) {
+  EarlierCalls(EventStore store, String streamId) {
+    this(store, streamId, new SharedRead<>(() -> new Destination(store, streamId).bringIntoFeed().thenApply(done -> true)));
+  }
+
   /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
   CompletionStage<CommandIds> allIds(FoldedState<?> state, int window) {
     CommandIds known = state.commandIds();
@@ -41,14 +50,14 @@ record EarlierCalls(EventStore store, String streamId) {
     if (versions.getCount() == 0) {
       return completedFuture(List.of());
     }
-    return fold(
+    return this.<List<StreamDomainEvent<?>>>fold(
         versions.getMin(),
         versions.getMax(),
         new ArrayList<>(),
         (found, page) -> {
           page.stream().filter(event -> event.tags().contains(tag)).forEach(found::add);
           return found;
-        });
+        }).thenCompose(found -> found.isEmpty() ? completedFuture(found) : inFeed.get().thenApply(done -> found));
   }
 
   /**

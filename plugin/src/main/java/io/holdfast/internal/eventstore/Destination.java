@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import io.holdfast.internal.Stages;
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
@@ -135,6 +137,20 @@ public final class Destination {
     Reached first = reached().get(0);
     Duration timeout = Collections.min(List.of(maxWait, first.store().appendTimeout()));
     return first.store().backend().lock(first.streamId().orElse(streamId), owner, wanted, timeout);
+  }
+
+  /**
+   * Completes when the feed has all events that are stored in the stream now. It sends an empty
+   * append, whose claim logs the last batch of a writer that has died. Wrappers see it only if they
+   * hide their store, or the stream's id there.
+   */
+  public CompletionStage<?> bringIntoFeed() {
+    if (isHidden() || reached().get(0).streamId().isEmpty()) {
+      return store.appendBatch(AppendBatchInput.of(streamId, List.of()));
+    }
+    return Stages.all(
+        reached(),
+        one -> one.store().appendBatch(AppendBatchInput.of(one.streamId().orElse(streamId), List.of())));
   }
 
   /** Whether the two are known to be different stores, each with its serializer and its keys. */
