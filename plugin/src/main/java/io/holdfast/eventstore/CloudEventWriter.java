@@ -162,6 +162,9 @@ public final class CloudEventWriter {
     } else if (!source.equals(place) && !cameAsCloudEvent) {
       json.put("id", place + "/" + event.id());
     }
+    if (entries.containsKey(ID) && event.part() > 0) { // All parts have the same metadata.
+      json.put("id", event.id());
+    }
   }
 
   private ObjectNode defaultAttributes(StreamDomainEvent<?> event, String place) {

@@ -81,12 +81,22 @@ public final class BinaryEventSerializer implements EventSerializer {
   }
 
   @Override
-  public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    requireOwnContentType(type, payload);
+    return List.of(new EventContent(type, payload, /* confidential= */ false));
+  }
+
+  private void requireOwnContentType(String type, SerializedPayload payload) {
     if (!payload.mediaType().equals(MediaType.nameOf(contentType))) {
       throw SerializationException.withSummary(
           "event type '%s' has content type '%s'; this serializer reads '%s' only"
               .formatted(type, payload.contentType(), contentType));
     }
+  }
+
+  @Override
+  public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    requireOwnContentType(type, payload);
     Format<?> format = format(type);
     try {
       byte[] bytes = payload.bytes().toArray();

@@ -99,6 +99,11 @@ public final class CompositeEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return readerOf(payload).contents(type, payload);
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     return readerOf(payload).deserialize(type, payload);
   }

@@ -125,6 +125,11 @@ public final class CompressingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return inner.contents(type, decompressed(type, payload));
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     return inner.deserialize(type, decompressed(type, payload));
   }

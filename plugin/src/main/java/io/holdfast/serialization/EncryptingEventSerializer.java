@@ -129,6 +129,24 @@ public final class EncryptingEventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    if (!isEncrypted(payload)) {
+      // It may be older than the encryption of its type. Only its objects can tell.
+      boolean hasKey =
+          inner.deserialize(type, payload).stream()
+              .anyMatch(part -> keys.keyIdFor(part.type(), part.payload()).isPresent());
+      return hasKey ? confidential(type, payload) : inner.contents(type, payload);
+    }
+    return decrypted(type, payload, skipDeletedKeys)
+        .map(plain -> confidential(type, plain))
+        .orElse(List.of());
+  }
+
+  private List<EventContent> confidential(String type, SerializedPayload plain) {
+    return inner.contents(type, plain).stream().map(EventContent::asConfidential).toList();
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     if (!isEncrypted(payload)) {
       return inner.deserialize(type, payload);

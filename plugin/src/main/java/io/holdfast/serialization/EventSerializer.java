@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
+import io.holdfast.internal.serialization.PayloadLayers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,22 @@ public interface EventSerializer {
    */
   default SerializedPayload unwrap(String type, SerializedPayload payload) {
     return payload;
+  }
+
+  /**
+   * The events of {@link #deserialize} as bytes, for publishing them. They keep the fields that
+   * this build's classes lack. A serializer that wraps another one removes its own layer, and
+   * passes the call on.
+   *
+   * <p>The default deserializes the event, and serializes the result. If this gives one event with
+   * the stored type and content type, it returns the {@linkplain #unwrap unwrapped} stored bytes,
+   * and otherwise the new ones. Override it if you convert old events without changing either.
+   *
+   * @param type the logical type name that the event was stored with
+   * @return one element for each that {@link #deserialize} returns, in the same order
+   */
+  default List<EventContent> contents(String type, SerializedPayload payload) {
+    return PayloadLayers.contents(this, type, payload);
   }
 
   /**

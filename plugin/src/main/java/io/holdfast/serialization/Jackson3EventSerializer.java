@@ -63,6 +63,11 @@ public final class Jackson3EventSerializer implements EventSerializer {
   }
 
   @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return json.contents(type, payload);
+  }
+
+  @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
     return json.deserialize(type, payload);
   }

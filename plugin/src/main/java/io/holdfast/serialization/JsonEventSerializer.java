@@ -171,7 +171,7 @@ public final class JsonEventSerializer implements EventSerializer {
       requireWritableAs(type, payload, registeredAs);
     }
     boolean hasClass = registeredAs != null || classes.containsKey(type); // or is read as a tree
-    byte[] bytes = write(type, payload, hasClass);
+    byte[] bytes = write(objects, type, payload, hasClass);
     // The shape is the JSON's structure without its values. Slow checks run once for each shape.
     long shape = checkJson(type, payload, bytes, hasClass).hash();
     var json = SerializedPayload.json(currentVersion(type), ByteString.fromArrayUnsafe(bytes));
@@ -201,12 +201,13 @@ public final class JsonEventSerializer implements EventSerializer {
     }
     Supplier<Object> readCopy = () -> deserialize(type, json).get(0).payload();
     var written = new LossCheck.Written(type, payload, json.bytes(), shape, readCopy);
-    lossCheck.check(written, objects.treeType(), copy -> write(type, copy, /* hasClass= */ true));
+    lossCheck.check(
+        written, objects.treeType(), copy -> write(objects, type, copy, /* hasClass= */ true));
   }
 
-  private byte[] write(String type, Object payload, boolean hasClass) {
+  private static byte[] write(JsonBinding binding, String type, Object payload, boolean hasClass) {
     try {
-      return ErrorsAsExceptions.call(() -> objects.write(payload, hasClass));
+      return ErrorsAsExceptions.call(() -> binding.write(payload, hasClass));
     } catch (Exception e) { // any exception of the payload's classes
       throw SerializationException.withSummary(
           "payload of event type '%s' (%s) cannot be written as JSON"
@@ -243,19 +244,41 @@ public final class JsonEventSerializer implements EventSerializer {
    */
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    int schemaVersion = schemaVersionOf(type, payload);
+    if (!hasUpcaster(type, schemaVersion)) {
+      byte[] bytes = payload.bytes().toArrayUnsafe();
+      return List.of(bind(type, schemaVersion, target -> objects.read(bytes, target)));
+    }
+    return upcast(type, payload).stream().map(this::bindUpcast).toList();
+  }
+
+  /** Uses no registered class, so it also returns the events that only a newer program can read. */
+  @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return hasUpcaster(type, schemaVersionOf(type, payload))
+        ? upcast(type, payload).stream().map(this::contentOf).toList()
+        : List.of(new EventContent(type, payload, /* confidential= */ false));
+  }
+
+  private EventContent contentOf(JsonEvent event) {
+    byte[] bytes = write(trees, event.type(), event.payload(), /* hasClass= */ true);
+    var json = SerializedPayload.json(event.schemaVersion(), ByteString.fromArrayUnsafe(bytes));
+    return new EventContent(event.type(), json, /* confidential= */ false);
+  }
+
+  private static int schemaVersionOf(String type, SerializedPayload payload) {
     if (!payload.isJson()) {
       throw SerializationException.withSummary(
           "event type '%s' has content type '%s'; this serializer reads '%s' only"
               .formatted(type, payload.contentType(), SerializedPayload.JSON));
     }
+    return payload.schemaVersion();
+  }
+
+  private List<JsonEvent> upcast(String type, SerializedPayload payload) {
     byte[] bytes = payload.bytes().toArrayUnsafe();
-    int schemaVersion = payload.schemaVersion();
-    if (!hasUpcaster(type, schemaVersion)) {
-      return List.of(bind(type, schemaVersion, target -> objects.read(bytes, target)));
-    }
     JsonNode tree = (JsonNode) read(type, JsonNode.class, target -> trees.read(bytes, target));
-    List<JsonEvent> upcast = upcasters.upcast(new JsonEvent(type, schemaVersion, tree));
-    return upcast.stream().map(this::bindUpcast).toList();
+    return upcasters.upcast(new JsonEvent(type, payload.schemaVersion(), tree));
   }
 
   private TypedPayload bindUpcast(JsonEvent event) {

@@ -12,6 +12,10 @@ public enum EncryptedPayloads {
   /** The event is published without data, like an erased one. */
   LEAVE_OUT,
 
-  /** The payload is published in clear. An erasure does not reach this copy. */
+  /**
+   * The payload is published in clear. The attribute {@code holdfastsubject} names its subject. An
+   * erasure does not reach this copy, but it can be {@linkplain KafkaPublisher#announceErasures
+   * announced}.
+   */
   SEND_IN_CLEAR
 }

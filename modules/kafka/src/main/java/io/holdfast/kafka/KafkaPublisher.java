@@ -4,21 +4,31 @@ package io.holdfast.kafka;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.tracing.TracingEventStore;
+import io.holdfast.internal.eventstore.ContentReading;
+import io.holdfast.internal.subscription.handler.ErasingHandler;
 import io.holdfast.serialization.EventSerializer;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the events of a durable subscription to a topic. Each record is a CloudEvent in binary
- * mode, with the attributes of {@link io.holdfast.eventstore.CloudEventWriter}, and with the stream
- * id as its key. Immutable.
+ * mode. By default it has the event's stored content, decrypted and upcast, and the stream id as
+ * its key. Immutable.
  *
  * <pre>{@code
- * KafkaPublisher.to("orders", Map.of("bootstrap.servers", "kafka:9092"))
+ * KafkaPublisher.to("orders", URI.create("/shop"), Map.of("bootstrap.servers", "kafka:9092"))
  *     .start(system, store, DurableSubscription.named("orders-to-kafka"));
  * }</pre>
  *
@@ -28,42 +38,85 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public final class KafkaPublisher {
   private static final int MAX_BATCH = 10_000;
-  private static final Pattern TOPIC = Pattern.compile("(?!\\.\\.?$)[\\w.-]{1,249}");
 
-  private final String topic;
   private final Map<String, Object> settings;
   private final FailurePolicy policy;
-  private final EncryptedPayloads encrypted;
+  private final Records records;
+  private final boolean prefersRedacted;
 
   private KafkaPublisher(
-      String topic,
       Map<String, Object> settings,
       FailurePolicy policy,
-      EncryptedPayloads encrypted) {
-    this.topic = topic;
+      Records records,
+      boolean prefersRedacted) {
     this.settings = settings;
     this.policy = requireNonNull(policy, "policy");
-    this.encrypted = requireNonNull(encrypted, "encrypted");
+    this.records = records;
+    this.prefersRedacted = prefersRedacted;
   }
 
   /**
-   * A publisher for one topic. It connects to nothing before it has an event.
+   * A publisher for a topic. It connects to nothing before it has a record.
    *
+   * @param source the attribute {@code source} of all records, such as {@code /shop/orders}. Give
+   *     each store its own, and never change it: consumers recognize repeats by it
    * @param producerSettings the settings of Kafka's producer, at least {@code bootstrap.servers}.
    *     Serializers are ignored
-   * @throws IllegalArgumentException if the topic's name or a setting is invalid, or if a setting
-   *     could lose or reorder events, such as {@code acks=1}
+   * @throws IllegalArgumentException if the source is empty, if the topic's name or a setting is
+   *     invalid, or if a setting could lose or reorder events, such as {@code acks=1}
    */
-  public static KafkaPublisher to(String topic, Map<String, ?> producerSettings) {
-    if (!TOPIC.matcher(requireNonNull(topic, "topic")).matches()) {
-      throw new IllegalArgumentException(
-          "topic '%s': must have 1 to 249 ASCII letters, digits, '.', '_' or '-'".formatted(topic));
+  public static KafkaPublisher to(String topic, URI source, Map<String, ?> producerSettings) {
+    if (requireNonNull(source, "source").toString().isEmpty()) {
+      throw new IllegalArgumentException("the source is empty; name the store, as in /shop/orders");
     }
+    return create(topic, URI.create(source.toASCIIString()), producerSettings);
+  }
+
+  /**
+   * A publisher whose records have the {@code source} and {@code id} of {@link
+   * io.holdfast.eventstore.CloudEventWriter}. It converts the events of persistent actors to JSON
+   * if it can.
+   *
+   * @deprecated Different events can have the same identity, for example in two stores, and
+   *     consumers then drop one. Use {@link #to(String, URI, Map)}. That changes all identities, so
+   *     pause a running publisher until all nodes have the change.
+   */
+  @Deprecated
+  public static KafkaPublisher to(String topic, Map<String, ?> producerSettings) {
+    return create(topic, null, producerSettings);
+  }
+
+  private static KafkaPublisher create(
+      String topic, @Nullable URI source, Map<String, ?> producerSettings) {
+    Records records =
+        new Records(
+            KafkaRecord.checkedTopic(topic), source, EncryptedPayloads.REFUSE, null, Set.of());
     return new KafkaPublisher(
-        topic,
         ProducerSettings.complete(requireNonNull(producerSettings, "producerSettings")),
         FailurePolicy.retryForever(),
-        EncryptedPayloads.REFUSE);
+        records,
+        /* prefersRedacted= */ false);
+  }
+
+  /**
+   * This publisher with a function that turns each event into any number of records. Of the event's
+   * metadata, they have only the trace context.
+   *
+   * <p>A record's id follows from its event, topic, key and type, and from its position among the
+   * event's records that share these. So it is the same in each repeat.
+   *
+   * @param function must be thread-safe, and return the same records for the same event. If it
+   *     throws, the failure policy applies. The payload is an {@link
+   *     io.holdfast.eventstore.ErasedPayload} if it is erased or {@linkplain
+   *     EncryptedPayloads#LEAVE_OUT left out}
+   * @throws IllegalStateException if this publisher has no source
+   */
+  public KafkaPublisher records(Function<StreamDomainEvent<?>, List<KafkaRecord>> function) {
+    if (records.source() == null) {
+      throw new IllegalStateException(
+          "these records need a source; use KafkaPublisher.to(topic, source, settings)");
+    }
+    return with(records.encrypted(), requireNonNull(function, "function"), records.erasureTopics());
   }
 
   /**
@@ -72,7 +125,7 @@ public final class KafkaPublisher {
    * waits while Kafka is not available, and parks nothing for that reason.
    */
   public KafkaPublisher onFailure(FailurePolicy policy) {
-    return new KafkaPublisher(topic, settings, policy, encrypted);
+    return new KafkaPublisher(settings, policy, records, prefersRedacted);
   }
 
   /**
@@ -80,7 +133,43 @@ public final class KafkaPublisher {
    * EncryptedPayloads#REFUSE}.
    */
   public KafkaPublisher encryptedPayloads(EncryptedPayloads encrypted) {
-    return new KafkaPublisher(topic, settings, policy, encrypted);
+    return with(
+        requireNonNull(encrypted, "encrypted"), records.contract(), records.erasureTopics());
+  }
+
+  /**
+   * This publisher, but it publishes the {@linkplain
+   * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form} of an event even before the
+   * erasure. {@link #encryptedPayloads} applies to the events that were stored without one.
+   */
+  public KafkaPublisher redactedForms() {
+    return new KafkaPublisher(settings, policy, records, /* prefersRedacted= */ true);
+  }
+
+  /**
+   * This publisher, but it announces each erasure with a record of the type {@code
+   * io.holdfast.subject.erased}. Each partition gets at least one after its last record with that
+   * subject's data. The subscription's own {@code onErased} still runs. The start throws an {@link
+   * IllegalStateException} if the store has no encryption.
+   *
+   * @param otherTopics those besides the publisher's topic to which {@link #records} sends personal
+   *     data. An event whose data would go to yet another topic cannot be published
+   */
+  public KafkaPublisher announceErasures(String... otherTopics) {
+    Set<String> topics = new HashSet<>(Set.of(records.topic()));
+    for (String topic : requireNonNull(otherTopics, "otherTopics")) {
+      topics.add(KafkaRecord.checkedTopic(topic));
+    }
+    return with(records.encrypted(), records.contract(), Set.copyOf(topics));
+  }
+
+  private KafkaPublisher with(
+      EncryptedPayloads encrypted,
+      @Nullable Function<StreamDomainEvent<?>, List<KafkaRecord>> contract,
+      Set<String> erasureTopics) {
+    Records changed =
+        new Records(records.topic(), records.source(), encrypted, contract, erasureTopics);
+    return new KafkaPublisher(settings, policy, changed, prefersRedacted);
   }
 
   /**
@@ -104,12 +193,34 @@ public final class KafkaPublisher {
                     new IllegalArgumentException(
                         "%s does not implement EventStore.serializer; add the method, or pass the store that it wraps"
                             .formatted(store.getClass().getName())));
-    Sender sender =
-        new Sender(
-            topic,
-            new Records(topic, serializer, encrypted),
-            new Producers(system, settings),
-            /* mayPark= */ policy.maxParked() > 0);
-    return subscription.onFailure(policy).startInBatches(system, store, MAX_BATCH, sender);
+    boolean announces = !records.erasureTopics().isEmpty();
+    boolean needsSubjects = announces && records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
+    Optional<EventStore> view = viewWithContents(store);
+    ActorContents actors = new ActorContents(system, /* prefersJson= */ records.source() == null);
+    Publishing handler =
+        new Publishing(
+            records,
+            actors,
+            view.isPresent()
+                ? null
+                : new WrappedEvents(
+                    system, store, serializer, actors, prefersRedacted, needsSubjects),
+            new Sender(new Producers(system, settings), /* mayPark= */ policy.maxParked() > 0));
+    return subscription
+        .onFailure(policy)
+        .startInBatches(
+            system,
+            view.orElse(store),
+            MAX_BATCH,
+            announces ? new ErasingHandler(handler, handler::announceErasure) : handler);
+  }
+
+  /** Empty for a wrapper that may look at payloads, which is any but the one for tracing. */
+  private Optional<EventStore> viewWithContents(EventStore store) {
+    if (store instanceof TracingEventStore tracing) {
+      return viewWithContents(tracing.delegate()).map(tracing::withDelegate);
+    }
+    return new ContentReading(/* withObjects= */ records.contract() != null, prefersRedacted)
+        .viewOf(store);
   }
 }

@@ -13,8 +13,11 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lends a producer to each call of the handler. A failure closes the producer, so calls that shared
@@ -24,21 +27,25 @@ final class Producers {
   /** Unused producers are closed, because a subscription may stop without telling its handler. */
   private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(5);
 
+  private static final Logger LOG = LoggerFactory.getLogger(Producers.class);
+  private static final String BATCH_SIZE = "batch.size";
   private static final AtomicLong NUMBERS = new AtomicLong();
 
   private final ActorSystem<?> system;
   private final Map<String, Object> settings;
 
   // All guarded by this.
-  private final Set<Producer<String, byte[]>> open = new HashSet<>();
+  private final Map<Producer<String, byte[]>, Integer> open = new HashMap<>(); // with batch sizes
   private final Deque<Producer<String, byte[]>> idle = new ArrayDeque<>();
   private final Set<Producer<String, byte[]>> usedSinceSweep = new HashSet<>();
+  private int batchBytes;
   private boolean isSweeping;
   private boolean hasEnded;
 
   Producers(ActorSystem<?> system, Map<String, Object> settings) {
     this.system = system;
     this.settings = settings;
+    this.batchBytes = configuredBatchBytes();
     system.getWhenTerminated().thenRun(this::end);
   }
 
@@ -49,14 +56,21 @@ final class Producers {
         return idle.pop();
       }
     }
+    return create();
+  }
+
+  /** Like {@link #take}, but always a new one. */
+  Producer<String, byte[]> create() {
+    int bytes = batchBytes();
     Map<String, Object> own = new HashMap<>(settings);
+    own.put(BATCH_SIZE, bytes);
     // Kafka names its metrics by this id.
     own.put(
         "client.id", own.getOrDefault("client.id", "holdfast") + "-" + NUMBERS.incrementAndGet());
     Producer<String, byte[]> producer = new KafkaProducer<>(own);
     synchronized (this) {
       if (!hasEnded) {
-        open.add(producer);
+        open.put(producer, bytes);
         return producer;
       }
     }
@@ -78,6 +92,34 @@ final class Producers {
       open.remove(producer);
     }
     producer.close(Duration.ZERO);
+  }
+
+  private int configuredBatchBytes() {
+    return Integer.parseInt(String.valueOf(settings.get(BATCH_SIZE)).strip());
+  }
+
+  private synchronized int batchBytes() {
+    return batchBytes;
+  }
+
+  /** Gives new producers at most half the batch size of this one, until the next sweep. */
+  synchronized void shrinkBatchesOf(Producer<String, byte[]> producer) {
+    Integer refused = open.get(producer);
+    if (refused != null && refused / 2 < batchBytes) {
+      batchBytes = refused / 2;
+      LOG.warn(
+          "Kafka refuses batches of up to {} bytes, so the publisher tries {}. To avoid this, set batch.size to at most the topic's max.message.bytes",
+          refused,
+          batchBytes);
+    }
+  }
+
+  /** Repeats a task, which may block. */
+  Cancellable every(Duration interval, Runnable task) {
+    return system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            interval, interval, task, system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
   synchronized boolean hasEnded() {
@@ -102,6 +144,7 @@ final class Producers {
       unused = idle.stream().filter(producer -> !usedSinceSweep.contains(producer)).toList();
       idle.removeAll(unused);
       usedSinceSweep.clear();
+      batchBytes = configuredBatchBytes(); // The limit of a topic may have been raised.
       isSweeping = false;
     }
     unused.forEach(this::discard);
@@ -112,7 +155,7 @@ final class Producers {
     List<Producer<String, byte[]>> all;
     synchronized (this) {
       hasEnded = true;
-      all = new ArrayList<>(open);
+      all = new ArrayList<>(open.keySet());
       idle.clear();
     }
     all.forEach(this::discard);

@@ -2,191 +2,202 @@
 package io.holdfast.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.BinaryNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cloudevents.SpecVersion;
-import io.cloudevents.core.data.BytesCloudEventData;
-import io.cloudevents.kafka.KafkaMessageFactory;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
-import io.holdfast.serialization.EventSerializer;
+import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Base64;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.UUID;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts events to CloudEvents in Kafka's binary mode: the attributes are headers, and the
- * payload is the record's value. Thread-safe.
+ * Decides which records an event becomes, and with which identities. Thread-safe.
  *
- * <ol>
- *   <li>The store's serializer writes the payload, without compression and encryption.
- *   <li>{@link CloudEventWriter} writes the event as a CloudEvent in JSON, whose members become the
- *       headers. They depend only on the kind of the payload, so a small placeholder stands for it.
- *       Only a string or null is passed as it is.
- *   <li>That JSON has the placeholder as {@code data}, as {@code data_base64}, or not at all. This
- *       decides the form of the value.
- * </ol>
+ * @param source {@code null} for the identities of {@link CloudEventWriter}
+ * @param contract the application's function; {@code null} to publish each event as it is
+ * @param erasureTopics the topics in which erasures are announced; empty if they are not
  */
-final class Records {
-  private static final String CONTENT_TYPE = "datacontenttype";
-  private static final String DATA = "data";
-  private static final String GZIP = "application/vnd.holdfast.gzip";
-  private static final Set<String> NOT_COPIED_TO_HEADERS =
-      Set.of("specversion", DATA, CloudEventWriter.DATA_BASE64);
-  private static final Pattern JSON_TYPE = Pattern.compile("(?i)[^;]+[/+]json\\s*(;.*)?");
-  private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final CloudEventWriter WRITER = new CloudEventWriter(MAPPER);
+record Records(
+    String topic,
+    @Nullable URI source,
+    EncryptedPayloads encrypted,
+    @Nullable Function<StreamDomainEvent<?>, List<KafkaRecord>> contract,
+    Set<String> erasureTopics) {
+  private static final String SUBJECT = "holdfastsubject";
+  private static final String ERASED = "io.holdfast.subject.erased";
 
-  private final String topic;
-  private final EventSerializer serializer;
-  private final EncryptedPayloads encrypted;
+  /** The metadata entries that say how to read the stored content. */
+  private static final List<String> FORMAT =
+      List.of(BinaryMode.CONTENT_TYPE, CloudEventWriter.DATA_BASE64);
 
-  Records(String topic, EventSerializer serializer, EncryptedPayloads encrypted) {
-    this.topic = topic;
-    this.serializer = serializer;
-    this.encrypted = encrypted;
-  }
-
-  /**
-   * The record that {@link Sender} publishes. Its value is the serialized payload, except in three
-   * cases:
-   *
-   * <ul>
-   *   <li>It is empty if the payload is erased or left out, or if the CloudEvent has no data.
-   *   <li>A string that the CloudEvent has as {@code data_base64} is decoded.
-   *   <li>A string with a content type such as {@code text/plain} loses its JSON quotes.
-   * </ul>
-   */
-  ProducerRecord<String, byte[]> of(StreamDomainEvent<?> event) {
-    SerializedPayload payload = payloadToPublish(event);
-    ObjectNode json = WRITER.write(withPlaceholder(event, payload));
-    var record = KafkaMessageFactory.createWriter(topic, event.streamId()).create(SpecVersion.V1);
-    for (Map.Entry<String, JsonNode> member : json.properties()) {
-      if (!NOT_COPIED_TO_HEADERS.contains(member.getKey())) {
-        record.withContextAttribute(member.getKey(), member.getValue().asText());
+  /** The event's payload is an {@link ErasedPayload} or a {@link StoredPayload.OfStream}. */
+  List<ProducerRecord<String, byte[]>> of(StreamDomainEvent<?> event) {
+    if (!(event.payload() instanceof StoredPayload.OfStream stored)) {
+      return convert(event, null);
+    }
+    boolean isPersonal = ErasureHandling.isInClear(event);
+    boolean isConfidential = isPersonal || stored.content().confidential();
+    if (isConfidential && encrypted == EncryptedPayloads.LEAVE_OUT) {
+      String subject = event.subject() == null ? "" : event.subject();
+      return convert(event.withPayload(new ErasedPayload(subject)), null);
+    }
+    Object object = stored.object();
+    var records =
+        convert(object == null ? event : event.withPayload(object), stored.content().payload());
+    for (ProducerRecord<String, byte[]> record : records) {
+      if (isConfidential && encrypted == EncryptedPayloads.REFUSE) {
+        throw unpublishable(
+            "%s is stored encrypted, and topic '%s' would have it in clear; set KafkaPublisher.encryptedPayloads to LEAVE_OUT or SEND_IN_CLEAR, or filter the event out"
+                .formatted(name(event), record.topic()));
+      } else if (isPersonal
+          && !erasureTopics.isEmpty()
+          && !erasureTopics.contains(record.topic())) {
+        throw unpublishable(
+            "%s has a subject, and topic '%s' would not learn of its erasure; pass the topic to KafkaPublisher.announceErasures"
+                .formatted(name(event), record.topic()));
       }
     }
-    boolean hasBase64 = json.has(CloudEventWriter.DATA_BASE64);
-    boolean hasData = hasBase64 || json.has(DATA);
-    if (payload == null || !hasData) {
-      // Null would be a tombstone, for which consumers do not call their deserializer.
-      return record.end(BytesCloudEventData.wrap(new byte[0]));
-    }
-    if (!hasBase64 && !json.has(CONTENT_TYPE)) { // Binary mode has no default content type.
-      record.withContextAttribute(CONTENT_TYPE, SerializedPayload.JSON);
-    }
-    return record.end(BytesCloudEventData.wrap(value(json, payload)));
+    return records;
   }
 
-  /**
-   * The value of the record. If the data in {@code json} is a string, it is the real payload, and
-   * may need decoding. All other data is a placeholder for the serialized payload.
-   */
-  private static byte[] value(ObjectNode json, SerializedPayload payload) {
-    byte[] serialized = payload.bytes().toArrayUnsafe();
-    JsonNode base64 = json.get(CloudEventWriter.DATA_BASE64);
-    if (base64 != null) {
-      return base64.isTextual() ? Base64.getDecoder().decode(base64.asText()) : serialized;
+  private List<ProducerRecord<String, byte[]>> convert(
+      StreamDomainEvent<?> event, @Nullable SerializedPayload content) {
+    if (contract == null) {
+      var whole = outward(event, event.streamId(), event.type(), event.metadata(), event.tags());
+      return List.of(BinaryMode.record(topic, whole, content, json -> identifyWhole(json, event)));
     }
-    JsonNode data = json.path(DATA);
-    boolean isPlainText =
-        data.isTextual()
-            && json.has(CONTENT_TYPE)
-            && !JSON_TYPE.matcher(json.path(CONTENT_TYPE).asText()).matches();
-    return isPlainText ? data.asText().getBytes(UTF_8) : serialized;
+    List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
+    Map<List<String>, Integer> counts = new HashMap<>();
+    for (KafkaRecord chosen : call(contract, event)) {
+      String to = chosen.topic().orElse(topic);
+      String key = chosen.key().orElse(event.streamId());
+      // Only like records are counted, so a build that adds other ones changes no id.
+      int number = counts.merge(List.of(to, key, chosen.type()), 1, Integer::sum);
+      String id = id(event, to, key, chosen.type(), Integer.toString(number));
+      var record =
+          BinaryMode.record(
+              to,
+              outward(event, key, chosen.type(), publicMetadata(event, chosen), Set.of()),
+              chosen.payload().orElse(content),
+              json -> identify(json, id));
+      chosen
+          .headers()
+          .forEach((name, value) -> record.headers().remove(name).add(name, value.getBytes(UTF_8)));
+      records.add(record);
+    }
+    return records;
   }
 
-  /** The payload without compression and encryption; {@code null} if none is published. */
-  private @Nullable SerializedPayload payloadToPublish(StreamDomainEvent<?> event) {
-    if (event.payload() instanceof ErasedPayload) {
-      return null;
-    }
-    // The event is decoded already. Serializing it again shows which layers the store adds.
-    SerializedPayload stored = serializer.serialize(event.type(), event.payload());
-    SerializedPayload plain = serializer.unwrap(event.type(), stored);
-    boolean isPlain = isAtMostCompressed(stored, plain);
-    boolean hasPersonalData = event.subject() != null && !event.isRedacted();
-    if (isPlain && !hasPersonalData) {
-      return plain;
-    }
-    return switch (encrypted) {
-      case SEND_IN_CLEAR -> plain;
-      case LEAVE_OUT -> null;
-      case REFUSE ->
-          throw unpublishable(
-              "%s is stored encrypted, and topic '%s' would have it in clear; set KafkaPublisher.encryptedPayloads to LEAVE_OUT or SEND_IN_CLEAR, or filter the event out"
-                  .formatted(name(event), topic));
-    };
+  private static List<KafkaRecord> call(
+      Function<StreamDomainEvent<?>, List<KafkaRecord>> contract, StreamDomainEvent<?> event) {
+    return requireNonNull(
+        contract.apply(event),
+        "the function of records has returned null; return List.of() instead");
   }
 
-  /**
-   * Any layer but compression counts as encryption, also that of the user's own serializer. A
-   * compressed payload names the content type of the layer below it in its parameter "content".
-   */
-  private static boolean isAtMostCompressed(SerializedPayload stored, SerializedPayload plain) {
-    return stored.equals(plain)
-        || (stored.mediaType().equals(GZIP)
-            && stored.parameter("content").equals(Optional.of(plain.contentType())));
+  private static EventMetadata publicMetadata(StreamDomainEvent<?> event, KafkaRecord chosen) {
+    Map<String, @Nullable Object> entries = new HashMap<>(event.metadata().entries());
+    entries
+        .keySet()
+        .removeIf(
+            name ->
+                !BinaryMode.TRACE.contains(name)
+                    && !name.equals(EventMetadata.REDACTED)
+                    && !(chosen.payload().isEmpty() && FORMAT.contains(name)));
+    return new EventMetadata(null, null, null, entries);
   }
 
-  /** The event with as much of its payload as decides the attributes. */
-  private static StreamDomainEvent<?> withPlaceholder(
-      StreamDomainEvent<?> event, @Nullable SerializedPayload payload) {
-    if (payload == null) {
-      return event.withPayload(NullNode.getInstance());
-    }
-    EventMetadata metadata =
-        payload.contentType().equals(SerializedPayload.JSON)
-            ? event.metadata()
-            : event.metadata().with(CONTENT_TYPE, payload.contentType());
+  /** The event as consumers see it. A record of a contract does not show the event's id. */
+  private StreamDomainEvent<?> outward(
+      StreamDomainEvent<?> event,
+      String key,
+      String type,
+      EventMetadata metadata,
+      Set<String> tags) {
     return new StreamDomainEvent<>(
-        event.id(),
-        event.streamId(),
-        event.type(),
+        contract == null ? event.id() : "",
+        key,
+        type,
         event.version(),
         event.timestamp(),
-        placeholderFor(payload),
-        metadata,
-        event.tags());
+        event.payload(),
+        ErasureHandling.isInClear(event) ? metadata.with(SUBJECT, event.subject()) : metadata,
+        tags);
   }
 
-  /** Only a string or null is parsed: all other JSON leads to the same attributes. */
-  private static JsonNode placeholderFor(SerializedPayload payload) {
-    if (!payload.isJson()) {
-      return BinaryNode.valueOf(new byte[0]);
-    }
-    byte[] bytes = payload.bytes().toArrayUnsafe();
-    boolean isStringOrNull = bytes.length > 0 && (bytes[0] == '"' || bytes[0] == 'n');
-    try {
-      return isStringOrNull ? MAPPER.readTree(bytes) : MAPPER.createObjectNode();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /**
+   * Keeps the identity of an export in other attributes: they have the version and the event's id.
+   */
+  private void identifyWhole(ObjectNode json, StreamDomainEvent<?> event) {
+    if (source != null) {
+      json.set("holdfastsource", json.get("source"));
+      json.set("holdfastid", json.get("id"));
+      if (json.has(CloudEventWriter.QUOTED)) {
+        json.put(
+            CloudEventWriter.QUOTED,
+            json.get(CloudEventWriter.QUOTED).asText().replaceFirst("\\bid\\b", "holdfastid"));
+      }
+      identify(json, id(event));
     }
   }
 
-  /** The bytes of the key, the value and the headers of a record. */
-  static long size(ProducerRecord<String, byte[]> record) {
-    long bytes = record.key().getBytes(UTF_8).length;
-    for (Header header : record.headers()) {
-      bytes += header.key().length() + header.value().length;
+  private void identify(ObjectNode json, String id) {
+    json.put("source", source == null ? "holdfast" : source.toString());
+    json.put("id", id);
+  }
+
+  /**
+   * Consumers store these ids: never change how they are made. After a restore, a new event may get
+   * the version and the id of a lost one, so the time of recording counts, too.
+   */
+  private static String id(StreamDomainEvent<?> event, String... more) {
+    StringBuilder text =
+        new StringBuilder(128).append(event.version()).append(':').append(event.timestamp());
+    append(text, event.streamId(), event.id());
+    append(text, more);
+    return UUID.nameUUIDFromBytes(text.toString().getBytes(UTF_8)).toString();
+  }
+
+  private static void append(StringBuilder text, String... parts) {
+    for (String part : parts) {
+      text.append(':').append(part.length()).append(':').append(part);
     }
-    return bytes + record.value().length;
+  }
+
+  /**
+   * The record that announces an erasure in one partition. Its id is always new: an announcement is
+   * repeated after a late record of the subject, so consumers must not drop it.
+   */
+  ProducerRecord<String, byte[]> erasure(String subject, PartitionInfo partition) {
+    String id = UUID.randomUUID().toString();
+    var event =
+        new StreamDomainEvent<>(
+            id,
+            subject,
+            ERASED,
+            1,
+            System.currentTimeMillis(),
+            subject,
+            EventMetadata.empty().with(SUBJECT, subject));
+    var record = BinaryMode.record(partition.topic(), event, null, json -> identify(json, id));
+    return new ProducerRecord<>(
+        record.topic(), partition.partition(), record.key(), record.value(), record.headers());
   }
 
   static String name(StreamDomainEvent<?> event) {

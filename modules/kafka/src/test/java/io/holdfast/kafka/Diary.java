@@ -7,11 +7,11 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
 /** A persistent actor that stores each line that it gets. */
-final class Diary extends EventSourcedBehavior<String, String, Integer> {
+final class Diary extends EventSourcedBehavior<Object, Object, Integer> {
   static final String ID = "Diary|1";
 
-  Diary() {
-    super(PersistenceId.ofUniqueId(ID));
+  Diary(String id) {
+    super(PersistenceId.ofUniqueId(id));
   }
 
   @Override
@@ -20,12 +20,12 @@ final class Diary extends EventSourcedBehavior<String, String, Integer> {
   }
 
   @Override
-  public CommandHandler<String, String, Integer> commandHandler() {
+  public CommandHandler<Object, Object, Integer> commandHandler() {
     return (lines, line) -> Effect().persist(line);
   }
 
   @Override
-  public EventHandler<Integer, String> eventHandler() {
+  public EventHandler<Integer, Object> eventHandler() {
     return (lines, line) -> lines + 1;
   }
 }

@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import io.cloudevents.CloudEvent;
 import io.holdfast.eventstore.ActorEvents;
@@ -17,7 +16,6 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
@@ -29,17 +27,12 @@ import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EncryptingEventSerializer;
 import io.holdfast.serialization.EncryptionKeys;
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.serialization.MasterKey;
 import io.holdfast.test.ChildJvm;
-import io.holdfast.test.KafkaBroker;
 import io.holdfast.test.Patience;
-import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,91 +45,15 @@ import javax.crypto.spec.SecretKeySpec;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes to a real broker, and reads as a consumer that drops repeated events. */
 @Tag("slow")
 @Tag("feed")
-class KafkaPublisherTest {
-  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
-
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
-  private static final EventSerializer JSON = JsonEventSerializer.create(Noted.class);
-  private static final EventMetadata NONE = EventMetadata.empty();
-  private static final String LARGE = "x".repeat(20_000);
-  private static final String SECRET = "secret";
-  private static final String KEYSPACE = CASSANDRA.newKeyspaceName();
-  private static final int MAX_ATTEMPTS = 2;
-
-  private static KafkaBroker broker;
-
-  private final ActorSystem<Void> system =
-      ActorSystem.create(
-          Behaviors.empty(),
-          "memory",
-          ConfigFactory.parseString(
-                  """
-                  pekko { actor.provider = local, coordinated-shutdown.exit-jvm = off }
-                  holdfast.subscription { poll-interval = 100 ms, max-attempts = %s }
-                  """
-                      .formatted(MAX_ATTEMPTS))
-              .withFallback(ConfigFactory.load()));
-
-  @TempDir private Path folder;
-  private EventStore store = InMemoryEventStore.create(Noted.class);
-
-  @BeforeAll
-  static void startBroker() throws Exception {
-    broker = new KafkaBroker(CLASS_PATH, "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-  }
-
-  @AfterAll
-  static void stopBroker() throws Exception {
-    broker.close();
-  }
-
-  @AfterEach
-  void stopSystem() throws Exception {
-    system.terminate();
-    get(system.getWhenTerminated());
-  }
-
-  private DurableSubscription start(Topic topic, KafkaPublisher publisher) {
-    return publisher.start(system, store, DurableSubscription.named(topic.name()));
-  }
-
-  private DurableSubscription publishAll(Topic topic, KafkaPublisher publisher) throws Exception {
-    DurableSubscription subscription = start(topic, publisher);
-    get(subscription.awaitCaughtUp(Patience.LIMIT));
-    return subscription;
-  }
-
-  private void append(String stream, String id, String text) throws Exception {
-    get(store.append(AppendEventInput.of(stream, NewEvent.of(new Noted(text)).withId(id))));
-  }
-
-  private static String error(DurableSubscription subscription) throws Exception {
-    return get(subscription.status()).instances().get(0).error().orElse("");
-  }
-
-  private static void awaitError(DurableSubscription subscription, String... parts) {
-    await().untilAsserted(() -> assertThat(error(subscription)).contains(parts));
-  }
-
-  private static @Nullable String data(CloudEvent event) {
-    return event.getData() == null ? null : new String(event.getData().toBytes(), UTF_8);
-  }
-
+class KafkaPublisherTest extends PublisherFixture {
   @Test
   @Tag("essential")
   void keepsTheOrderOfEachStreamWithDefaultSettings() throws Exception {
@@ -255,18 +172,13 @@ class KafkaPublisherTest {
         .until(() -> ProducerWatch.closed(waiting.name()) == ProducerWatch.opened(waiting.name()));
   }
 
-  private static Config cassandra() {
-    return ConfigFactory.parseString("holdfast.cassandra.keyspace = " + KEYSPACE)
-        .withFallback(CASSANDRA.config());
-  }
-
   @Test
   void publishesTheEventsOfPersistentActorsAsJson() throws Exception {
     Topic topic = Topic.create(broker, 1);
     ActorSystem<Void> node = PublishingNode.startSystem(cassandra());
     try {
       get(EventStore.start(node).ready());
-      ActorRef<String> diary = node.systemActorOf(new Diary(), "diary", Props.empty());
+      ActorRef<Object> diary = node.systemActorOf(new Diary(Diary.ID), "diary", Props.empty());
       diary.tell("one");
       diary.tell("two");
 
@@ -385,16 +297,65 @@ class KafkaPublisherTest {
     }
   }
 
-  private static Optional<String> owner(Object payload) {
-    return Optional.of("ada").filter(name -> payload.equals(new Noted(SECRET)));
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void needsFewMoreRequestsForOneRecordThatIsTooLarge(boolean isLimitOfTopic) throws Exception {
+    Orders.append(store, 1, 625);
+    append("large", "1", "x".repeat(200_000));
+    Orders.append(store, 626, 1250);
+    Topic roomy = Topic.create(broker, 1);
+    Topic tight = Topic.create(broker, 1, isLimitOfTopic ? 150_000 : 1 << 20);
+
+    double usual = requestsToPublish(roomy, 1 << 20);
+    double requests = requestsToPublish(tight, isLimitOfTopic ? 1 << 20 : 150_000);
+
+    System.out.println("requests: " + requests + ", and without a refusal: " + usual);
+    assertThat(tight.ids()).isEqualTo(Orders.upTo(1250));
+    assertThat(requests).isLessThan(usual + 50);
   }
 
-  private EventStoreBuilder withSubjects() throws Exception {
-    Path key = folder.resolve("key");
-    Files.writeString(key, Base64.getEncoder().encodeToString(new byte[32]));
-    return InMemoryEventStore.builder()
-        .serializer(JSON)
-        .encryption(MasterKey.ofFile(key), (type, payload) -> owner(payload));
+  private double requestsToPublish(Topic topic, int maxRequestBytes) throws Exception {
+    Map<String, ?> settings =
+        Map.of(
+            "client.id",
+            topic.name(),
+            "batch.size",
+            128 << 10,
+            "metric.reporters",
+            RequestCount.class.getName(),
+            "max.request.size",
+            maxRequestBytes,
+            // Batches leave when they are full or flushed, however fast the machine is.
+            "linger.ms",
+            60_000);
+    start(topic, topic.publisher(settings).onFailure(FailurePolicy.parkEvent()));
+    await().until(() -> topic.ids().getOrDefault("Order|7", List.of()).size() == 1250);
+    return RequestCount.of(topic.name());
+  }
+
+  @Test
+  void fitsItsBatchesToASmallTopicWithAnOlderClient() throws Exception {
+    Topic topic = Topic.create(broker, 1, 64 << 10);
+    Path client = Path.of(Topic.class.getResource("/kafka-clients-3.9.1.jar").toURI());
+    ChildJvm node =
+        ChildJvm.startSmall(
+            "burst",
+            client + File.pathSeparator + CLASS_PATH,
+            ProcessBuilder.Redirect.PIPE,
+            List.of(
+                "-Dholdfast.test.patience-seconds=" + Patience.LIMIT.toSeconds(),
+                BurstNode.class.getName(),
+                topic.address(),
+                topic.name()));
+    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+    node.readAnswers(answers::add, () -> answers.add("ended"));
+    node.readErrors(System.err::println);
+    try {
+      assertThat(Patience.take(answers)).isEqualTo("published with 3.9.1");
+    } finally {
+      node.kill();
+    }
+    assertThat(topic.ids()).isEqualTo(Orders.upTo(BurstNode.EVENTS_OF_A_STREAM));
   }
 
   private static EventStore storeWithOwnKeys() {

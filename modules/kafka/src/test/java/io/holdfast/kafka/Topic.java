@@ -5,6 +5,7 @@ import io.cloudevents.CloudEvent;
 import io.cloudevents.kafka.CloudEventDeserializer;
 import io.holdfast.test.KafkaBroker;
 import io.holdfast.test.Patience;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,20 +71,36 @@ record Topic(String address, String name, int partitions) {
     return publisher(Map.of());
   }
 
+  @SuppressWarnings("deprecation") // Its records have the ids of their events.
   KafkaPublisher publisher(Map<String, ?> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("bootstrap.servers", address);
     return KafkaPublisher.to(name, settings);
   }
 
+  KafkaPublisher publisherFrom(String source) {
+    return KafkaPublisher.to(name, URI.create(source), Map.of("bootstrap.servers", address));
+  }
+
   /** The events that it has now by their keys, without repeats of a source and id. */
   Map<String, List<CloudEvent>> events() {
+    Map<String, List<CloudEvent>> events = new TreeMap<>();
+    Set<String> seen = new HashSet<>();
+    for (ConsumerRecord<String, CloudEvent> record : records()) {
+      if (seen.add(record.value().getSource() + " " + record.value().getId())) {
+        events.computeIfAbsent(record.key(), key -> new ArrayList<>()).add(record.value());
+      }
+    }
+    return events;
+  }
+
+  /** All records that it has now, with repeats. */
+  List<ConsumerRecord<String, CloudEvent>> records() {
     List<TopicPartition> all =
         IntStream.range(0, partitions).mapToObj(i -> new TopicPartition(name, i)).toList();
     Map<String, Object> settings = new HashMap<>(patientSettings());
     settings.put("fetch.max.wait.ms", 10);
-    Map<String, List<CloudEvent>> events = new TreeMap<>();
-    Set<String> seen = new HashSet<>();
+    List<ConsumerRecord<String, CloudEvent>> records = new ArrayList<>();
     try (KafkaConsumer<String, CloudEvent> consumer =
         new KafkaConsumer<>(settings, new StringDeserializer(), new CloudEventDeserializer())) {
       consumer.assign(all);
@@ -91,14 +108,10 @@ record Topic(String address, String name, int partitions) {
       Map<TopicPartition, Long> ends = consumer.endOffsets(all);
       while (all.stream()
           .anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-        for (ConsumerRecord<String, CloudEvent> record : consumer.poll(Duration.ofMillis(100))) {
-          if (seen.add(record.value().getSource() + " " + record.value().getId())) {
-            events.computeIfAbsent(record.key(), key -> new ArrayList<>()).add(record.value());
-          }
-        }
+        consumer.poll(Duration.ofMillis(100)).forEach(records::add);
       }
     }
-    return events;
+    return records;
   }
 
   /** The ids of {@link #events}. */

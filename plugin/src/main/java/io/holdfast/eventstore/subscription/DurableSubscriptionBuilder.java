@@ -12,6 +12,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
+import io.holdfast.internal.subscription.handler.ErasingHandler;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
@@ -269,7 +270,8 @@ public final class DurableSubscriptionBuilder {
     requireNonNull(store, "store");
     onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
     Optional<ErasureHandling> erasures =
-        onErased.map(callback -> ErasureHandling.of(store, callback));
+        ErasingHandler.callbacks(handling.handler(), onErased)
+            .map(callback -> ErasureHandling.of(store, callback));
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(policy, calls);
     EventConsumer consumer =

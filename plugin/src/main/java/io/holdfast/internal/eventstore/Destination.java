@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,6 +124,17 @@ public final class Destination {
   /** The subjects for which the stores would encrypt an event. */
   Stream<String> subjectsOf(StreamDomainEvent<?> event) {
     return reached().stream().flatMap(one -> one.store().subjectOf(event).stream());
+  }
+
+  /** Reads the stream past the wrappers, in each store that it reaches. */
+  public Source<StreamDomainEvent<?>, NotUsed> read(
+      ContentReading contents, ReadStreamOptions options) {
+    return Source.from(reached())
+        .flatMapConcat(
+            one ->
+                one.store()
+                    .reading(contents)
+                    .streamEvents(one.streamId().orElse(streamId), options));
   }
 
   /** The setting {@code append-timeout}. */

@@ -41,15 +41,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param encryption {@code null} if no payload is encrypted for a subject
  * @param written caches the serialized payloads; {@code null} except after {@link #forOneAppend}
+ * @param reading {@code null} unless events are decoded to their stored contents
  */
 record EventCodec(
     EventSerializer serializer,
     IdGenerator idGenerator,
     @Nullable SubjectEncryption encryption,
-    @Nullable Map<NewEvent<?>, SerializedPayload> written) {
+    @Nullable Map<NewEvent<?>, SerializedPayload> written,
+    @Nullable ContentReading reading) {
   EventCodec(
       EventSerializer serializer, IdGenerator idGenerator, @Nullable SubjectEncryption encryption) {
-    this(serializer, idGenerator, encryption, null);
+    this(serializer, idGenerator, encryption, null, null);
   }
 
   EventCodec(EventSerializer serializer, IdGenerator idGenerator) {
@@ -57,13 +59,21 @@ record EventCodec(
   }
 
   private EventCodec withSerializer(EventSerializer withKeys) {
-    return new EventCodec(withKeys, idGenerator, encryption, written);
+    return new EventCodec(withKeys, idGenerator, encryption, written, reading);
+  }
+
+  EventCodec with(ContentReading contents) {
+    return new EventCodec(serializer, idGenerator, encryption, written, contents);
   }
 
   /** Serializes each event once, although {@link UpcastAppends} may send its append many times. */
   EventCodec forOneAppend() {
     return new EventCodec(
-        serializer, idGenerator, encryption, Collections.synchronizedMap(new IdentityHashMap<>()));
+        serializer,
+        idGenerator,
+        encryption,
+        Collections.synchronizedMap(new IdentityHashMap<>()),
+        reading);
   }
 
   /**
@@ -165,7 +175,11 @@ record EventCodec(
     return encryption == null
         ? completedFuture(this)
         : encryption
-            .toRead(events.stream().map(event -> event.event().data().payload()).toList())
+            .toRead(
+                events.stream()
+                    .map(event -> event.event().data().payload())
+                    .filter(stored -> !isFormPreferred(stored))
+                    .toList())
             .thenApply(this::withSerializer);
   }
 
@@ -210,6 +224,10 @@ record EventCodec(
   }
 
   private List<TypedPayload> payloadsOf(VersionedEvent versioned, EventData data) throws Exception {
+    ContentReading contents = reading;
+    if (contents != null) {
+      return ErrorsAsExceptions.call(() -> contents.payloads(serializer, versioned));
+    }
     CompletableFuture<List<TypedPayload>> decodedByPekko = versioned.payloads();
     return decodedByPekko != null
         ? decodedByPekko.join() // toDecode has waited for it.
@@ -217,6 +235,11 @@ record EventCodec(
   }
 
   private boolean isRedacted(String subject, SerializedPayload stored) {
-    return serializer instanceof SubjectSerializer withKeys && withKeys.redacts(subject, stored);
+    return isFormPreferred(stored)
+        || (serializer instanceof SubjectSerializer withKeys && withKeys.redacts(subject, stored));
+  }
+
+  private boolean isFormPreferred(SerializedPayload stored) {
+    return reading != null && reading.preferredForm(stored).isPresent();
   }
 }

@@ -172,6 +172,11 @@ final class StreamEventStore implements EventStore {
     return within(timeout);
   }
 
+  StreamEventStore reading(ContentReading contents) {
+    return new StreamEventStore(
+        config, streams, codec.with(contents), clocks, measurements, settings, callTimeout);
+  }
+
   Streams backend() {
     return streams;
   }

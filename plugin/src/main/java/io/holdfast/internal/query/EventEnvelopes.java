@@ -129,12 +129,12 @@ public final class EventEnvelopes {
         .thenApply(found -> Option.apply(found.orElse(null)));
   }
 
-  /** A row's events without envelopes. Fails with the exception of the serializer or adapter. */
-  CompletableFuture<List<Object>> events(EventRow row) {
-    return row.payload(objects).thenApply(payload -> adapted(payload, row.manifest()));
+  /** A row's event before the adapters. Fails with the exception of the serializer. */
+  CompletableFuture<Object> payload(EventRow row) {
+    return row.payload(objects);
   }
 
-  private List<Object> adapted(Object payload, String manifest) {
+  List<Object> adapted(Object payload, String manifest) {
     return CollectionConverters.asJava(
         adapters.get(payload.getClass()).fromJournal(payload, manifest).events());
   }

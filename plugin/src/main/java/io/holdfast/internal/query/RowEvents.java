@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,18 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param actors deserializes actors' rows; if {@code null}, the reader takes an event store's rows
  */
-record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayload>>> actors) {
-  /** The adapter gets each event and its manifest, after Pekko's serializer and event adapters. */
-  static RowEvents ofActors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
-    return new RowEvents(row -> pekko.events(row).thenApply(events -> adapt(row, events, adapter)));
+record RowEvents(@Nullable Actors actors) {
+  record Actors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
+    List<TypedPayload> adapt(EventRow row, Object stored) {
+      return pekko.adapted(stored, row.manifest()).stream()
+          .<Object>flatMap(event -> adapter.apply(event, row.manifest()).stream())
+          .map(adapted -> new TypedPayload(row.type(), adapted))
+          .toList();
+    }
   }
 
-  private static List<TypedPayload> adapt(
-      EventRow row, List<?> events, BiFunction<Object, String, List<?>> adapter) {
-    return events.stream()
-        .<Object>flatMap(event -> adapter.apply(event, row.manifest()).stream())
-        .map(adapted -> new TypedPayload(row.type(), adapted))
-        .toList();
+  /** The adapter gets each event and its manifest, after Pekko's serializer and event adapters. */
+  static RowEvents ofActors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
+    return new RowEvents(new Actors(pekko, adapter));
   }
 
   boolean takes(EventRow row) {
@@ -63,8 +63,13 @@ record RowEvents(@Nullable Function<EventRow, CompletableFuture<List<TypedPayloa
           new SerializedPayload("application/octet-stream", actor.event().bytes());
       EventData data =
           new EventData(id.toString(), row.type(), payload, /* metadata= */ null, row.tags());
+      Actors reader = actors;
+      CompletableFuture<Object> object = reader.pekko().payload(row);
       return new VersionedEvent(
-          row.sequenceNr(), new RecordedEvent(data, row.timestampMillis()), actors.apply(row));
+          row.sequenceNr(),
+          new RecordedEvent(data, row.timestampMillis()),
+          object.thenApply(stored -> reader.adapt(row, stored)),
+          new VersionedEvent.Origin(actor.event(), object));
     }
     throw new IllegalArgumentException(
         "event %s of '%s' was %s".formatted(row.sequenceNr(), row.persistenceId(), others()));

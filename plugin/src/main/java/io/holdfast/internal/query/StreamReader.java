@@ -18,6 +18,7 @@ import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.paging.FeedRow;
 import io.holdfast.internal.serialization.GzipPayloads;
+import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventData;
@@ -99,9 +100,15 @@ public final class StreamReader implements StoredStreams {
 
   /** The {@code payloads} are what Pekko makes of a persistent actor's event; otherwise null. */
   public record VersionedEvent(
-      long version, RecordedEvent event, @Nullable CompletableFuture<List<TypedPayload>> payloads) {
+      long version,
+      RecordedEvent event,
+      @Nullable CompletableFuture<List<TypedPayload>> payloads,
+      @Nullable Origin origin) {
+    /** An actor's event before the event adapters. */
+    public record Origin(SerializedObject stored, CompletableFuture<Object> object) {}
+
     public VersionedEvent(long version, RecordedEvent event) {
-      this(version, event, null);
+      this(version, event, null, null);
     }
   }
 

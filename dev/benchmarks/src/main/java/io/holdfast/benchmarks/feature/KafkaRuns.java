@@ -8,6 +8,7 @@ import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.kafka.KafkaPublisher;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,7 +129,7 @@ final class KafkaRuns {
   private double publisher() throws Exception {
     long began = begin();
     DurableSubscription subscription =
-        KafkaPublisher.to(TOPIC, settings())
+        KafkaPublisher.to(TOPIC, URI.create("/shop"), settings())
             .start(system, store, DurableSubscription.named("run-" + runs));
     double rate = rateSince(began);
     Blocking.await(subscription.pause());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore.encryption;
 
+import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.SerializedPayload;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,7 +13,7 @@ import org.apache.pekko.util.ByteString;
  * bytes. A last parameter of the whole content type has the lengths of both, as in {@code ;
  * redacted=16+42}.
  */
-final class RedactedForms {
+public final class RedactedForms {
   private static final String PARAMETER = "; redacted=";
   private static final Pattern LENGTHS = Pattern.compile(PARAMETER + "(\\d{1,9})\\+(\\d{1,9})\\z");
 
@@ -39,5 +40,10 @@ final class RedactedForms {
         new SerializedPayload(stored.contentType().substring(0, lengths.start()), all.take(typeAt)),
         Optional.of(
             new SerializedPayload(all.slice(typeAt, bytesAt).utf8String(), all.drop(bytesAt))));
+  }
+
+  /** The redacted form of any stored payload. Reading it needs no key. */
+  public static Optional<SerializedPayload> of(SerializedPayload stored) {
+    return SubjectPayloads.subjectOf(stored) == null ? Optional.empty() : split(stored).redacted();
   }
 }

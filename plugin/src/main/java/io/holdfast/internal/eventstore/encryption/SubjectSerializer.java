@@ -8,6 +8,7 @@ import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.internal.serialization.Tink;
 import io.holdfast.serialization.EncryptingEventSerializer;
 import io.holdfast.serialization.EncryptionKeys;
+import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializationException;
 import io.holdfast.serialization.SerializedPayload;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import javax.crypto.SecretKey;
 
 /**
@@ -107,11 +109,28 @@ public final class SubjectSerializer implements EventSerializer {
         : encrypting.unwrap(type, stored.encrypted());
   }
 
+  /** Returns none for a payload that is erased and has no redacted form. */
+  @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return read(
+        payload, (reader, readable) -> reader.contents(type, readable), erased -> List.of());
+  }
+
   @Override
   public List<TypedPayload> deserialize(String type, SerializedPayload payload) {
+    return read(
+        payload,
+        (reader, readable) -> reader.deserialize(type, readable),
+        subject -> erased(type, payload, subject));
+  }
+
+  private <T> List<T> read(
+      SerializedPayload payload,
+      BiFunction<EventSerializer, SerializedPayload, List<T>> read,
+      Function<String, List<T>> ifErased) {
     String subject = SubjectPayloads.subjectOf(payload);
     if (subject == null) {
-      return plain.deserialize(type, payload);
+      return read.apply(plain, payload);
     }
     SubjectKey key = loaded.keys().get(subject);
     if (key == null) {
@@ -121,10 +140,14 @@ public final class SubjectSerializer implements EventSerializer {
     }
     RedactedForms.Parts stored = RedactedForms.split(payload);
     if (!key.isErased()) {
-      return encrypting.deserialize(type, stored.encrypted());
-    } else if (stored.redacted().isPresent()) {
-      return plain.deserialize(type, stored.redacted().get());
+      return read.apply(encrypting, stored.encrypted());
     }
+    return stored.redacted().isPresent()
+        ? read.apply(plain, stored.redacted().get())
+        : ifErased.apply(subject);
+  }
+
+  private List<TypedPayload> erased(String type, SerializedPayload payload, String subject) {
     int schemaVersion = EncryptedForms.jsonVersion(payload); // 0 unless it is JSON
     return schemaVersion > 0 && plain.drops(type, schemaVersion)
         ? List.of() // The serializer hides such events, and an erasure must not reveal them.

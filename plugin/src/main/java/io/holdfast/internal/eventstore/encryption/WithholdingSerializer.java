@@ -2,6 +2,7 @@
 package io.holdfast.internal.eventstore.encryption;
 
 import io.holdfast.internal.serialization.WithheldFailures;
+import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypeChange;
@@ -36,6 +37,11 @@ public record WithholdingSerializer(
       @Override
       public SerializedPayload unwrap(String type, SerializedPayload payload) {
         return WithheldFailures.call(() -> plain.unwrap(type, payload));
+      }
+
+      @Override
+      public List<EventContent> contents(String type, SerializedPayload payload) {
+        return WithheldFailures.call(() -> plain.contents(type, payload));
       }
 
       @Override
@@ -94,6 +100,11 @@ public record WithholdingSerializer(
   @Override
   public SerializedPayload unwrap(String type, SerializedPayload payload) {
     return plain.unwrap(type, payload);
+  }
+
+  @Override
+  public List<EventContent> contents(String type, SerializedPayload payload) {
+    return plain.contents(type, payload);
   }
 
   @Override

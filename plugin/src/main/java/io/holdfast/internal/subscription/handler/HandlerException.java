@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.handler;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.internal.Stages;
@@ -30,16 +32,26 @@ public final class HandlerException extends RuntimeException {
   }
 
   private final Blame blame;
+  private final @Nullable Integer failedIndex;
 
   private HandlerException(String text, @Nullable Throwable cause, Blame blame) {
+    this(text, cause, blame, null);
+  }
+
+  private HandlerException(
+      String text, @Nullable Throwable cause, Blame blame, @Nullable Integer failedIndex) {
     super(text, cause, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.blame = blame;
+    this.failedIndex = failedIndex;
   }
 
   public static HandlerException of(Throwable failure) {
     Throwable cause = Stages.unwrap(failure);
     if (cause instanceof HandlerException known) {
       return known;
+    } else if (cause instanceof FailedEventException failed) {
+      HandlerException reason = of(requireNonNull(failed.getCause()));
+      return new HandlerException(reason.toString(), reason.getCause(), reason.blame, failed.index);
     }
     try {
       // A ledger's message is written for the status, and needs no class name.
@@ -76,13 +88,14 @@ public final class HandlerException extends RuntimeException {
   }
 
   /** Drops messages that may quote personal data, which no erasure could remove from logs. */
-  static HandlerException withheld(Throwable failure) {
+  public static HandlerException withheld(Throwable failure) {
     HandlerException whole = of(failure);
     Throwable thrown = whole.getCause();
     if (thrown == null || hasOnlyHoldfastsText(thrown)) {
       return whole;
     }
-    return new HandlerException(WithheldFailures.describe(thrown), null, whole.blame);
+    return new HandlerException(
+        WithheldFailures.describe(thrown), null, whole.blame, whole.failedIndex);
   }
 
   private static boolean hasOnlyHoldfastsText(Throwable thrown) {
@@ -100,6 +113,11 @@ public final class HandlerException extends RuntimeException {
   /** The blame for this failure, or the given one if the call has timed out or was interrupted. */
   public Blame blameOr(Blame ifGivenUp) {
     return getCause() instanceof HandlerCalls.GivenUpException ? ifGivenUp : blame;
+  }
+
+  /** The position in the batch that a {@link FailedEventException} has named. */
+  public Optional<Integer> failedIndex() {
+    return Optional.ofNullable(failedIndex);
   }
 
   public Optional<LedgerStore.EarlierEventParkedException> earlierParked() {

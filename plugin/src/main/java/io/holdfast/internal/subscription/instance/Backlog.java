@@ -48,7 +48,7 @@ record Backlog(
   /** After a failure of the handler: counts it against a single event, or splits a batch up. */
   Backlog blaming(List<Delivery> events) {
     return isSingle(events)
-        ? new Backlog(read, from, singlesUntil, attempts + 1, parking)
+        ? new Backlog(read, from, Math.max(singlesUntil, from + 1), attempts + 1, parking)
         : new Backlog(read, from, from + events.size(), 0, parking);
   }
 
@@ -64,6 +64,15 @@ record Backlog(
     int end = 0;
     for (int found = 0; end < parts.size() && found < events; end++) {
       found += parts.get(end).last() ? 1 : 0;
+    }
+    return parts.subList(0, end);
+  }
+
+  /** All parts of the events that end before an index. */
+  static List<Delivery> eventsBefore(List<Delivery> parts, int index) {
+    int end = index;
+    while (end > 0 && !parts.get(end - 1).last()) {
+      end--;
     }
     return parts.subList(0, end);
   }

@@ -15,6 +15,7 @@ import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.handler.FailureText;
+import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
@@ -387,6 +388,14 @@ final class EventSteps {
       return commit instanceof Commit.Committed
           ? new InstanceInput.Passed(events, /* isParked= */ false)
           : DISPLACED;
+    }
+    if (!Backlog.isSingle(events)
+        && refused.cause() instanceof HandlerException failure
+        && failure.failedIndex().isPresent()) {
+      List<Delivery> handled = Backlog.eventsBefore(events, failure.failedIndex().get());
+      return handled.isEmpty()
+          ? resultOf(commit, Backlog.firstEvents(events, 1), offer)
+          : new InstanceInput.Passed(handled, /* isParked= */ false);
     }
     // While the node stops, the handler may lack something that has stopped already.
     if (Backlog.isSingle(events) && !local.isNodeStopping()) {

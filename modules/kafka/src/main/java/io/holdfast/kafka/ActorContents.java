@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.kafka;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.eventstore.StoredPayload;
+import io.holdfast.internal.serialization.SerializedObject;
+import io.holdfast.serialization.EventContent;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.SerializationException;
+import io.holdfast.serialization.SerializedPayload;
+import java.io.NotSerializableException;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.serialization.DisabledJavaSerializer;
+import org.apache.pekko.serialization.JavaSerializer;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the content of a persistent actor's event: its stored bytes, with the content type of their
+ * Pekko serializer. Adapters and migrations give objects, so only their results are serialized
+ * again. Thread-safe.
+ */
+final class ActorContents {
+  private static final String CBOR = "application/cbor";
+  private static final String PROTOBUF = "application/protobuf";
+
+  /** By name, because the modules for Jackson are optional. */
+  private static final Map<String, String> CONTENT_TYPES =
+      Map.of(
+          "org.apache.pekko.serialization.jackson.JacksonJsonSerializer",
+          SerializedPayload.JSON,
+          "org.apache.pekko.serialization.jackson3.JacksonJsonSerializer",
+          SerializedPayload.JSON,
+          "org.apache.pekko.serialization.jackson.JacksonCborSerializer",
+          CBOR,
+          "org.apache.pekko.serialization.jackson3.JacksonCborSerializer",
+          CBOR,
+          "org.apache.pekko.remote.serialization.ProtobufSerializer",
+          PROTOBUF,
+          "org.apache.pekko.serialization.StringSerializer",
+          "text/plain; charset=utf-8");
+
+  private static final EventSerializer BY_GETTERS = JsonEventSerializer.create();
+  private static final EventSerializer WITH_FIELDS =
+      JsonEventSerializer.builder().module(new AllFields()).build();
+
+  private final Serialization pekko;
+  private final boolean prefersJson;
+
+  /**
+   * @param prefersJson whether consumers expect JSON, whichever format is stored
+   */
+  ActorContents(ActorSystem<?> system, boolean prefersJson) {
+    this.pekko = SerializationExtension.get(system);
+    this.prefersJson = prefersJson;
+  }
+
+  /** Replaces the payload of an actor's event with one like that of a stream's event. */
+  StreamDomainEvent<?> resolve(StreamDomainEvent<?> event) {
+    if (!(event.payload() instanceof StoredPayload.OfActor actor)) {
+      return event;
+    }
+    SerializedPayload payload =
+        actor.isAdapted() ? write(event.type(), actor.object()) : stored(event.type(), actor);
+    return event.withPayload(
+        new StoredPayload.OfStream(
+            new EventContent(event.type(), payload, /* confidential= */ false), actor.object()));
+  }
+
+  private SerializedPayload stored(String type, StoredPayload.OfActor event) {
+    SerializedObject stored = event.stored();
+    Serializer serializer = pekko.serializerByIdentity().apply(stored.serializerId());
+    boolean isMigrated =
+        isJackson(serializer)
+            && version(stored.manifest())
+                < version(Serializers.manifestFor(serializer, event.object()));
+    return isMigrated
+        ? write(type, event.object())
+        : content(type, event.object(), serializer, stored.bytes().toArrayUnsafe());
+  }
+
+  /** An object as Pekko would store it; as JSON if no serializer is bound to its class. */
+  SerializedPayload write(String type, Object object) {
+    Serializer serializer = boundTo(object);
+    return serializer == null
+            || serializer instanceof DisabledJavaSerializer
+            || serializer instanceof JavaSerializer
+        ? json(type, object)
+        : content(type, object, serializer, pekko.serialize(object).get());
+  }
+
+  private @Nullable Serializer boundTo(Object object) {
+    try {
+      return pekko.serializerFor(object.getClass());
+    } catch (NotSerializableException unbound) {
+      return null;
+    }
+  }
+
+  private SerializedPayload content(
+      String type, Object object, Serializer serializer, byte[] bytes) {
+    SerializedPayload stored =
+        new SerializedPayload(
+            contentType(serializer),
+            ByteString.fromArrayUnsafe(
+                isJackson(serializer) ? decompress(serializer, bytes) : bytes));
+    if (!prefersJson || stored.isJson()) {
+      return stored;
+    }
+    try {
+      return json(type, object);
+    } catch (SerializationException hasNoJsonForm) {
+      return stored;
+    }
+  }
+
+  private static SerializedPayload json(String type, Object object) {
+    try {
+      return WITH_FIELDS.serialize(type, object);
+    } catch (SerializationException hasFieldThatIsNoData) {
+      return BY_GETTERS.serialize(type, object);
+    }
+  }
+
+  private static String contentType(Serializer serializer) {
+    return CONTENT_TYPES.getOrDefault(serializer.getClass().getName(), "application/octet-stream");
+  }
+
+  private static boolean isJackson(Serializer serializer) {
+    String contentType = contentType(serializer);
+    return contentType.equals(SerializedPayload.JSON) || contentType.equals(CBOR);
+  }
+
+  /** The manifest of a class with a migration ends with its version, as in {@code shop.Added#2}. */
+  private static int version(String manifest) {
+    int at = manifest.lastIndexOf('#');
+    return at < 0 ? 1 : Integer.parseInt(manifest.substring(at + 1));
+  }
+
+  /** Pekko compresses large payloads, with gzip or with a frame of its own around LZ4. */
+  private static byte[] decompress(Serializer jackson, byte[] bytes) {
+    try {
+      return (byte[])
+          jackson.getClass().getMethod("decompress", byte[].class).invoke(jackson, (Object) bytes);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(
+          "%s cannot decompress an event; use a tested version of Pekko"
+              .formatted(jackson.getClass().getName()),
+          e);
+    }
+  }
+
+  /** Writes private fields, as Pekko's own mapper does. */
+  private static final class AllFields extends SimpleModule {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void setupModule(SetupContext context) {
+      ObjectMapper mapper = context.getOwner();
+      mapper.setVisibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY);
+    }
+  }
+}
