@@ -2,6 +2,8 @@
 package io.holdfast.eventstore;
 
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The subjects of a store that {@linkplain EventStoreBuilder#encryption encrypts} payloads: the
@@ -16,9 +18,9 @@ public interface Subjects {
    * subscriptions run their {@link io.holdfast.eventstore.subscription.ErasureHandler}s.
    *
    * <p>When the stage completes, the erasure is stored. This store honours it immediately, and
-   * those of other nodes within {@code holdfast.event-store.key-cache-time} (30 s by default). A
-   * {@link io.holdfast.eventstore.decider.CommandService} may remember a state for another 30 s.
-   * Backups still have the key.
+   * those of other nodes within {@code holdfast.event-store.key-cache-time} (30 s by default).
+   * There, a {@link io.holdfast.eventstore.decider.CommandService} may remember a state for another
+   * 30 s. Backups still have the key.
    *
    * <p>An erased subject gets no new key: from then on, appends of its payloads are rejected,
    * unless they equal their redacted form. On other nodes, such an append may succeed until they
@@ -29,6 +31,23 @@ public interface Subjects {
    *     there, or subscriptions may not learn of the erasure: then erase the subject again
    */
   CompletionStage<Boolean> erase(String subject);
+
+  /**
+   * Reads all events of a subject, as for a subject access request. It decrypts no other event, but
+   * scans all streams, so its time grows with the store.
+   *
+   * <p>The source has each stored event that was acknowledged before it was run, once and in the
+   * order of its stream. If the subject is erased, so are the payloads.
+   *
+   * @return fails like {@link EventStore#readAll}, and with a {@link RejectedException} if the id
+   *     is invalid
+   */
+  default Source<StreamDomainEvent<?>, NotUsed> events(String subject) {
+    return Source.failed(
+        new UnsupportedOperationException(
+            "%s cannot read the events of a subject; pass events(subject) on to the store's subjects()"
+                .formatted(getClass().getName())));
+  }
 
   /**
    * Encrypts all keys again, with the present master key. After that, the former one is no longer

@@ -86,6 +86,10 @@ final class Database {
     return facts.isClosed();
   }
 
+  RestoreRule.Tables trustedTables() {
+    return facts.restores.trust().tables();
+  }
+
   boolean isSerializable() {
     return facts.isSerializable;
   }

@@ -198,6 +198,16 @@ abstract class InnoDbDialect extends Dialect {
     return !tables().stamp().containsKey(FIRST_TABLE_KEY);
   }
 
+  /** A warning if these are tables of MariaDB or MySQL, and lack the first one. */
+  static Optional<String> missingGuard(Tables tables) {
+    return tables.stamp().containsKey(RestoreRule.SERVER)
+            && !tables.stamp().containsKey(FIRST_TABLE_KEY)
+        ? Optional.of(
+            "the table %s is missing or may not be read, so events can be lost or applied twice while a dump is loaded. It needs the same grants as holdfast_offsets. To add it, run: %s"
+                .formatted(LedgerSchema.FIRST_TABLE, LedgerSchema.CREATE_FIRST_TABLE))
+        : Optional.empty();
+  }
+
   @Override
   final void holdFirstTable() throws SQLException {
     Tables lastAccepted = facts.restores.trust().tables();

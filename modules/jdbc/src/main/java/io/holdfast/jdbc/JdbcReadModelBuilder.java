@@ -109,14 +109,23 @@ public final class JdbcReadModelBuilder {
   /**
    * Sets the callback that removes the data of an erased subject from the tables. It gets the
    * subject's id, after the last event of that subject that can take effect in clear. It must be
-   * idempotent: each instance runs it for each subject, and again after a restore, a rebuild or a
-   * rescale. A failure is retried without a limit. {@link DurableSubscription#awaitCaughtUp} waits
-   * for it.
+   * idempotent: each instance runs it for each subject, and may repeat it after a restore or a
+   * rescale. The first start runs it for all earlier erasures; see {@link #skipEarlierErasures}. A
+   * failure is retried without a limit. {@link DurableSubscription#awaitCaughtUp} waits for it.
    *
    * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
    */
   public JdbcReadModelBuilder onErased(JdbcHandler<String> callback) {
     this.onErased = Optional.of(requireNonNull(callback, "callback"));
+    return this;
+  }
+
+  /**
+   * Declares that the tables have no personal data before the very first start; see {@link
+   * DurableSubscriptionBuilder#skipEarlierErasures}.
+   */
+  public JdbcReadModelBuilder skipEarlierErasures() {
+    subscription().skipEarlierErasures();
     return this;
   }
 

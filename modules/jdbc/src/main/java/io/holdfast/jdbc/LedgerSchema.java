@@ -93,7 +93,8 @@ final class LedgerSchema {
 
   /** The statements for a migration tool. */
   static String script() {
-    return "/*! " + CREATE_FIRST_TABLE + " */;\n" + String.join(";\n", STATEMENTS) + ";\n";
+    // Flyway skips a statement that is only a comment, unless that names a server version.
+    return "/*!50000 " + CREATE_FIRST_TABLE + " */;\n" + String.join(";\n", STATEMENTS) + ";\n";
   }
 
   static void create(Ledger ledger) throws SQLException {
@@ -103,8 +104,8 @@ final class LedgerSchema {
   }
 
   /**
-   * Older installations lack the {@link #FIRST_TABLE}. They work without it, also if they may not
-   * create it.
+   * Older installations lack the {@link #FIRST_TABLE}. If they may not create it, they work without
+   * it, and warn in their status.
    */
   static void addFirstTable(Ledger ledger) throws SQLException {
     if (ledger.dialect().lacksFirstTable()) {

@@ -91,6 +91,11 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   @Override
+  public Optional<String> warning() {
+    return InnoDbDialect.missingGuard(database.trustedTables());
+  }
+
+  @Override
   public Class<?> payloadType() {
     return definition.payloadType();
   }
@@ -330,14 +335,16 @@ final class LedgerTransactions implements LedgerStore {
         transaction -> {
           Ledger ledger = transaction.ledger();
           RestoreEvidence evidence = new RestoreEvidence(ledger);
-          if (ledger.lockOffsets().isEmpty()) {
+          Map<Integer, String> locked = ledger.lockOffsets();
+          if (locked.isEmpty()) {
             // The guard against restores may trust tables without offsets: this rebuild fills them.
             ledger.dialect().facts.restores.adopt(evidence);
           }
           LedgerSchema.requireRestored(ledger); // Fails during a restore.
           List<String> offsets = Blocking.await(host.beginnings(from));
           for (int instance = 0; instance < offsets.size(); instance++) {
-            ledger.overwriteOffset(instance, offsets.get(instance));
+            ledger.overwriteOffset(
+                instance, LedgerStore.keepingErasures(offsets.get(instance), locked.get(instance)));
           }
           transaction.call(clear);
           // Removes the parked events from Cassandra. Fails if the number of instances changes.

@@ -59,6 +59,9 @@ public final class DurableSubscriptions {
       if (bean instanceof ErasureHandler callback) {
         subscription.onErased(callback);
       }
+      if (bean.skipsEarlierErasures()) {
+        subscription.skipEarlierErasures();
+      }
       if (!names.add(name)) {
         throw new IllegalStateException(
             "two beans are the subscription '%s', one of them a %s: give each a name of its own"

@@ -73,6 +73,14 @@ public interface EventSubscription extends FeedEventHandler {
     return FailurePolicy.parkEvent();
   }
 
+  /**
+   * Whether the handler has no personal data before its very first start; by default false. See
+   * {@link io.holdfast.eventstore.subscription.DurableSubscriptionBuilder#skipEarlierErasures}.
+   */
+  default boolean skipsEarlierErasures() {
+    return false;
+  }
+
   /** The time after which a call of the handler counts as failed; by default there is no limit. */
   default Optional<Duration> handlerTimeout() {
     return Optional.empty();

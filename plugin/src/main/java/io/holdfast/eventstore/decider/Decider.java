@@ -61,6 +61,19 @@ public interface Decider<C, S, E> {
     return state;
   }
 
+  /**
+   * Whether a state may hold personal data from {@linkplain
+   * io.holdfast.eventstore.EventStoreBuilder#encryption encrypted} events. Always the same.
+   *
+   * <p>Return false only if no erasure changes the state: {@link #evolve} must give the same result
+   * for an event and its redacted form, and so must {@link #evolveErased} if there is no such form.
+   * The state then outlasts erasures, and gets snapshots however many subjects its events have.
+   * These snapshots are <em>not encrypted, and never erased</em>.
+   */
+  default boolean stateHasPersonalData() {
+    return true;
+  }
+
   /** Says that the state is immutable, or how it is copied. Always the same. */
   default StatePolicy<S> statePolicy() {
     return StatePolicy.undeclared();

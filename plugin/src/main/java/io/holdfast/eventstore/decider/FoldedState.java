@@ -6,7 +6,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
-import java.time.Duration;
+import io.holdfast.internal.eventstore.HeldSubjects;
 import java.util.List;
 import java.util.Set;
 
@@ -24,7 +24,7 @@ import java.util.Set;
  *     without a deletion, so the state is only used for one append
  * @param subjects those whose encrypted data the state includes; at most two, which is enough for
  *     {@link #hasSeveralSubjects}
- * @param sinceNanos when the first of these events was read, or earlier, by {@link System#nanoTime}
+ * @param held all these subjects, whose erasure ends the state
  * @param commandIds the ids of the commands that stored the recent events, to recognize retries
  */
 record FoldedState<S>(
@@ -33,13 +33,10 @@ record FoldedState<S>(
     long version,
     StreamMetadata limits,
     Set<String> subjects,
-    long sinceNanos,
+    HeldSubjects held,
     CommandIds commandIds) {
   /** Nothing is known about the stream yet. */
   private static final long UNREAD = 0;
-
-  /** The longest that the data of a subject is remembered: it may have been erased meanwhile. */
-  private static final Duration SUBJECT_DATA_TTL = Duration.ofSeconds(30);
 
   private static final int SEVERAL = 2;
 
@@ -61,7 +58,7 @@ record FoldedState<S>(
         version,
         limits,
         subjects,
-        System.nanoTime(),
+        HeldSubjects.none().replacedBy(subjects),
         new CommandIds(/* from= */ version + 1, List.of()));
   }
 
@@ -100,11 +97,6 @@ record FoldedState<S>(
     return firstVersion > UNREAD && !isExpiring();
   }
 
-  /** Whether the state has data of a subject, and was begun too long ago to be used again. */
-  boolean isOutdated() {
-    return !subjects.isEmpty() && System.nanoTime() - sinceNanos > SUBJECT_DATA_TTL.toNanos();
-  }
-
   /** Whether the state has data of more than one subject, so that no single key can protect it. */
   boolean hasSeveralSubjects() {
     return subjects.size() >= SEVERAL;
@@ -129,22 +121,33 @@ record FoldedState<S>(
   /** The same with a model that includes these events already. */
   FoldedState<S> evolvedTo(
       DecisionModel<S> next, List<StreamDomainEvent<?>> events, long lastVersion) {
+    return new FoldedState<>(
+        next, firstVersion, lastVersion, limits, subjects, held, commandIds.after(events));
+  }
+
+  /** Notes that the state has the personal data of these events. */
+  FoldedState<S> holding(List<StreamDomainEvent<?>> events) {
     Set<String> known = subjects;
     for (StreamDomainEvent<?> event : events) {
-      known = withSubject(known, event);
+      String subject = event.subject();
+      if (subject != null && !(event.payload() instanceof ErasedPayload) && !event.isRedacted()) {
+        held.ids().add(subject);
+        known = withSubject(known, subject);
+      }
     }
-    return new FoldedState<>(
-        next, firstVersion, lastVersion, limits, known, sinceNanos, commandIds.after(events));
+    return new FoldedState<>(model, firstVersion, version, limits, known, held, commandIds);
+  }
+
+  FoldedState<S> with(HeldSubjects confirmed) {
+    return new FoldedState<>(model, firstVersion, version, limits, subjects, confirmed, commandIds);
   }
 
   FoldedState<S> with(CommandIds ids) {
-    return new FoldedState<>(model, firstVersion, version, limits, subjects, sinceNanos, ids);
+    return new FoldedState<>(model, firstVersion, version, limits, subjects, held, ids);
   }
 
-  private static Set<String> withSubject(Set<String> known, StreamDomainEvent<?> event) {
-    String subject = event.subject();
-    boolean isErased = event.payload() instanceof ErasedPayload || event.isRedacted();
-    if (subject == null || isErased || known.size() >= SEVERAL || known.contains(subject)) {
+  private static Set<String> withSubject(Set<String> known, String subject) {
+    if (known.size() >= SEVERAL || known.contains(subject)) {
       return known;
     }
     return known.isEmpty() ? Set.of(subject) : Set.of(known.iterator().next(), subject);

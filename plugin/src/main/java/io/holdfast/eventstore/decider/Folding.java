@@ -14,6 +14,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.Destination;
+import io.holdfast.internal.eventstore.HeldSubjects;
 import io.holdfast.internal.eventstore.SnapshotSubjects;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
@@ -113,11 +114,14 @@ final class Folding<S, E> {
     return model().show(decision);
   }
 
+  private ModelDecider<?, ?, ?> ownDecider() {
+    return service.decider instanceof CommandService.Loading<?, ?> loading
+        ? loading.wholeStream()
+        : service.decider;
+  }
+
   private DecisionModel<S> modelBefore(long firstVersion) {
-    ModelDecider<?, ?, ?> decider =
-        service.decider instanceof CommandService.Loading<?, ?> loading
-            ? loading.wholeStream()
-            : service.decider;
+    ModelDecider<?, ?, ?> decider = ownDecider();
     if (firstVersion > 1 && decider instanceof WholeStream<?, ?, ?>) {
       @SuppressWarnings("unchecked") // It has the types of the service.
       WholeStream<?, S, E> whole = (WholeStream<?, S, E>) decider;
@@ -130,12 +134,24 @@ final class Folding<S, E> {
     return folded.version();
   }
 
-  /** Takes the cached state. Returns whether there is one. It may be outdated. */
+  /** Takes the cached state. Returns whether it can be used without a read. It may lack events. */
   boolean recall() {
     Optional<FoldedState<S>> cached = service.states.get(streamId);
     cached.ifPresent(this::adoptIfNewer);
     cachesOnRelease = cached.isPresent() && !folded.model().all(HeldState::isShareable);
-    return cached.isPresent();
+    return cached.isPresent() && confirmSubjects();
+  }
+
+  /** False if the state may have erased data. The next read then finds that out. */
+  boolean confirmSubjects() {
+    Optional<HeldSubjects> confirmed = folded.held().confirmedFromMemory(destination);
+    confirmed.ifPresent(held -> folded = folded.with(held));
+    return confirmed.isPresent();
+  }
+
+  /** A new state has only data that was read after the present one was last confirmed. */
+  private FoldedState<S> asSuccessor(FoldedState<S> begun) {
+    return begun.with(folded.held().replacedBy(begun.subjects()));
   }
 
   private void adoptIfNewer(FoldedState<S> known) {
@@ -188,6 +204,18 @@ final class Folding<S, E> {
         hasSoughtSnapshot = false;
       }
     }
+    return folded.held().confirmed(destination).thenCompose(this::readOn);
+  }
+
+  private CompletionStage<Void> readOn(Optional<HeldSubjects> unerased) {
+    if (unerased.isPresent()) {
+      folded = folded.with(unerased.get());
+    } else {
+      service.states.remove(streamId);
+      folded = FoldedState.unread(initial.get());
+      isInitial = true;
+      hasSoughtSnapshot = false;
+    }
     return folded.isReusable() ? readPage() : seekSnapshotAndRead();
   }
 
@@ -202,7 +230,7 @@ final class Folding<S, E> {
         .find(store, streamId)
         .thenCompose(
             found -> {
-              found.ifPresent(this::adoptIfNewer);
+              found.map(this::asSuccessor).ifPresent(this::adoptIfNewer);
               return readPage();
             });
   }
@@ -228,7 +256,7 @@ final class Folding<S, E> {
     isInitial = false;
     try {
       // The stream's last events may be deleted or expired, or may not match.
-      folded = folded.after(withSubjects(read.events()), read.readTo());
+      folded = holding(read.events()).after(read.events(), read.readTo());
     } catch (Throwable thrown) { // The caller gets the same exception, whatever its class.
       throw new CompletionException(thrown);
     }
@@ -241,7 +269,7 @@ final class Folding<S, E> {
 
   private void beginBeforeFirstEvent(StreamInfo stream) {
     service.states.remove(streamId);
-    folded = FoldedState.begin(modelBefore(stream.firstVersion()), stream);
+    folded = asSuccessor(FoldedState.begin(modelBefore(stream.firstVersion()), stream));
     isInitial = true;
     eventsWhenCached = 0;
   }
@@ -342,7 +370,8 @@ final class Folding<S, E> {
 
   /** Adds the events of a successful append to the state. */
   void append(AppendBatchResult appended) {
-    List<StreamDomainEvent<?>> events = withSubjects(appended.events());
+    List<StreamDomainEvent<?>> events = appended.events();
+    folded = holding(events);
     folded =
         afterDecisions == null || appended.events().isEmpty()
             ? folded.after(events, appended.currentVersion())
@@ -351,8 +380,13 @@ final class Folding<S, E> {
     cacheNowOrOnRelease();
   }
 
-  private List<StreamDomainEvent<?>> withSubjects(List<StreamDomainEvent<?>> events) {
-    return service.snapshots == null ? events : SnapshotSubjects.restore(destination, events);
+  private FoldedState<S> holding(List<StreamDomainEvent<?>> events) {
+    if (ownDecider() instanceof WholeStream<?, ?, ?> whole
+        && !whole.decider().stateHasPersonalData()) {
+      return folded;
+    }
+    return folded.holding(
+        service.snapshots == null ? events : SnapshotSubjects.restore(destination, events));
   }
 
   /** Whether an appended version is a multiple of the number: true once in that many events. */

@@ -175,6 +175,11 @@ final class Handling<S> {
       decide(); // The batch was too large, or one of its commands is invalid.
     } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
       read(); // The cached state may be outdated, so this attempt does not count.
+    } else if (isRejected
+        && reads == 1
+        && maxAttempts > 1
+        && !streams.stream().allMatch(Folding::confirmSubjects)) {
+      read(); // The append may have met an erasure that the state did not know.
     } else if (failure instanceof ConcurrencyException conflict) {
       retryAfterConflict(conflict);
     } else if (isUnavailable && !(failure instanceof OverloadedException) && group.isShared()) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * The states of the streams that were used last. They may lack events, because other nodes write to
- * the same streams. Thread-safe.
+ * the same streams, and may have data that is erased by now. Thread-safe.
  */
 final class StateCache<S> {
   @GuardedBy("this")
@@ -29,10 +29,7 @@ final class StateCache<S> {
   /** A state that its command may change in place leaves the cache until it is added again. */
   synchronized Optional<FoldedState<S>> get(String streamId) {
     FoldedState<S> state = states.get(streamId);
-    if (state != null && state.isOutdated()) { // It has held a subject's data for too long.
-      states.remove(streamId);
-      return Optional.empty();
-    }
+
     if (state != null && !state.model().all(HeldState::isShareable)) {
       states.remove(streamId);
     }

@@ -41,6 +41,7 @@ public final class DurableSubscriptionBuilder {
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
   private boolean refusesSkipping;
   private boolean erasesInTransactions;
+  private boolean skipsEarlierErasures;
 
   DurableSubscriptionBuilder(String name) {
     requireNonNull(name, "name");
@@ -127,7 +128,8 @@ public final class DurableSubscriptionBuilder {
   /**
    * Sets the callback for erasures, for a handler without transactions. It runs at least once after
    * the last call in which the handler gets an event of the subject in clear. It waits while the
-   * subscription is paused. The first start, a reset and a rescale run it for all earlier erasures.
+   * subscription is paused. The first start, a reset and a rescale run it for all earlier erasures;
+   * see {@link #skipEarlierErasures}.
    *
    * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
    */
@@ -141,13 +143,24 @@ public final class DurableSubscriptionBuilder {
   /**
    * Like {@link #onErased}, for {@link #startInTransactions}. No transaction with an event of the
    * subject in clear commits after the last callback. A restore of the handler's database repeats
-   * the callbacks that it has undone. The handler must {@linkplain
-   * TransactionalFeedHandler#allowsOffsetsInReplays allow offsets in replays}.
+   * the callbacks that it has undone. A rescale does not repeat those that all instances have
+   * finished. The handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow
+   * offsets in replays}.
    */
   public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
     requireNonNull(callback, "callback");
     onErased = Optional.of((subject, offset) -> callback.onErased(subject, offset.orElseThrow()));
     erasesInTransactions = true;
+    return this;
+  }
+
+  /**
+   * Declares that the handler has no personal data before the subscription's very first start. That
+   * start then skips the erasures that have already completed. Do not set this if the handler takes
+   * over existing data, or if you add the callback to a subscription that has run without it.
+   */
+  public DurableSubscriptionBuilder skipEarlierErasures() {
+    skipsEarlierErasures = true;
     return this;
   }
 
@@ -271,7 +284,7 @@ public final class DurableSubscriptionBuilder {
     onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
     Optional<ErasureHandling> erasures =
         ErasingHandler.callbacks(handling.handler(), onErased)
-            .map(callback -> ErasureHandling.of(store, callback));
+            .map(callback -> ErasureHandling.of(store, callback, skipsEarlierErasures));
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
     EventHandling configured = handling.withErasures(erasures).with(policy, calls);
     EventConsumer consumer =

@@ -18,7 +18,8 @@ import java.util.OptionalLong;
  *     State#RETRYING}; otherwise 0
  * @param error the last failure, if the state is {@link State#RETRYING}. In another state, a
  *     warning that the filter names an entity type or a category that only persistent actors write;
- *     or, for {@link io.holdfast.eventstore.ActorEvents}, only the event store
+ *     or, for {@link io.holdfast.eventstore.ActorEvents}, only the event store. Or a warning that a
+ *     read model lacks the table that guards it against restores
  * @param parkedEvents how many events it has parked; empty if they cannot be counted, because about
  *     100,000 parked events were removed within ten days
  * @param lag how far it is behind, counted from {@code offset}

@@ -8,16 +8,21 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.DecodedSources.Ready;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.query.StreamReader.FeedItem;
+import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.TypeChange;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -46,6 +51,30 @@ record DecodedFeed(
     TypeSelection types = TypeSelection.of(typeChanges, filter);
     Source<FeedItem, NotUsed> items = streams.stored().readAll(types.stored(filter), from);
     return decoded(types, from, sources.withKeys(items, FeedItem::event));
+  }
+
+  /** Selects by the stored content type, which names the subject, so no other key is loaded. */
+  Source<StreamDomainEvent<?>, NotUsed> eventsOf(String subject) {
+    FeedOffset from = FeedOffset.streamsFirst();
+    Source<FeedItem, NotUsed> items =
+        streams
+            .stored()
+            .readAll(FeedFilter.all(), from)
+            .filter(
+                item ->
+                    subject.equals(
+                        SubjectPayloads.subjectOf(item.event().event().data().payload())))
+            .statefulMapConcat(
+                () -> {
+                  Set<Map.Entry<String, Long>> seen =
+                      new HashSet<>(); // The feed may repeat events.
+                  return item ->
+                      seen.add(Map.entry(item.streamId(), item.event().version()))
+                          ? List.of(item)
+                          : List.<FeedItem>of();
+                });
+    TypeSelection types = TypeSelection.of(typeChanges, FeedFilter.all());
+    return decoded(types, from, sources.withKeys(items, FeedItem::event)).map(FeedEvent::event);
   }
 
   CompletionStage<Optional<Instant>> findLatest(FeedFilter filter, Instant before, int events) {

@@ -108,6 +108,14 @@ public final class Destination {
     return reached().stream().map(Reached::store).toList();
   }
 
+  /** The subjects of those stores that encrypt. */
+  List<StoreSubjects> subjects() {
+    return stores().stream()
+        .filter(StreamEventStore::hasSubjects)
+        .map(StreamEventStore::subjects)
+        .toList();
+  }
+
   boolean isWrapped() {
     return !(store instanceof StreamEventStore);
   }

@@ -7,14 +7,21 @@ import static io.holdfast.internal.eventstore.Refusals.notStored;
 import static io.holdfast.internal.eventstore.Refusals.reject;
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.Subjects;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
 
-/** Erases subjects, and encrypts their keys again. */
-public record StoreSubjects(SubjectEncryption encryption, StreamLimits limits, TimeLimit time)
+/** Reads the events of subjects, erases them, and encrypts their keys again. */
+public record StoreSubjects(
+    SubjectEncryption encryption, DecodedFeed feed, StreamLimits limits, TimeLimit time)
     implements Subjects {
   @Override
   public CompletionStage<Boolean> erase(String subject) {
@@ -28,6 +35,25 @@ public record StoreSubjects(SubjectEncryption encryption, StreamLimits limits, T
     reject(ALL_STREAMS, limits.checkSubject(subject));
     String problem = "subject '%s' is perhaps not erased".formatted(subject);
     return explained(encryption.keys().erase(subject), problem);
+  }
+
+  @Override
+  public Source<StreamDomainEvent<?>, NotUsed> events(String subject) {
+    Optional<String> problem = limits.checkSubject(requireNonNull(subject, "subject"));
+    return problem.isPresent()
+        ? Source.failed(new RejectedException(ALL_STREAMS, problem.get()))
+        : feed.eventsOf(subject);
+  }
+
+  /** Fails for an invalid id, which stands for a subject that could not be determined. */
+  CompletionStage<Boolean> isAnyErased(Set<String> subjects) {
+    Set<String> ids = Set.copyOf(subjects);
+    return time.answered(
+        ALL_STREAMS,
+        () -> {
+          ids.forEach(id -> reject(ALL_STREAMS, limits.checkSubject(id)));
+          return encryption.keys().isAnyErased(ids);
+        });
   }
 
   @Override

@@ -412,7 +412,11 @@ final class StreamEventStore implements EventStore {
       throw new IllegalStateException(
           "this store encrypts nothing for subjects: start it with EventStoreBuilder.encryption");
     }
-    return new StoreSubjects(encryption, limits, time);
+    return new StoreSubjects(encryption, feed, limits, time);
+  }
+
+  boolean hasSubjects() {
+    return codec.encryption() != null;
   }
 
   @Override

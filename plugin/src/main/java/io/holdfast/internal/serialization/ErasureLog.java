@@ -8,6 +8,7 @@ import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +203,19 @@ public final class ErasureLog {
                 found -> found.isPresent() ? completedFuture(found) : next(after + 1, upTo));
   }
 
+  /** All entries after a number, up to another one. They are read at once, so ask for few. */
+  public CompletionStage<List<Entry>> entries(long after, long upTo) {
+    return Stages.results(Math.toIntExact(Math.max(0, upTo - after)), i -> readEntry(after + 1 + i))
+        .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
+  }
+
+  /** The mark of a reader that has handled all completed erasures. */
+  public CompletionStage<Mark> end() {
+    return last()
+        .thenCompose(this::readEntry)
+        .thenApply(found -> found.map(Entry::mark).orElse(Mark.NONE));
+  }
+
   public CompletionStage<Optional<Entry>> find(String subject) {
     return readNumber(OF_SUBJECT + subject)
         .thenCompose(this::readEntry)
@@ -212,6 +226,13 @@ public final class ErasureLog {
   public CompletionStage<Mark> verified(Mark mark) {
     return readEntry(mark.number())
         .thenApply(found -> found.map(Entry::mark).filter(mark::equals).orElse(Mark.NONE));
+  }
+
+  /** The mark that all these readers have reached. Only verified marks can be compared. */
+  public CompletionStage<Mark> earliest(List<Mark> marks) {
+    return Stages.results(marks.stream().distinct().toList(), this::verified)
+        .thenApply(
+            all -> all.stream().min(Comparator.comparingLong(Mark::number)).orElse(Mark.NONE));
   }
 
   /** Whether the key is destroyed, by a read that begins now. */

@@ -25,13 +25,18 @@ class FoldedStateTest {
         "id", "stream", "Added", 1, 0, payload, EventMetadata.empty(), Set.of(), null, subject);
   }
 
+  private static FoldedState<Integer> after(
+      FoldedState<Integer> state, List<StreamDomainEvent<?>> events, long version) {
+    return state.holding(events).after(events, version);
+  }
+
   @Test
   void knowsTheSubjectOfItsEvents() {
-    assertThat(initial.after(List.of(event(1, null)), 1).subjects()).isEmpty();
-    FoldedState<Integer> one = initial.after(List.of(event(1, "ann"), event(2, "ann")), 2);
+    assertThat(after(initial, List.of(event(1, null)), 1).subjects()).isEmpty();
+    FoldedState<Integer> one = after(initial, List.of(event(1, "ann"), event(2, "ann")), 2);
     assertThat(one.subjects()).containsExactly("ann");
     assertThat(one.hasSeveralSubjects()).isFalse();
-    FoldedState<Integer> several = one.after(List.of(event(4, "bob"), event(8, "eve")), 4);
+    FoldedState<Integer> several = after(one, List.of(event(4, "bob"), event(8, "eve")), 4);
     assertThat(several.hasSeveralSubjects()).isTrue();
     assertThat(several.model().state()).isEqualTo(15);
   }
@@ -39,7 +44,7 @@ class FoldedStateTest {
   @Test
   void passesOverErasedEvents() {
     FoldedState<Integer> state =
-        initial.after(List.of(event(1, "bob"), event(new ErasedPayload("ann"), "ann")), 2);
+        after(initial, List.of(event(1, "bob"), event(new ErasedPayload("ann"), "ann")), 2);
     assertThat(state.subjects()).containsExactly("bob");
     assertThat(state.model().state()).isEqualTo(1);
     assertThat(state.version()).isEqualTo(2);

@@ -4,8 +4,6 @@ package io.holdfast.eventstore.decider;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.EventQuery;
-import java.time.Duration;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StateCacheTest {
@@ -38,24 +36,6 @@ class StateCacheTest {
     cache.add("a", afterDeletion);
     cache.add("a", newer);
     assertThat(cache.get("a")).containsSame(afterDeletion);
-  }
-
-  /** Nobody tells a cache that a subject was erased. */
-  @Test
-  void forgetsDataOfSubjectsAfterSomeTime() {
-    long longAgo = System.nanoTime() - Duration.ofMinutes(1).toNanos();
-    cache.add("a", state(Set.of("ann"), System.nanoTime()));
-    cache.add("b", state(Set.of("ann"), longAgo));
-    assertThat(cache.get("a")).isPresent();
-    assertThat(cache.get("b")).isEmpty();
-    cache.add("b", state(Set.of(), longAgo));
-    assertThat(cache.get("b")).isPresent();
-  }
-
-  private static FoldedState<Integer> state(Set<String> subjects, long sinceNanos) {
-    FoldedState<Integer> state = state(1, 1);
-    return new FoldedState<>(
-        state.model(), 1, 1, state.limits(), subjects, sinceNanos, state.commandIds());
   }
 
   @Test

@@ -204,6 +204,21 @@ abstract class ErasureContract {
   }
 
   @Test
+  void readsTheEventsOfOneSubject() {
+    var appended =
+        append(newStream(), new Told(ann, "a"), new Told(bob, "b"), new Told(ann, "c")).events();
+    var events = store().subjects().events(ann);
+
+    assertThat(get(events.runWith(Sink.seq(), system())))
+        .containsExactly(appended.get(0), appended.get(2));
+    get(store().subjects().erase(ann));
+    assertThat(get(events.runWith(Sink.seq(), system())))
+        .hasSize(2)
+        .allMatch(event -> event.payload().equals(new ErasedPayload(ann)));
+    failure(store().subjects().events("").runWith(Sink.seq(), system()), RejectedException.class);
+  }
+
+  @Test
   void refusesNewPayloadsOfAnErasedSubject() {
     String stream = newStream();
     append(stream, new Counted(1));

@@ -53,6 +53,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,6 +116,38 @@ class ErasureGuideTest {
     }
   }
 
+  sealed interface GiftEvent {}
+
+  record GiftSent(String giverId, String giverName, String receiverId) implements GiftEvent {}
+
+  record GiftReceived(String receiverId, String receiverName, String giverId)
+      implements GiftEvent {}
+
+  static class Gifts {
+    static Optional<String> subjectOf(Object payload) {
+      if (payload instanceof GiftSent sent) {
+        return Optional.of(sent.giverId());
+      }
+      return payload instanceof GiftReceived received
+          ? Optional.of(received.receiverId())
+          : Optional.empty();
+    }
+
+    static CompletionStage<?> give(TypedStreams<GiftEvent> gifts) {
+      return gifts.append(
+          "17",
+          new GiftSent("guest-1", "Ann Lee", "guest-2"),
+          new GiftReceived("guest-2", "Bob Roy", "guest-1"));
+    }
+  }
+
+  static class AccessRequests {
+    static CompletionStage<List<StreamDomainEvent<?>>> eventsOf(
+        ActorSystem<?> system, EventStore store, String guestId) {
+      return store.subjects().events(guestId).runWith(Sink.seq(), system);
+    }
+  }
+
   /** The state lists the types of the events. */
   static class Bookings implements Decider<BookingEvent, String, BookingEvent> {
     @Override
@@ -162,7 +195,27 @@ class ErasureGuideTest {
 
   @Test
   void standsOnThePage() {
-    Guide.assertStandsIn("guide/erasure.md", Guests.class, GuestList.class);
+    Guide.assertStandsIn(
+        "guide/erasure.md", Guests.class, GuestList.class, Gifts.class, AccessRequests.class);
+  }
+
+  @Test
+  void erasesOneOfTheTwoPersonsOfAGift() {
+    EventStore shop =
+        EventStore.builder(system)
+            .serializer(JsonEventSerializer.create(GiftEvent.class))
+            .encryption(MasterKey.ofFile(masterKey), (type, payload) -> Gifts.subjectOf(payload))
+            .start();
+    get(Gifts.give(shop.streams(name, GiftEvent.class)));
+    assertThat(get(AccessRequests.eventsOf(system, shop, "guest-2")).toString())
+        .contains("Bob Roy")
+        .doesNotContain("Ann Lee");
+
+    get(shop.subjects().erase("guest-2"));
+
+    assertThat(ErasureContract.payloads(shop, name + "|17").toString())
+        .contains("Ann Lee")
+        .doesNotContain("Bob Roy");
   }
 
   @Test

@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.jdbc.JdbcReadModel;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -169,6 +172,31 @@ abstract class InnoDbContract extends InMemoryStoreContract {
   @ValueSource(booleans = {false, true})
   @Tag("essential")
   void waitsForResumeWhileAndAfterADumpIsLoaded(boolean isNodeReplaced) {
+    assertWaitsForADump(isNodeReplaced);
+  }
+
+  @Test
+  void waitsForADumpOnTablesFromFlyway(@TempDir Path folder) throws IOException {
+    migrateWithFlyway(folder);
+    assertWaitsForADump(/* isNodeReplaced= */ false);
+  }
+
+  @Test
+  void showsAMissingGuardWithTheStatementThatAddsIt() {
+    log.execute(JdbcReadModel.schema() + "DROP TABLE 0_holdfast");
+    builder.createTables(false);
+    JdbcReadModel model = startWithTotals();
+
+    String warning = status(model).error().orElse("");
+    assertThat(warning).contains("0_holdfast", "twice", "CREATE TABLE");
+    log.execute(warning.substring(warning.indexOf("CREATE TABLE")));
+
+    await().until(() -> status(model).error().isEmpty() && log.count("0_holdfast") == 1);
+    append("a", new Booked(2));
+    assertComplete(model);
+  }
+
+  private void assertWaitsForADump(boolean isNodeReplaced) {
     JdbcReadModel model = startWithTotals();
     List<Runnable> script = dump();
     int events = 1;

@@ -65,10 +65,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.BadSqlGrammarException;
@@ -745,6 +747,30 @@ abstract class ReadModelContract {
         .hasMessageContaining("JdbcReadModel.schema()");
     log.execute(JdbcReadModel.schema());
     assertComplete(model);
+  }
+
+  /** Follows the manual's recipe. The schema has the application's table already. */
+  void migrateWithFlyway(Path folder) throws IOException {
+    Files.writeString(folder.resolve("V2__holdfast.sql"), JdbcReadModel.schema());
+    Flyway.configure()
+        .dataSource(pool)
+        .locations("filesystem:" + folder)
+        .baselineOnMigrate(true)
+        .load()
+        .migrate();
+    builder.createTables(false);
+  }
+
+  @Test
+  @Tag("slow")
+  void runsOnTablesFromFlyway(@TempDir Path folder) throws IOException {
+    migrateWithFlyway(folder);
+    append("ab", new Booked(1));
+    append("aB", new Booked(1));
+    JdbcReadModel model = start();
+
+    assertComplete(model);
+    assertThat(status(model).error()).isEmpty();
   }
 
   @Test

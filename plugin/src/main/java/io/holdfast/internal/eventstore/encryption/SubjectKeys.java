@@ -18,21 +18,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds, creates and erases the keys of subjects. They are stored encrypted with the master key,
- * and cached for {@code maxAge}. The next read then notices another node's erasure. Thread-safe.
+ * and cached until the store {@linkplain ErasureNotices learns of their erasure}. It may miss one,
+ * so a key is used only for {@code maxAge} after a read of its row. Thread-safe.
  */
 public final class SubjectKeys {
   private static final int MAX_KNOWN = 10_000;
-  private static final SubjectKey ERASED = new SubjectKey(null);
+  private static final SubjectKey ERASED = new SubjectKey(null, ByteString.emptyByteString());
 
-  record SubjectKey(@Nullable SecretKey secret) {
+  /** How many rows {@link #isAnyErased} reads at a time. */
+  private static final int MAX_READS = 256;
+
+  record SubjectKey(@Nullable SecretKey secret, ByteString encrypted) {
     boolean isErased() {
       return secret == null;
     }
@@ -40,13 +46,19 @@ public final class SubjectKeys {
 
   /**
    * @param key empty if the subject has none
-   * @param sinceNanos when the read began
+   * @param sinceNanos when the read began, or the probe that has renewed the key
    */
-  private record Known(CompletableFuture<Optional<SubjectKey>> key, long sinceNanos) {}
+  private record Known(CompletableFuture<Optional<SubjectKey>> key, long sinceNanos) {
+    Optional<SubjectKey> loaded() {
+      return key.exceptionally(failure -> Optional.empty()).getNow(Optional.empty());
+    }
+  }
 
   private final SubjectKeyStore store;
   private final ErasureLog erasures;
+  private final ErasureNotices notices;
   private final KeyCipher cipher;
+  private final KeyRenewal renewal;
   private final MasterKeyCheck masterKeyCheck;
   private final long maxAgeNanos;
 
@@ -56,7 +68,9 @@ public final class SubjectKeys {
   public SubjectKeys(Streams streams, MasterKey masterKey, Duration maxAge) {
     this.store = streams.subjectKeys();
     this.erasures = new ErasureLog(store);
+    this.notices = new ErasureNotices(erasures, this::drop);
     this.cipher = new KeyCipher(streams, masterKey);
+    this.renewal = new KeyRenewal(cipher, maxAge);
     this.masterKeyCheck = new MasterKeyCheck(store, cipher, maxAge);
     this.maxAgeNanos = maxAge.toNanos();
   }
@@ -90,6 +104,8 @@ public final class SubjectKeys {
 
   /** Shares a recent read, even one in flight. Failures and missing keys leave the cache. */
   private CompletionStage<Optional<SubjectKey>> load(String subject) {
+    notices.pollIfDue();
+    Optional<SubjectKey> expired;
     Known loading;
     synchronized (known) {
       long now = System.nanoTime();
@@ -97,31 +113,54 @@ public final class SubjectKeys {
       if (before != null && now - before.sinceNanos() < maxAgeNanos) {
         return before.key();
       }
+      expired = before == null ? Optional.empty() : before.loaded();
       loading = new Known(new CompletableFuture<>(), now);
       known.put(subject, loading);
     }
     var unused =
-        read(subject)
+        read(subject, expired)
             .whenComplete(
                 (key, failure) -> {
                   if (failure != null || key.isEmpty()) {
                     synchronized (known) {
-                      known.remove(subject, loading);
+                      known.computeIfPresent(
+                          subject, (id, now) -> now.key().equals(loading.key()) ? null : now);
                     }
+                  } else if (key.get().isErased() && !key.equals(expired)) {
+                    notices.add(subject);
                   }
                   Stages.complete(loading.key(), key, failure);
                 });
     return loading.key();
   }
 
-  private CompletionStage<Optional<SubjectKey>> read(String subject) {
+  private CompletionStage<Optional<SubjectKey>> read(String subject, Optional<SubjectKey> expired) {
     return completedFuture(subject) // If the store throws, the stage fails.
         .thenCompose(store::read)
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? decrypted(found.get()).thenApply(Optional::of)
+                    ? renewedOrDecrypted(found.get(), expired).thenApply(Optional::of)
                     : completedFuture(Optional.<SubjectKey>empty()));
+  }
+
+  private CompletionStage<SubjectKey> renewedOrDecrypted(
+      StoredKey stored, Optional<SubjectKey> expired) {
+    if (stored.isErased()
+        || expired.isEmpty()
+        || !expired.get().encrypted().equals(stored.encrypted())) {
+      return decrypted(stored);
+    }
+    KeyRenewal.Probe probe = renewal.probeWith(stored);
+    synchronized (known) {
+      Known entry = known.get(stored.subject());
+      if (entry != null && probe.sinceNanos() - entry.sinceNanos() < 0) {
+        known.put(stored.subject(), new Known(entry.key(), probe.sinceNanos()));
+      }
+    }
+    return probe
+        .hasPassed()
+        .thenCompose(passed -> passed ? completedFuture(expired.get()) : decrypted(stored));
   }
 
   /**
@@ -139,7 +178,10 @@ public final class SubjectKeys {
   private CompletionStage<SubjectKey> decrypted(StoredKey stored) {
     return stored.isErased()
         ? completedFuture(ERASED)
-        : cipher.decrypt(stored).thenApply(key -> new SubjectKey(new SecretKeySpec(key, "AES")));
+        : cipher
+            .decrypt(stored)
+            .thenApply(
+                key -> new SubjectKey(new SecretKeySpec(key, "AES"), stored.encrypted().compact()));
   }
 
   /** Fails if the master key cannot decrypt what other nodes have encrypted. */
@@ -149,13 +191,48 @@ public final class SubjectKeys {
 
   /** See {@link io.holdfast.eventstore.Subjects#erase}. */
   public CompletionStage<Boolean> erase(String subject) {
-    return erasures.erase(
-        subject,
-        () -> {
-          synchronized (known) {
-            known.put(subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
-          }
-        });
+    return erasures.erase(subject, () -> noteErased(subject));
+  }
+
+  private void noteErased(String subject) {
+    synchronized (known) {
+      known.put(subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
+    }
+    notices.add(subject);
+  }
+
+  private void drop(String subject) {
+    synchronized (known) {
+      known.remove(subject);
+    }
+  }
+
+  /**
+   * Whether data of these subjects may be used without a look at their rows.
+   *
+   * @param noticeNr the {@link ErasureNotices#count} before the data was read or confirmed
+   * @param ageNanos the time since their rows were last read
+   */
+  public boolean vouchesFor(Set<String> subjects, long noticeNr, long ageNanos) {
+    notices.pollIfDue();
+    return ageNanos < maxAgeNanos && !notices.mayConcern(subjects, noticeNr);
+  }
+
+  /** Reads the rows of all these subjects, and drops the erased keys. Needs no master key. */
+  public CompletionStage<Boolean> isAnyErased(Set<String> subjects) {
+    AtomicBoolean isFound = new AtomicBoolean();
+    Function<String, CompletionStage<?>> check =
+        subject ->
+            erasures
+                .isErased(subject)
+                .thenAccept(
+                    isErased -> {
+                      if (isErased) {
+                        noteErased(subject);
+                        isFound.set(true);
+                      }
+                    });
+    return Stages.atATime(MAX_READS, subjects, check).thenApply(done -> isFound.get());
   }
 
   public ErasureLog erasures() {

@@ -47,6 +47,7 @@ public record StatusReader(LocalSubscription local) {
   private CompletionStage<SubscriptionStatus> readInstances(Subscription definition) {
     return Stages.results(definition.instances(), instance -> readInstance(instance, definition))
         .thenCompose(all -> withBlindSpot(all, definition))
+        .thenApply(all -> all.stream().map(this::withWarning).toList())
         .thenApply(all -> new SubscriptionStatus(local.name(), definition.paused(), all));
   }
 
@@ -64,6 +65,11 @@ public record StatusReader(LocalSubscription local) {
     return found.handle(
         (spot, failure) ->
             failure != null ? all : all.stream().map(one -> withError(one, spot)).toList());
+  }
+
+  private InstanceStatus withWarning(InstanceStatus status) {
+    Optional<String> warning = local.progress().warning();
+    return status.error().isEmpty() && warning.isPresent() ? withError(status, warning) : status;
   }
 
   private static InstanceStatus withError(InstanceStatus idle, Optional<String> error) {

@@ -41,19 +41,25 @@ import java.util.function.Predicate;
  *       it.
  * </ul>
  *
- * <p>A lost mark is harmless, because the callback then runs again for each erasure.
+ * <p>A lost mark is harmless, because the callback then runs again for each erasure. But that takes
+ * long in an old store. So a rebuild keeps each stored mark, and a rescale gives all new instances
+ * the earliest one. Neither passes an erasure whose callback has not run.
  *
  * @param forgetKeys removes keys from the cache of the store
+ * @param skipsEarlier whether the handler has no personal data before its first start
  */
 public record ErasureHandling(
-    ErasureLog log, Consumer<Predicate<String>> forgetKeys, Callback callback) {
+    ErasureLog log,
+    Consumer<Predicate<String>> forgetKeys,
+    Callback callback,
+    boolean skipsEarlier) {
   /** Gets an offset exactly if the handler is transactional. */
   public interface Callback {
     CompletionStage<?> onErased(String subject, Optional<OffsetChange> offset) throws Exception;
   }
 
   /** Throws an {@link IllegalStateException} if the store encrypts nothing for subjects. */
-  public static ErasureHandling of(EventStore store, Callback callback) {
+  public static ErasureHandling of(EventStore store, Callback callback, boolean skipsEarlier) {
     Optional<StoreSubjects> subjects = Destination.ownSubjects(store);
     if (subjects.isEmpty()) {
       throw new IllegalStateException(
@@ -61,7 +67,7 @@ public record ErasureHandling(
               .formatted(store.getClass().getName()));
     }
     SubjectKeys keys = subjects.get().encryption().keys();
-    return new ErasureHandling(keys.erasures(), keys::forget, callback);
+    return new ErasureHandling(keys.erasures(), keys::forget, callback, skipsEarlier);
   }
 
   /** Whether an event has the decrypted payload of a subject. */

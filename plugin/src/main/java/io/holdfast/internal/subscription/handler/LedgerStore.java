@@ -104,6 +104,17 @@ public interface LedgerStore extends TransactionalFeedHandler {
   }
 
   /**
+   * One of the {@link Host#beginnings}, with the last erasure that its instance has handled.
+   *
+   * @param locked the offset that the rebuild replaces; null if there is none
+   */
+  static String keepingErasures(String beginning, @Nullable String locked) {
+    OffsetText next = OffsetText.parse(Optional.of(beginning));
+    return next.with(OffsetText.parse(Optional.ofNullable(locked)).markFor(next.instances()))
+        .text();
+  }
+
+  /**
    * Registers an action for the case that this thread's call of the handler is given up, as at a
    * stop. The action may block, and should free what an interrupt does not reach.
    */
@@ -131,6 +142,11 @@ public interface LedgerStore extends TransactionalFeedHandler {
    * known types. The store still gets erased events, and those of unknown types.
    */
   Class<?> payloadType();
+
+  /** A fault that the last transaction has found, with its remedy. Does not block. */
+  default Optional<String> warning() {
+    return Optional.empty();
+  }
 
   /** Takes no lock, creates nothing, and runs none of the application's code. */
   CompletionStage<Contents> read() throws Exception;

@@ -61,6 +61,15 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
         : Optional.empty();
   }
 
+  public OffsetText with(Mark mark) {
+    return new OffsetText(instances, offset, mark);
+  }
+
+  /** The mark, if the string is meant for this number of instances. */
+  public Mark markFor(int number) {
+    return instances == number ? erased : Mark.NONE;
+  }
+
   public String text() {
     return (instances == ANY ? "" : head() + "/") + offset.map(FeedOffset::toString).orElse("");
   }

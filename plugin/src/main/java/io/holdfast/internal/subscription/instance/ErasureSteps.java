@@ -14,6 +14,7 @@ import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore.Commit;
 import io.holdfast.internal.subscription.node.ProgressStore.Session;
 import io.holdfast.internal.subscription.reading.Delivery;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * erasure is the <em>obstacle</em>, and the mark stays before it. Later callbacks still run, so
  * that their subjects need not wait, and run again when the mark reaches them. For example, of the
  * erasures 4–6, only 5 fails. The mark stays at 4. When a retry of 5 succeeds, 6 runs again.
+ *
+ * <p>After a first start or a reset, the mark may be years behind. New erasures then
+ * <em>overtake</em> the old ones, and also run again when the mark reaches them.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
@@ -55,6 +59,9 @@ final class ErasureSteps {
   private final ErasureReport reportRow;
   private final UUID owner;
 
+  /** Where the instance may skip earlier erasures. After a rescale, others may have left data. */
+  private final Optional<FeedOffset> emptyAt;
+
   /** Erased since the feed was opened. Their events may wait in decrypted form. */
   private final Set<String> erasedSubjects = new HashSet<>();
 
@@ -66,6 +73,9 @@ final class ErasureSteps {
   /** The number of the last erasure that was tried; that of the mark if there is no obstacle. */
   private long lastTriedNr;
 
+  /** The number after which erasures are new, and have not overtaken the old ones yet. */
+  private long lastOldNr = Long.MAX_VALUE;
+
   private Mark mark = Mark.NONE;
   private Optional<Mark> reported = Optional.empty();
 
@@ -73,6 +83,7 @@ final class ErasureSteps {
       LocalSubscription local,
       ErasureHandling erasures,
       Session session,
+      Subscription definition,
       int instance,
       UUID owner) {
     this.local = local;
@@ -80,12 +91,16 @@ final class ErasureSteps {
     this.session = session;
     this.reportRow = new ErasureReport(local.store(), local.name(), instance);
     this.owner = owner;
+    this.emptyAt =
+        erasures.skipsEarlier() && definition.firstInstances() == 0
+            ? Optional.of(definition.beginningOf(instance))
+            : Optional.empty();
   }
 
   /** Finds the mark. Call it after the session is open, and before the feed is. */
-  CompletionStage<Boolean> open(UUID generation) {
+  CompletionStage<Boolean> open(UUID generation, FeedOffset offset) {
     return asOwner(
-        () -> findMark(generation).thenCompose(found -> asOwner(() -> reportMark(generation))));
+        () -> ifTrue(findMark(generation, offset), () -> asOwner(() -> reportMark(generation))));
   }
 
   /** Reads first who owns the instance now, so that a former owner leaves the report alone. */
@@ -93,22 +108,41 @@ final class ErasureSteps {
     return ifTrue(local.store().isOwner(local.name(), reportRow.instance(), owner), step);
   }
 
-  private CompletionStage<Void> findMark(UUID generation) {
+  private CompletionStage<Boolean> findMark(UUID generation, FeedOffset offset) {
     return reportRow
         .take(generation, owner) // Reads the reported mark, and shuts former owners out.
         .thenCompose(
             found -> {
               reported = found;
               Mark stored = session.erased().or(() -> found).orElse(Mark.NONE);
-              return erasures.log().verified(stored); // NONE if a restore has lost its entry.
-            })
-        .thenAccept(
-            verified -> {
-              setMark(verified);
-              erasedSubjects.clear();
-              // Empty the cache of keys, because another node may have moved the mark.
-              erasures.forgetKeys().accept(anySubject -> true);
+              // An instance reports before its first event, so without a report it has had none.
+              boolean isFirstStart = found.isEmpty() && stored.equals(Mark.NONE);
+              // A mark whose entry a restore has lost is verified as NONE.
+              return isFirstStart && emptyAt.equals(Optional.of(offset))
+                  ? erasures.log().end().thenCompose(end -> skipTo(end, offset))
+                  : erasures
+                      .log()
+                      .verified(stored)
+                      .thenAccept(this::beginAt)
+                      .thenApply(done -> true);
             });
+  }
+
+  private CompletionStage<Boolean> skipTo(Mark end, FeedOffset offset) {
+    return session
+        .skipErasures(end, offset)
+        .thenApply(
+            commit -> {
+              beginAt(commit instanceof Commit.Committed ? end : Mark.NONE);
+              return !(commit instanceof Commit.Displaced);
+            });
+  }
+
+  private void beginAt(Mark found) {
+    setMark(found);
+    erasedSubjects.clear();
+    // Empty the cache of keys, because this instance has not dropped those before the mark.
+    erasures.forgetKeys().accept(anySubject -> true);
   }
 
   /** Whether an event was decrypted before its erasure. Handling it would write the data back. */
@@ -128,7 +162,14 @@ final class ErasureSteps {
     return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
         ? completedFuture(true)
         : asOwner(
-            () -> reportRow.take(generation, owner).thenCompose(taken -> reportMark(generation)));
+            () ->
+                reportRow
+                    .take(generation, owner)
+                    .thenCompose(
+                        taken ->
+                            taken.isEmpty() && emptyAt.isPresent()
+                                ? completedFuture(true) // The first start is still to come.
+                                : reportMark(generation)));
   }
 
   /** Names the erasure that holds the mark up. Thread-safe. */
@@ -142,8 +183,12 @@ final class ErasureSteps {
     CompletionStage<Long> lastNr = erasures.log().last();
     CompletionStage<Boolean> followed =
         lastNr.thenCompose(
-            last ->
-                ifTrue(retryObstacle(offset), () -> runUntried(offset, last, MAX_PER_STEP, began)));
+            last -> {
+              boolean isFarBehind = lastOldNr - lastTriedNr > MAX_PER_STEP;
+              lastOldNr = isFarBehind ? Math.min(lastOldNr, last) : last;
+              return ifTrue(
+                  retryObstacle(offset), () -> runUntried(offset, last, MAX_PER_STEP, began));
+            });
     return ifTrue(followed, () -> reportMark(generation))
         // Opening again empties the set, which bounds its memory.
         .thenApply(goesOn -> goesOn && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
@@ -151,19 +196,31 @@ final class ErasureSteps {
 
   private CompletionStage<Boolean> runUntried(
       FeedOffset offset, long last, int quota, Moment began) {
-    CompletionStage<Optional<Entry>> untried = erasures.log().next(lastTriedNr, last);
+    boolean overtakes = lastOldNr < last;
+    CompletionStage<Optional<Entry>> untried =
+        erasures.log().next(overtakes ? lastOldNr : lastTriedNr, last);
     return untried.thenCompose(
         next -> {
           if (next.isEmpty()) {
+            lastOldNr = last;
             return completedFuture(true);
           }
           return ifTrue(
-              runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
+              overtakes
+                  ? overtake(next.get(), offset)
+                  : runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
               () ->
                   quota == 1 || isOver(local.settings().pollInterval(), began)
                       ? completedFuture(true)
                       : runUntried(offset, last, quota - 1, began));
         });
+  }
+
+  /** A failure is retried when the mark reaches the erasure. */
+  private CompletionStage<Boolean> overtake(Entry erasure, FeedOffset offset) {
+    lastOldNr = erasure.mark().number();
+    return erase(new Entry(mark, erasure.subject()), offset)
+        .thenApply(commit -> !(commit instanceof Commit.Displaced));
   }
 
   private CompletionStage<Boolean> retryObstacle(FeedOffset offset) {
@@ -185,13 +242,11 @@ final class ErasureSteps {
 
   private CompletionStage<Boolean> runCallback(
       Entry erasure, boolean movesMark, FeedOffset offset) {
-    erasures.forgetKeys().accept(erasure.subject()::equals);
-    erasedSubjects.add(erasure.subject());
+
     lastTriedNr = Math.max(lastTriedNr, erasure.mark().number());
     // The session may store the entry's mark, which must not pass the obstacle.
     Entry toStore = movesMark ? erasure : new Entry(mark, erasure.subject());
-    return session
-        .erase(toStore, offset)
+    return erase(toStore, offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Refused refused) {
@@ -201,6 +256,12 @@ final class ErasureSteps {
               }
               return !(commit instanceof Commit.Displaced);
             });
+  }
+
+  private CompletionStage<Commit> erase(Entry toStore, FeedOffset offset) {
+    erasures.forgetKeys().accept(toStore.subject()::equals);
+    erasedSubjects.add(toStore.subject());
+    return session.erase(toStore, offset);
   }
 
   private void setMark(Mark next) {

@@ -87,7 +87,8 @@ final class EventSteps {
     this.queues = new ParkedQueues(rows, instance, local.build().keepsOrder());
     this.replay = replay;
     var callback = local.handling().erasures();
-    this.erasures = callback.map(given -> new ErasureSteps(local, given, session, instance, owner));
+    this.erasures =
+        callback.map(given -> new ErasureSteps(local, given, session, definition, instance, owner));
   }
 
   Session session() {
@@ -128,7 +129,7 @@ final class EventSteps {
 
   private CompletionStage<InstanceInput> openAt(FeedOffset offset, UUID generation) {
     return afterErasures(
-        erasures.map(steps -> steps.open(generation)),
+        erasures.map(steps -> steps.open(generation, offset)),
         () ->
             queues
                 .open()

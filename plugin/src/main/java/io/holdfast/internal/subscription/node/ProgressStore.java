@@ -126,6 +126,11 @@ public interface ProgressStore {
     /** Runs the callback for an erasure, at the instance's present offset. */
     CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
 
+    /** Moves the mark without a callback, if the store has it. */
+    default CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+      return CompletableFuture.completedFuture(new Commit.Committed());
+    }
+
     /** The last handled erasure, as the stored offset names it; empty if only reports do. */
     Optional<Mark> erased();
   }
@@ -139,6 +144,11 @@ public interface ProgressStore {
   /** Reads the store, as {@code resume()} confirms only a restore that was seen. Never fails. */
   default CompletionStage<Void> beforeResume() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** A fault that the last read has found, and that does not stop the instances. */
+  default Optional<String> warning() {
+    return Optional.empty();
   }
 
   /** Whether offsets are stored with the effects. The instances' reports are only copies then. */

@@ -12,6 +12,7 @@ import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Removes data that a handler without transactions has written after its subject's erasure. For
@@ -35,6 +37,8 @@ final class LateEffects {
 
   /** Failed checks are retried here, because their instance may never run on this node again. */
   private final Set<String> subjectsToRetry = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean isRetrying = new AtomicBoolean();
 
   LateEffects(LocalSubscription local, ErasureHandling erasures) {
     this.local = local;
@@ -61,18 +65,30 @@ final class LateEffects {
   }
 
   private void beginChecks(List<FeedEvent> events, Queue<CompletableFuture<?>> checks) {
-    events.stream()
-        .map(event -> event.event().subject())
-        .filter(Objects::nonNull)
-        .distinct()
-        .forEach(subject -> checks.add(check(subject).toCompletableFuture()));
+    List<String> subjects =
+        events.stream()
+            .map(event -> event.event().subject())
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    checks.add(checkAll(subjects));
   }
 
-  private CompletionStage<Object> check(String subject) {
-    return erasures
-        .log()
-        .isErased(subject)
-        .thenCompose(isErased -> isErased ? callOnErased(subject) : completedFuture(subject))
+  /** Reads all keys at once, but runs one callback at a time. A failure stops no other check. */
+  private CompletableFuture<Void> checkAll(List<String> subjects) {
+    List<CompletionStage<?>> checks = new ArrayList<>();
+    CompletionStage<?> previous = completedFuture(null);
+    for (String subject : subjects) {
+      CompletionStage<Boolean> isErased = erasures.log().isErased(subject);
+      previous =
+          previous.handle((done, failure) -> isErased).thenCompose(read -> check(subject, read));
+      checks.add(previous);
+    }
+    return Stages.all(checks);
+  }
+
+  private CompletionStage<Object> check(String subject, CompletionStage<Boolean> read) {
+    return read.thenCompose(isErased -> isErased ? callOnErased(subject) : completedFuture(subject))
         .exceptionally(
             failure -> {
               retryLater(subject);
@@ -86,12 +102,27 @@ final class LateEffects {
   }
 
   private void retryLater(String subject) {
-    if (!local.isClosed() && subjectsToRetry.add(subject)) {
+    subjectsToRetry.add(subject);
+    scheduleRetries();
+  }
+
+  /** One round of retries runs at a time. */
+  private void scheduleRetries() {
+    if (!local.isClosed() && !subjectsToRetry.isEmpty() && isRetrying.compareAndSet(false, true)) {
       local
           .clocks()
           .pause(local.settings().heartbeatInterval())
-          .thenRun(() -> subjectsToRetry.remove(subject))
-          .thenCompose(due -> check(subject));
+          .thenCompose(
+              due -> {
+                List<String> subjects = List.copyOf(subjectsToRetry);
+                subjects.forEach(subjectsToRetry::remove);
+                return checkAll(subjects);
+              })
+          .whenComplete(
+              (done, failure) -> {
+                isRetrying.set(false);
+                scheduleRetries();
+              });
     }
   }
 }

@@ -89,6 +89,11 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
+  public Optional<String> warning() {
+    return ledger.warning();
+  }
+
+  @Override
   public boolean storesOffsets() {
     return true;
   }
@@ -193,6 +198,15 @@ final class LedgerProgress implements ProgressStore {
       }
 
       @Override
+      public CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+        return chain.commit(
+            to,
+            definition.instances(),
+            offset,
+            change -> write(() -> ledger.handle(new FeedBatch(List.of(), Optional.of(change)))));
+      }
+
+      @Override
       public Optional<Mark> erased() {
         return Optional.of(chain.erased());
       }
@@ -276,7 +290,10 @@ final class LedgerProgress implements ProgressStore {
     if (!now.isHandoverOf(old)) { // Another caller has finished it.
       return completedFuture(Optional.empty());
     }
-    return write(() -> ledger.replaceOffsets(found.offsets(), firstOffsets(found, old, finals)))
+    return offsets
+        .commonMark(old, instance -> completedFuture(text(found, instance)))
+        .thenApply(mark -> firstOffsets(found, old, finals, mark))
+        .thenCompose(firsts -> write(() -> ledger.replaceOffsets(found.offsets(), firsts)))
         .thenApply(done -> Optional.of(old.beginning()));
   }
 
@@ -285,13 +302,16 @@ final class LedgerProgress implements ProgressStore {
    * divided ones, a restore has intervened, and all begin where the subscription began.
    */
   private static Map<Integer, String> firstOffsets(
-      Contents contents, Subscription old, List<FeedOffset> finals) {
+      Contents contents, Subscription old, List<FeedOffset> finals, Mark mark) {
     List<OffsetText> divided =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
-    IntStream.range(0, divided.size()).forEach(i -> firsts.put(i, divided.get(i).text()));
+    IntStream.range(0, divided.size())
+        .forEach(i -> firsts.put(i, divided.get(i).with(mark).text()));
     IntPredicate isFrozenAtFinal = i -> isFrozenAt(finals.get(i), contents, old, i);
-    boolean isDivided = contents.offsets().entrySet().containsAll(firsts.entrySet());
+    IntPredicate isAssigned =
+        i -> OffsetText.parse(text(contents, i)).with(mark).text().equals(firsts.get(i));
+    boolean isDivided = IntStream.range(0, divided.size()).allMatch(isAssigned);
     if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
       String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();
       firsts.replaceAll((instance, first) -> atBeginning);

@@ -13,6 +13,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
 import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetText;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -92,10 +94,25 @@ record TransactionalProgress(
 
   /** The last handled erasure; none without {@code onErased}, or if the string is foreign. */
   Mark markIn(Optional<String> text, Subscription definition) {
-    OffsetText found = OffsetText.parse(text);
-    return local.handling().erasures().isPresent() && found.instances() == definition.instances()
-        ? found.erased()
+    return local.handling().erasures().isPresent()
+        ? OffsetText.parse(text).markFor(definition.instances())
         : Mark.NONE;
+  }
+
+  /**
+   * The last erasure that all instances have handled before a handover. A string that is not frozen
+   * may come from a restore, and so counts as none.
+   */
+  CompletionStage<Mark> commonMark(
+      Subscription old, Function<Integer, CompletionStage<Optional<String>>> stored) {
+    Optional<ErasureHandling> erasures = local.handling().erasures();
+    if (erasures.isEmpty()) {
+      return completedFuture(Mark.NONE);
+    }
+    return Stages.results(
+            old.instances(),
+            i -> stored.apply(i).thenApply(text -> OffsetText.parse(text).markFor(OffsetText.NONE)))
+        .thenCompose(erasures.get().log()::earliest);
   }
 
   @Override
@@ -187,6 +204,12 @@ record TransactionalProgress(
             definition.instances(),
             offset,
             change -> transactions.erase(erasure.subject(), change));
+      }
+
+      @Override
+      public CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+        return chain.commit(
+            to, definition.instances(), offset, change -> transactions.commit(change, Edit.NONE));
       }
 
       @Override
@@ -304,7 +327,9 @@ record TransactionalProgress(
         found -> {
           boolean isFrozen = found.instances() == OffsetText.NONE;
           boolean isForeign = !isFrozen && found.of(old, instance).isEmpty();
-          return isForeign ? ifForeign.get() : new OffsetText(OffsetText.NONE, found.offset());
+          return isForeign
+              ? ifForeign.get()
+              : new OffsetText(OffsetText.NONE, found.offset(), found.erased());
         };
     return replaceInHandover(old, instance, toFrozen, Edit.NONE)
         .thenApply(
@@ -314,6 +339,11 @@ record TransactionalProgress(
   /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
+    return commonMark(old, transactions::readStored).thenCompose(mark -> assign(old, finals, mark));
+  }
+
+  private CompletionStage<Optional<FeedOffset>> assign(
+      Subscription old, List<FeedOffset> finals, Mark mark) {
     List<OffsetText> newOffsets =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isHandoverOn = completedFuture(true);
@@ -322,7 +352,7 @@ record TransactionalProgress(
       int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
       Edit inherit =
           owed -> inherited(old, instance).thenApply(own -> new Change(own, owed.minus(own)));
-      UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance);
+      UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance).with(mark);
       Supplier<CompletionStage<Boolean>> replace =
           () ->
               replaceInHandover(old, instance, toNewOffset, inherit).thenApply(Optional::isPresent);

@@ -10,6 +10,7 @@ import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
@@ -21,6 +22,7 @@ import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscription.handler.Receipt;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -534,6 +536,16 @@ final class ModelDatabase {
             }
             world.trace(() -> "assigns " + changed);
             draft.offsets().putAll(changed);
+            if (bug == PlantedBug.HANDS_OVER_LATEST_MARK) {
+              Mark latest =
+                  before.values().stream()
+                      .map(text -> OffsetText.parse(Optional.of(text)).erased())
+                      .max(Comparator.comparingLong(Mark::number))
+                      .orElse(Mark.NONE);
+              draft
+                  .offsets()
+                  .replaceAll((i, text) -> OffsetText.parse(Optional.of(text)).with(latest).text());
+            }
           });
     }
 
@@ -561,7 +573,13 @@ final class ModelDatabase {
       world.trace(() -> "rebuilds");
       Tables empty = new Tables();
       empty.offsets().putAll(tables.offsets());
-      IntStream.range(0, offsets.size()).forEach(i -> empty.offsets().put(i, offsets.get(i)));
+      IntStream.range(0, offsets.size())
+          .forEach(
+              i ->
+                  empty
+                      .offsets()
+                      .put(
+                          i, LedgerStore.keepingErasures(offsets.get(i), tables.offsets().get(i))));
       replace(empty);
       return true;
     }

@@ -58,12 +58,19 @@ final class ModelKeys {
             });
   }
 
-  ErasureHandling handling(World.Machine machine, ErasureHandling.Callback callback) {
+  ErasureHandling handling(
+      World.Machine machine, ErasureHandling.Callback callback, boolean skipsEarlier) {
     return new ErasureHandling(
         new ErasureLog(new Table(machine)),
-        subjects ->
-            cacheOf(machine).removeIf(subjects.and(any -> bug != PlantedBug.KEEPS_CACHED_KEYS)),
-        callback);
+        subjects -> {
+          boolean isAll = subjects.test("");
+          if (bug != PlantedBug.KEEPS_CACHED_KEYS
+              && !(isAll && bug == PlantedBug.KEEPS_KEYS_AT_START)) {
+            cacheOf(machine).removeIf(subjects);
+          }
+        },
+        callback,
+        skipsEarlier);
   }
 
   private final class Table implements SubjectKeyStore {

@@ -62,6 +62,10 @@ enum PlantedBug {
   CHECKS_NO_KEY(Rule.LEAVES_NO_ERASED_DATA),
   /** An instance does not see whose events it has read ahead. */
   KEEPS_DECRYPTED_EVENTS(Rule.LEAVES_NO_ERASED_DATA),
+  /** The instances of a handover continue at the latest of the marks, and not at the earliest. */
+  HANDS_OVER_LATEST_MARK(Rule.LEAVES_NO_ERASED_DATA),
+  /** A node keeps its keys when an instance begins at a mark that it has not reached itself. */
+  KEEPS_KEYS_AT_START(Rule.LEAVES_NO_ERASED_DATA),
   /** Two erasures get the same number. */
   OVERWRITES_ERASURES(Rule.LEAVES_NO_ERASED_DATA);
 

@@ -99,7 +99,10 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                 .handling(machine, ledger)
                 .withErasures(
                     Optional.of(
-                            history.log.keys.handling(machine, history.database.onErased(machine)))
+                            history.log.keys.handling(
+                                machine,
+                                history.database.onErased(machine),
+                                history.skipsEarlierErasures))
                         .filter(any -> history.erases))
                 .with(history.policy, threads)
                 .of(ModelLog.Wanted.class),

@@ -57,6 +57,8 @@ final class SubscriptionHistory {
   /** Whether events have subjects, and the subscription a callback for erasures. */
   final boolean erases;
 
+  final boolean skipsEarlierErasures;
+
   /** With more than three attempts, {@code parkStream} sets an event aside. */
   final int maxAttempts;
 
@@ -87,6 +89,7 @@ final class SubscriptionHistory {
     this.maxAttempts = seed % 2 == 0 ? 2 : 6;
     this.retires = seed % 7 == 1;
     this.erases = seed % 11 >= 3 && seed % 11 <= 5;
+    this.skipsEarlierErasures = seed % 11 == 5;
     this.stuckFrom = Math.floorMod(seed * 37, 10 * STEPS);
     Kind kind =
         world.any(
