@@ -777,6 +777,8 @@
       <properties>
         <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape</javac.lint>
         <javac.fail-on-warning>false</javac.fail-on-warning>
+        <!-- Spotless asks for this version on JDK 25. It does not run on 17. -->
+        <google-java-format.version>1.30.0</google-java-format.version>
       </properties>
     </profile>
     <profile>

@@ -55,9 +55,14 @@ jobs:
       matrix:
         include:
           - name: Java 21
-            options: -Djvm=$JAVA_HOME_21_X64/bin/java
+            java: 21
+          - name: Java 25
+            java: 25
           - name: Cassandra 4.1
-            options: -Dcassandra.version=4.1.10
+            java: 17
+            options: >-
+              -Dcassandra.version=4.1.10 -pl dev/integration-tests -am
+              -Dtest=ClusterEventStoreTest,JournalProtocolTest,PersistentActorTakeOverTest,DurableStateTest
     name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -68,14 +73,11 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          # The last one runs Maven and Cassandra.
-          java-version: |
-            21
-            17
+          java-version: ${{ matrix.java }}
           cache: maven
+      # Without the variable, Cassandra would prefer the runner's own Java 17.
       - run: >
-          HOLDFAST_CASSANDRA_JAVA_HOME=$JAVA_HOME mvn -B -ntp verify -pl dev/integration-tests -am
-          -Dtest=ClusterEventStoreTest,JournalProtocolTest,PersistentActorTakeOverTest,DurableStateTest
+          HOLDFAST_CASSANDRA_JAVA_HOME=$JAVA_HOME mvn -B -ntp verify
           -Dholdfast.test.cassandra=embedded ${{ matrix.options }}
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
