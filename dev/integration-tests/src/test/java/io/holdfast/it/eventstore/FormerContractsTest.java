@@ -53,13 +53,18 @@ class FormerContractsTest {
           "QueryLog.SETTING + \"\\n\" + settings",
           "QueryLog.SETTING + \"\\nholdfast.feed.copies = off\\n\" + settings");
 
+  /** Not a race: these tests need any invalid name. A listed difference covers the capitals. */
+  private static final Race INVALID_KEYSPACE =
+      new Race(
+          "io/holdfast/it/journal/StartFailuresTest.java", "keyspace = Upper", "keyspace = a-b");
+
   private static ReleasedSuite suite(Release release, String... classes) {
     return new ReleasedSuite(
         release,
         "integration-tests",
         List.of(classes),
         List.of(FIXTURE),
-        List.of(SAME_MILLISECOND, RETRIED_TIMEOUT, BATCHED_COPIES));
+        List.of(SAME_MILLISECOND, RETRIED_TIMEOUT, BATCHED_COPIES, INVALID_KEYSPACE));
   }
 
   /** {@code H2ReadModelTest} runs the whole {@code ReadModelContract}. */

@@ -137,6 +137,7 @@ class NodeLimitsTest {
         .as("refused before the serializer, which would reject the payload")
         .isInstanceOf(AppendOutcome.Overloaded.class);
 
+    await().until(() -> gate.heldAnswers() > 0);
     gate.releaseAnswers();
     assertThat(outcomes.subList(0, admitted))
         .allMatch(one -> get(one) instanceof AppendOutcome.Appended);
@@ -167,6 +168,7 @@ class NodeLimitsTest {
         .filteredOn(Future::isDone)
         .allMatch(reply -> get(reply) instanceof StreamReply.Overloaded);
 
+    await().until(() -> gate.heldAnswers() > 0);
     gate.releaseAnswers();
     replies.values().forEach(reply -> get(reply));
     replies.forEach(

@@ -8,17 +8,22 @@ import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.JournalProtocol;
+import org.apache.pekko.persistence.RecoveryCompleted;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,6 +34,7 @@ class ReplayPaceTest {
 
   private static final int PAGE = 10;
   private static final int EVENTS = 400;
+  private static final int PAUSE_AT = 10_050;
 
   /** Takes replayed events, the first one not before it may. */
   private static final class Reader extends AbstractActor {
@@ -79,6 +85,70 @@ class ReplayPaceTest {
       assertThat(taken.subList(0, EVENTS))
           .isEqualTo(LongStream.rangeClosed(1, EVENTS).boxed().toList());
       assertThat(taken.get(EVENTS)).isEqualTo(new JournalProtocol.RecoverySuccess(EVENTS));
+    }
+  }
+
+  /** Counts the events that it recovers in order, and pauses in the middle. */
+  private static final class Recovering extends AbstractPersistentActor {
+    private final CountDownLatch mayGoOn;
+    private final AtomicLong recovered;
+
+    Recovering(CountDownLatch mayGoOn, AtomicLong recovered) {
+      this.mayGoOn = mayGoOn;
+      this.recovered = recovered;
+    }
+
+    @Override
+    public String persistenceId() {
+      return "long";
+    }
+
+    @Override
+    public Receive createReceiveRecover() {
+      return receiveBuilder()
+          .match(RecoveryCompleted.class, done -> {})
+          .matchAny(event -> count())
+          .build();
+    }
+
+    private void count() throws InterruptedException {
+      assertThat(recovered.incrementAndGet()).isEqualTo(lastSequenceNr());
+      if (lastSequenceNr() == PAUSE_AT) {
+        assertThat(mayGoOn.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      }
+    }
+
+    @Override
+    public Receive createReceive() {
+      return emptyBehavior();
+    }
+  }
+
+  /** An actor of Pekko 2 asks for batches of 1,000 events, whatever their size is. */
+  @Test
+  @Tag("slow")
+  @Tag("store")
+  void holdsBackThroughoutALongRecovery() {
+    int page = 100;
+    int events = 20_000;
+    try (JournalSystem journal =
+        JournalSystem.start(
+            CASSANDRA, KEYSPACES.empty(), "holdfast.advanced.page-size = " + page)) {
+      for (int first = 1; first <= events; first += 500) {
+        journal.store("long", first, Collections.nCopies(500, "x").toArray(String[]::new));
+      }
+      CountDownLatch mayGoOn = new CountDownLatch(1);
+      AtomicLong recovered = new AtomicLong();
+      ActorRef actor =
+          journal
+              .system()
+              .actorOf(Props.create(Recovering.class, () -> new Recovering(mayGoOn, recovered)));
+      await().until(() -> recovered.get() == PAUSE_AT);
+      assertThat(journal.replay("long").events()).hasSize(events);
+      int waiting = waiting(actor);
+      mayGoOn.countDown();
+      assertThat(waiting).isLessThanOrEqualTo(page + 1);
+      await().until(() -> recovered.get() == events);
     }
   }
 
