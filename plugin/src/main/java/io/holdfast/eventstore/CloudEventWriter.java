@@ -65,7 +65,8 @@ public final class CloudEventWriter {
 
   /**
    * A metadata entry with the text to write as {@code id} in place of the event's id. CloudEvents
-   * of different sources may have the same id, but two events of a stream may not.
+   * of different sources may have the same id, but two events of a stream may not. If an upcaster
+   * splits the event, only the first part gets this id.
    */
   public static final String ID = "cloudevent_id";
 

@@ -3,6 +3,7 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.serialization.PayloadLayers;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +101,23 @@ public final class CompositeEventSerializer implements EventSerializer {
 
   @Override
   public List<EventContent> contents(String type, SerializedPayload payload) {
-    return readerOf(payload).contents(type, payload);
+    List<EventContent> contents = readerOf(payload).contents(type, payload);
+    return isEncryptedToday(type, payload)
+        ? contents.stream().map(EventContent::asConfidential).toList()
+        : contents;
+  }
+
+  /** The event's class may have moved to a serializer that encrypts. */
+  private boolean isEncryptedToday(String type, SerializedPayload payload) {
+    List<TypedPayload> parts;
+    try {
+      parts = deserialize(type, payload);
+    } catch (SerializationException hasNoClassHere) {
+      return false;
+    }
+    return parts.stream()
+        .filter(part -> writerOf(part.payload()) != readerOf(payload))
+        .anyMatch(part -> PayloadLayers.written(this, part.type(), part.payload()).confidential());
   }
 
   @Override

@@ -55,9 +55,9 @@ public interface EventSerializer {
    * this build's classes lack. A serializer that wraps another one removes its own layer, and
    * passes the call on.
    *
-   * <p>The default deserializes the event, and serializes the result. If this gives one event with
-   * the stored type and content type, it returns the {@linkplain #unwrap unwrapped} stored bytes,
-   * and otherwise the new ones. Override it if you convert old events without changing either.
+   * <p>The default deserializes the event, and returns the result serialized again. But if the
+   * stored JSON differs from that only by further fields, it returns the stored JSON. Override it
+   * for other formats, or if {@code deserialize} hides fields on purpose.
    *
    * @param type the logical type name that the event was stored with
    * @return one element for each that {@link #deserialize} returns, in the same order

@@ -3,9 +3,11 @@ package io.holdfast.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.internal.serialization.EncryptedForms;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -68,10 +70,28 @@ class EventContentsTest {
 
           @Override
           public Optional<SecretKey> key(String id) {
-            return Optional.empty();
+            return Optional.of(new SecretKeySpec(new byte[32], "AES"));
           }
         };
-    assertThat(EncryptingEventSerializer.of(JSON, keys).contents("Noted", STORED))
-        .containsExactly(WHOLE.asConfidential());
+    EventSerializer encrypting = EncryptingEventSerializer.of(JSON, keys);
+    for (EventSerializer serializer :
+        List.of(
+            encrypting,
+            CompositeEventSerializer.of(JSON).with(EncryptedForms.AES_SIV, encrypting))) {
+      assertThat(serializer.contents("Noted", STORED)).containsExactly(WHOLE.asConfidential());
+    }
+  }
+
+  record Masked(String text) {
+    Masked {
+      text = "*".repeat(text.length());
+    }
+  }
+
+  @Test
+  void byDefaultKeepsTheValuesThatReadingHasChanged() {
+    EventSerializer masking = new Minimal(JsonEventSerializer.create(Masked.class));
+    assertThat(masking.contents("Masked", STORED).get(0).payload().bytes().utf8String())
+        .isEqualTo("{\"text\":\"*\"}");
   }
 }

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ final class Producers {
   private final Map<Producer<String, byte[]>, Integer> open = new HashMap<>(); // with batch sizes
   private final Deque<Producer<String, byte[]>> idle = new ArrayDeque<>();
   private final Set<Producer<String, byte[]>> usedSinceSweep = new HashSet<>();
+  private @Nullable Admin admin;
   private int batchBytes;
   private boolean isSweeping;
   private boolean hasEnded;
@@ -56,17 +59,9 @@ final class Producers {
         return idle.pop();
       }
     }
-    return create();
-  }
-
-  /** Like {@link #take}, but always a new one. */
-  Producer<String, byte[]> create() {
     int bytes = batchBytes();
-    Map<String, Object> own = new HashMap<>(settings);
+    Map<String, Object> own = withOwnClientId();
     own.put(BATCH_SIZE, bytes);
-    // Kafka names its metrics by this id.
-    own.put(
-        "client.id", own.getOrDefault("client.id", "holdfast") + "-" + NUMBERS.incrementAndGet());
     Producer<String, byte[]> producer = new KafkaProducer<>(own);
     synchronized (this) {
       if (!hasEnded) {
@@ -92,6 +87,31 @@ final class Producers {
       open.remove(producer);
     }
     producer.close(Duration.ZERO);
+  }
+
+  /** A shared client for the metadata of topics. It is closed with the last producer. */
+  synchronized Admin admin() {
+    if (hasEnded) {
+      throw new IllegalStateException("the actor system has terminated");
+    } else if (admin == null) {
+      admin = Admin.create(withOwnClientId());
+    }
+    return admin;
+  }
+
+  private synchronized void closeUnusedAdmin() {
+    if (admin != null && open.isEmpty()) {
+      admin.close(Duration.ZERO);
+      admin = null;
+    }
+  }
+
+  /** Kafka names its metrics by this id. */
+  private Map<String, Object> withOwnClientId() {
+    Map<String, Object> own = new HashMap<>(settings);
+    own.put(
+        "client.id", own.getOrDefault("client.id", "holdfast") + "-" + NUMBERS.incrementAndGet());
+    return own;
   }
 
   private int configuredBatchBytes() {
@@ -148,6 +168,7 @@ final class Producers {
       isSweeping = false;
     }
     unused.forEach(this::discard);
+    closeUnusedAdmin();
     sweepLater();
   }
 
@@ -159,5 +180,6 @@ final class Producers {
       idle.clear();
     }
     all.forEach(this::discard);
+    closeUnusedAdmin();
   }
 }

@@ -65,6 +65,7 @@ record Publishing(
 
   /** Any partition may have records of the subject, and Kafka orders only within a partition. */
   void announceErasure(String subject) throws InterruptedException {
-    sender.broadcast(records.erasureTopics(), partition -> records.erasure(subject, partition));
+    sender.broadcast(
+        records.erasureTopics(), (topic, partition) -> records.erasure(subject, topic, partition));
   }
 }

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,7 +183,7 @@ record Records(
    * The record that announces an erasure in one partition. Its id is always new: an announcement is
    * repeated after a late record of the subject, so consumers must not drop it.
    */
-  ProducerRecord<String, byte[]> erasure(String subject, PartitionInfo partition) {
+  ProducerRecord<String, byte[]> erasure(String subject, String to, int partition) {
     String id = UUID.randomUUID().toString();
     var event =
         new StreamDomainEvent<>(
@@ -195,9 +194,9 @@ record Records(
             System.currentTimeMillis(),
             subject,
             EventMetadata.empty().with(SUBJECT, subject));
-    var record = BinaryMode.record(partition.topic(), event, null, json -> identify(json, id));
+    var record = BinaryMode.record(to, event, null, json -> identify(json, id));
     return new ProducerRecord<>(
-        record.topic(), partition.partition(), record.key(), record.value(), record.headers());
+        record.topic(), partition, record.key(), record.value(), record.headers());
   }
 
   static String name(StreamDomainEvent<?> event) {

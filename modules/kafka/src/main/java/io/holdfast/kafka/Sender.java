@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.kafka;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.internal.subscription.handler.FailedEventException;
 import io.holdfast.serialization.SerializationException;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -83,10 +84,12 @@ record Sender(Producers producers, boolean mayPark) {
   }
 
   /** Sends one record to each partition of some topics, in one attempt. */
-  void broadcast(Set<String> topics, Function<PartitionInfo, ProducerRecord<String, byte[]>> record)
+  void broadcast(
+      Set<String> topics, BiFunction<String, Integer, ProducerRecord<String, byte[]>> record)
       throws InterruptedException {
     for (String topic : topics) {
-      var records = partitionsOf(topic).stream().map(record).toList();
+      var records =
+          IntStream.range(0, partitionsOf(topic)).mapToObj(i -> record.apply(topic, i)).toList();
       // A batch of one record is never split.
       if (new Transmission(producers, records).run() instanceof Transmission.Refused refused) {
         throw outage("the announcement", topic, refused.cause());
@@ -94,16 +97,12 @@ record Sender(Producers producers, boolean mayPark) {
     }
   }
 
-  /** Asks a new producer, because an older one may not know of partitions that were added. */
-  private List<PartitionInfo> partitionsOf(String topic) {
+  /** Asks the brokers, because a producer may not know yet of partitions that were added. */
+  private int partitionsOf(String topic) throws InterruptedException {
     try {
-      Producer<String, byte[]> producer = producers.create();
-      try {
-        return producer.partitionsFor(topic);
-      } finally {
-        producers.discard(producer);
-      }
-    } catch (KafkaException e) {
+      var described = producers.admin().describeTopics(List.of(topic)).allTopicNames().get();
+      return requireNonNull(described.get(topic)).partitions().size();
+    } catch (KafkaException | ExecutionException e) {
       throw outage("the announcement", topic, e);
     }
   }

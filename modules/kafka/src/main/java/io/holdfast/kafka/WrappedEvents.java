@@ -10,6 +10,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.eventstore.ActorPayloads;
 import io.holdfast.internal.eventstore.ContentReading;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoredPayload;
@@ -76,41 +77,44 @@ record WrappedEvents(
       StreamDomainEvent<?> given,
       @Nullable StreamDomainEvent<?> stored,
       @Nullable StreamDomainEvent<?> preferred) {
+    boolean isShownRedacted = given.metadata().entries().containsKey(EventMetadata.REDACTED);
     if (stored == null) { // It is deleted by now, or the wrapper has made it up.
-      return copy(given, given.metadata(), changed(given, write(given, null)), subjectOf(given));
+      String subject = subjectOf(given);
+      boolean mayHaveForm = prefersRedacted && subject != null && !isShownRedacted;
+      return mayHaveForm ? withoutData(given, subject) : changed(given, write(given), subject);
     }
     String subject = stored.subject() == null ? given.subject() : stored.subject();
-    if (!(stored.payload() instanceof StoredPayload original)
-        || (stored.isRedacted()
-            && !given.metadata().entries().containsKey(EventMetadata.REDACTED))) {
-      // It was erased between the two reads. The wrapper has not seen what remains.
-      return copy(given, given.metadata(), new ErasedPayload(requireNonNull(subject)), subject);
+    if (!(stored.payload() instanceof StoredPayload original)) {
+      return withoutData(given, subject); // The wrapper may have read it before its erasure.
     }
-    EventContent shown = write(given, original);
-    EventContent unchanged = write(stored.withPayload(requireNonNull(original.object())), original);
-    if (!shown.payload().means(unchanged.payload())) {
-      boolean isConfidential =
-          original instanceof StoredPayload.OfStream it && it.content().confidential();
-      return copy(
-          given,
-          given.metadata(),
-          changed(given, isConfidential ? shown.asConfidential() : shown),
-          subject);
+    boolean needsForm = preferred == null ? subject != null : preferred.isRedacted();
+    EventContent shown = write(given);
+    EventContent unchanged = write(stored.withPayload(requireNonNull(original.object())));
+    if (preferred != null && shown.payload().means(unchanged.payload())) {
+      EventMetadata metadata =
+          needsForm ? given.metadata().with(EventMetadata.REDACTED, subject) : given.metadata();
+      return copy(given, metadata, actors.resolve(preferred).payload(), subject);
+    } else if (needsForm && !isShownRedacted) {
+      // The wrapper's payload is not redacted, and the redacted form lacks the wrapper's changes.
+      return withoutData(given, subject);
     }
-    StreamDomainEvent<?> chosen = preferred == null ? stored : preferred;
-    EventMetadata metadata =
-        chosen.isRedacted()
-            ? given.metadata().with(EventMetadata.REDACTED, subject)
-            : given.metadata();
-    return copy(given, metadata, actors.resolve(chosen).payload(), subject);
+    boolean isConfidential =
+        original instanceof StoredPayload.OfStream it && it.content().confidential();
+    return changed(given, isConfidential ? shown.asConfidential() : shown, subject);
   }
 
-  private static StoredPayload changed(StreamDomainEvent<?> given, EventContent content) {
-    return new StoredPayload.OfStream(content, given.payload());
+  private StreamDomainEvent<?> withoutData(StreamDomainEvent<?> given, @Nullable String subject) {
+    return copy(given, given.metadata(), new ErasedPayload(requireNonNull(subject)), subject);
   }
 
-  private EventContent write(StreamDomainEvent<?> event, @Nullable StoredPayload original) {
-    return original instanceof StoredPayload.OfActor
+  private StreamDomainEvent<?> changed(
+      StreamDomainEvent<?> given, EventContent content, @Nullable String subject) {
+    return copy(
+        given, given.metadata(), new StoredPayload.OfStream(content, given.payload()), subject);
+  }
+
+  private EventContent write(StreamDomainEvent<?> event) {
+    return serializer instanceof ActorPayloads
         ? new EventContent(
             event.type(), actors.write(event.type(), event.payload()), /* confidential= */ false)
         : PayloadLayers.written(serializer, event.type(), event.payload());

@@ -252,4 +252,20 @@ class ChosenRecordsTest extends PublisherFixture {
     assertThat(topic.records()).isEmpty();
     assertThat(other.records()).isEmpty();
   }
+
+  @Test
+  void neverSendsAWrappersPayloadInPlaceOfARedactedForm() throws Exception {
+    store = withSubjects().redaction((type, payload) -> Optional.of(new Noted("gone"))).start();
+    store = new Copying(store, payload -> new Noted(payload.toString()));
+    append("a", "1", SECRET);
+    Topic topic = Topic.create(broker, 1);
+
+    publish(
+        topic
+            .publisherFrom("/shop")
+            .redactedForms()
+            .encryptedPayloads(EncryptedPayloads.SEND_IN_CLEAR));
+
+    assertThat(dataOf(topic, "a")).hasSize(1).containsOnlyNulls();
+  }
 }

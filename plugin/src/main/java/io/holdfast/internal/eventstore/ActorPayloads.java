@@ -13,8 +13,10 @@ import java.util.Optional;
  * The serializer of the read-only {@link ActorStreams}. It only writes payloads as JSON, for code
  * that publishes events. It never reads, because Pekko deserializes the events of actors.
  */
-final class ActorPayloads implements EventSerializer {
+public final class ActorPayloads implements EventSerializer {
   private final EventSerializer json = JsonEventSerializer.create();
+
+  ActorPayloads() {}
 
   @Override
   public Optional<String> typeOf(Object payload) {

@@ -1,14 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.serialization;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Finds the content of a payload with only the methods that every serializer has. */
 public final class PayloadLayers {
+  private static final JsonMapper JSON =
+      JsonMapper.builder(StoredJson.factory())
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .build();
+
   private PayloadLayers() {}
 
   /** The default of {@link EventSerializer#contents}. */
@@ -25,12 +35,36 @@ public final class PayloadLayers {
     EventContent first = today.get(0);
     if (today.size() == 1
         && first.type().equals(type)
-        && first.payload().contentType().equals(stored.payload().contentType())) {
+        && hasAllOf(stored.payload(), first.payload())) {
       return List.of(first.confidential() ? stored.asConfidential() : stored);
     }
     return stored.confidential()
         ? today.stream().map(EventContent::asConfidential).toList()
         : today;
+  }
+
+  /** Whether both are JSON of one schema version, and differ at most in further stored fields. */
+  private static boolean hasAllOf(SerializedPayload stored, SerializedPayload today) {
+    try {
+      return stored.isJson()
+          && stored.contentType().equals(today.contentType())
+          && (stored.equals(today)
+              || hasAllOf(
+                  JSON.readTree(stored.bytes().utf8String()),
+                  JSON.readTree(today.bytes().utf8String())));
+    } catch (IOException onlyItsSerializerReadsIt) {
+      return false;
+    }
+  }
+
+  private static boolean hasAllOf(JsonNode stored, JsonNode today) {
+    if (stored.isObject() && today.isObject()) {
+      return today.properties().stream()
+          .allMatch(field -> hasAllOf(stored.path(field.getKey()), field.getValue()));
+    } else if (stored.isArray() && today.isArray() && stored.size() == today.size()) {
+      return IntStream.range(0, today.size()).allMatch(i -> hasAllOf(stored.get(i), today.get(i)));
+    }
+    return stored.equals(today);
   }
 
   /** The content that an object would be stored with. */
