@@ -109,9 +109,10 @@ public final class JdbcReadModelBuilder {
   /**
    * Sets the callback that removes the data of an erased subject from the tables. It gets the
    * subject's id, after the last event of that subject that can take effect in clear. It must be
-   * idempotent: each instance runs it for each subject, and may repeat it after a restore or a
-   * rescale. The first start runs it for all earlier erasures; see {@link #skipEarlierErasures}. A
-   * failure is retried without a limit. {@link DurableSubscription#awaitCaughtUp} waits for it.
+   * idempotent: each instance runs it for each subject, and may repeat it after a restore, a
+   * rescale, or a rebuild from a later offset. The first start runs it for all earlier erasures;
+   * see {@link #skipEarlierErasures}. A failure is retried without a limit. {@link
+   * DurableSubscription#awaitCaughtUp} waits for it.
    *
    * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
    */

@@ -331,6 +331,9 @@ final class LedgerTransactions implements LedgerStore {
    */
   void rebuild(Optional<FeedOffset> from, JdbcWork clear) {
     Host host = requireNonNull(attached);
+    // Any other rebuild may keep rows, so it runs the callback for all erasures again.
+    boolean isComplete =
+        from.map(List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())::contains).orElse(true);
     database.rebuild(
         transaction -> {
           Ledger ledger = transaction.ledger();
@@ -344,7 +347,9 @@ final class LedgerTransactions implements LedgerStore {
           List<String> offsets = Blocking.await(host.beginnings(from));
           for (int instance = 0; instance < offsets.size(); instance++) {
             ledger.overwriteOffset(
-                instance, LedgerStore.keepingErasures(offsets.get(instance), locked.get(instance)));
+                instance,
+                LedgerStore.keepingErasures(
+                    offsets.get(instance), isComplete ? locked.get(instance) : null));
           }
           transaction.call(clear);
           // Removes the parked events from Cassandra. Fails if the number of instances changes.

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param sinceNanos when the fold or the last read of the rows began
  */
 public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
-  /** The limit that {@code Subjects.erase} promises, also with a longer {@code key-cache-time}. */
+  /** The limit that {@code Subjects.erase} promises. */
   private static final long MAX_AGE_NANOS = Duration.ofSeconds(30).toNanos();
 
   /** For a state whose data is read after this call. */
@@ -51,15 +51,15 @@ public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
     boolean isUsable =
         age < MAX_AGE_NANOS
             && source.subjects().stream()
-                .allMatch(store -> store.encryption().keys().vouchesFor(ids, noticeNr, age));
+                .noneMatch(store -> store.encryption().keys().hasNoticeOf(ids, noticeNr));
     return isUsable
         ? Optional.of(new HeldSubjects(ids, now.noticeNr, sinceNanos))
         : Optional.empty();
   }
 
   /**
-   * Reads the rows if necessary. Empty if a subject is erased, if a row cannot be read, or if a
-   * wrapper hides the store. Never fails.
+   * Reads the rows if necessary. Empty if a key is erased or missing, or if a wrapper hides the
+   * store. Fails if a row cannot be read.
    */
   public CompletionStage<Optional<HeldSubjects>> confirmed(Destination source) {
     Optional<HeldSubjects> known = confirmedFromMemory(source);
@@ -67,9 +67,7 @@ public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
       return completedFuture(known);
     }
     Optional<HeldSubjects> beforeReads = Optional.of(asOfNow(ids));
-    return Stages.results(source.subjects(), store -> store.isAnyErased(ids))
-        .handle(
-            (erased, failure) ->
-                beforeReads.filter(any -> failure == null && !erased.contains(true)));
+    return Stages.results(source.subjects(), store -> store.lacksAnyKey(ids))
+        .thenApply(lacking -> beforeReads.filter(any -> !lacking.contains(true)));
   }
 }

@@ -4,13 +4,16 @@ package io.holdfast.internal.eventstore;
 import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
 import static io.holdfast.internal.eventstore.Refusals.checked;
 import static io.holdfast.internal.eventstore.Refusals.notStored;
+import static io.holdfast.internal.eventstore.Refusals.readFailure;
 import static io.holdfast.internal.eventstore.Refusals.reject;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.Subjects;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import java.util.Optional;
@@ -45,15 +48,17 @@ public record StoreSubjects(
         : feed.eventsOf(subject);
   }
 
-  /** Fails for an invalid id, which stands for a subject that could not be determined. */
-  CompletionStage<Boolean> isAnyErased(Set<String> subjects) {
+  /** An invalid id stands for a subject that could not be determined, and so has no key. */
+  CompletionStage<Boolean> lacksAnyKey(Set<String> subjects) {
     Set<String> ids = Set.copyOf(subjects);
+    if (ids.stream().anyMatch(id -> limits.checkSubject(id).isPresent())) {
+      return completedFuture(true);
+    }
     return time.answered(
         ALL_STREAMS,
-        () -> {
-          ids.forEach(id -> reject(ALL_STREAMS, limits.checkSubject(id)));
-          return encryption.keys().isAnyErased(ids);
-        });
+        () ->
+            Stages.translated(
+                encryption.keys().lacksAny(ids), failure -> readFailure(ALL_STREAMS, failure)));
   }
 
   @Override

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -28,6 +27,7 @@ import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -152,14 +152,18 @@ class CachedKeysTest {
   }
 
   @Test
-  void foldsAStreamOfManySubjectsOnce() {
+  void foldsAStreamOfManySubjectsOnceButNeedsTheRowsOfTheirKeys() {
     EventStore store = start(SHORT, VISITORS);
     var service = loaded(store);
     get(store.subjects().erase("a stranger"));
-    AtomicInteger reads = readsOfAnnsKey();
     decryptions.set(0);
 
-    await().until(() -> get(service.handle("1", "pay")), paid -> reads.get() > 0);
+    gate.refuse(request -> readsKey(request, "ann"));
+    await()
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> failure(service.handle("1", "pay"), UnavailableException.class));
+    gate.refuse(request -> false);
+    get(service.handle("1", "pay"));
 
     assertThat(folds).hasValue(1);
     assertThat(decryptions).hasValue(0);
@@ -223,16 +227,9 @@ class CachedKeysTest {
 
     failure(newStore().subjects().erase("ann"), UnknownOutcomeException.class);
 
-    await().until(() -> get(service.handle("1", "pay")).state().isEmpty());
-  }
-
-  @Test
-  void usesNoStateWhoseKeysCannotBeRead() {
-    var service = loaded(start(SHORT, 3));
-
-    gate.refuse(request -> readsKey(request, "ann"));
-
-    await().untilAsserted(() -> failure(service.handle("1", "pay"), EventStoreException.class));
+    await()
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> get(service.handle("1", "pay")).state().isEmpty());
   }
 
   @Test

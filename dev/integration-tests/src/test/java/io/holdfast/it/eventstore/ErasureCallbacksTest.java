@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
@@ -69,7 +70,10 @@ class ErasureCallbacksTest {
   static void start(@TempDir Path folder) throws IOException {
     cluster =
         TestCluster.start(
-            CASSANDRA, KEYSPACES.empty(), 1, "holdfast.subscription.poll-interval = 100 ms");
+            CASSANDRA,
+            KEYSPACES.empty(),
+            1,
+            "holdfast.subscription { poll-interval = 100 ms, min-backoff = 1 ms }");
     system = cluster.node(0).system();
     store =
         Guests.start(
@@ -155,7 +159,7 @@ class ErasureCallbacksTest {
   }
 
   @Test
-  void aRebuildThatKeepsRowsLosesNoPendingErasure() {
+  void aRebuildFromALaterOffsetRunsAllCallbacks() {
     String guest = book(0);
     JdbcReadModel model = startModel(JdbcReadModelBuilder::skipEarlierErasures);
     assertThat(oldCallbacks()).isZero();
@@ -173,7 +177,7 @@ class ErasureCallbacksTest {
 
     catchUp(model.subscription());
     assertThat(guestsWithNames()).isEmpty();
-    assertThat(oldCallbacks()).isZero();
+    assertThat(oldCallbacks()).isGreaterThanOrEqualTo(ERASED);
     get(model.subscription().stop());
   }
 
@@ -199,23 +203,27 @@ class ErasureCallbacksTest {
 
     get(subscription.reset(FeedOffset.beginning()));
     catchUp(subscription);
-    assertThat(oldCallbacks()).isEqualTo(ERASED);
+    assertThat(oldCallbacks()).isGreaterThanOrEqualTo(ERASED);
     get(subscription.stop());
   }
 
   @Test
-  void aNewErasureOvertakesOldOnes() {
+  void aNewErasureAndItsRetryOvertakeOldOnes() {
     DurableSubscription subscription =
         DurableSubscription.named(name)
             .instances(1)
             .onErased(
                 guest -> {
                   called.add(guest);
+                  if (guest.equals(name) && Collections.frequency(called, name) == 1) {
+                    throw new IllegalStateException("not yet");
+                  }
                   return called.size() == 1 ? Guests.erase(store, name) : completedFuture(true);
                 })
             .start(system, bookings, CompletableFuture::completedFuture);
 
-    await().until(() -> called.contains(name) && oldCallbacks() >= ERASED);
+    // It fails, is retried, and runs again when the old ones are done.
+    await().until(() -> Collections.frequency(called, name) == 3);
 
     assertThat(List.copyOf(called).indexOf(name)).isLessThanOrEqualTo(200);
     get(subscription.stop());

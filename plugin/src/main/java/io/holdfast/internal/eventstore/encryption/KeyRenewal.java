@@ -4,6 +4,8 @@ package io.holdfast.internal.eventstore.encryption;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.serialization.StoredKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyRenewal {
   /** A renewed key expires together with its probe. */
   record Probe(CompletableFuture<Boolean> hasPassed, long sinceNanos) {}
+
+  /** One call that hangs must not hold up all keys. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   private final KeyCipher cipher;
   private final long maxAgeNanos;
@@ -40,8 +45,10 @@ final class KeyRenewal {
       probe = next;
     }
     var unused =
-        completedFuture(cached)
-            .thenCompose(cipher::decrypt)
+        Stages.limited(
+                PROBE_TIMEOUT,
+                completedFuture(cached).thenCompose(cipher::decrypt),
+                SharedThreads.workers())
             .handle((key, failure) -> next.hasPassed().complete(failure == null));
     return next;
   }

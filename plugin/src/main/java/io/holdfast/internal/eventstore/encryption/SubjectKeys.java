@@ -35,7 +35,7 @@ public final class SubjectKeys {
   private static final int MAX_KNOWN = 10_000;
   private static final SubjectKey ERASED = new SubjectKey(null, ByteString.emptyByteString());
 
-  /** How many rows {@link #isAnyErased} reads at a time. */
+  /** How many rows {@link #lacksAny} reads at a time. */
   private static final int MAX_READS = 256;
 
   record SubjectKey(@Nullable SecretKey secret, ByteString encrypted) {
@@ -207,32 +207,27 @@ public final class SubjectKeys {
     }
   }
 
-  /**
-   * Whether data of these subjects may be used without a look at their rows.
-   *
-   * @param noticeNr the {@link ErasureNotices#count} before the data was read or confirmed
-   * @param ageNanos the time since their rows were last read
-   */
-  public boolean vouchesFor(Set<String> subjects, long noticeNr, long ageNanos) {
+  /** Whether one of these subjects may be erased, by a notice after this number. */
+  public boolean hasNoticeOf(Set<String> subjects, long afterNr) {
     notices.pollIfDue();
-    return ageNanos < maxAgeNanos && !notices.mayConcern(subjects, noticeNr);
+    return notices.mayConcern(subjects, afterNr);
   }
 
-  /** Reads the rows of all these subjects, and drops the erased keys. Needs no master key. */
-  public CompletionStage<Boolean> isAnyErased(Set<String> subjects) {
-    AtomicBoolean isFound = new AtomicBoolean();
+  /** Whether a key is erased or missing. Reads all their rows, and needs no master key. */
+  public CompletionStage<Boolean> lacksAny(Set<String> subjects) {
+    AtomicBoolean lacksOne = new AtomicBoolean();
     Function<String, CompletionStage<?>> check =
         subject ->
-            erasures
-                .isErased(subject)
+            store
+                .read(subject)
                 .thenAccept(
-                    isErased -> {
-                      if (isErased) {
-                        noteErased(subject);
-                        isFound.set(true);
+                    row -> {
+                      row.filter(StoredKey::isErased).ifPresent(erased -> noteErased(subject));
+                      if (row.map(StoredKey::isErased).orElse(true)) {
+                        lacksOne.set(true);
                       }
                     });
-    return Stages.atATime(MAX_READS, subjects, check).thenApply(done -> isFound.get());
+    return Stages.atATime(MAX_READS, subjects, check).thenApply(done -> lacksOne.get());
   }
 
   public ErasureLog erasures() {

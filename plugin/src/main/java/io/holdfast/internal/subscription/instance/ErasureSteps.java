@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +52,7 @@ final class ErasureSteps {
 
   private static final Logger LOG = LoggerFactory.getLogger(ErasureSteps.class);
 
-  /** The last failure of the erasure after the mark. */
+  /** The last failure of an erasure's callback. */
   private record Obstacle(Entry erasure, String error, int attempts, Moment at) {}
 
   private final LocalSubscription local;
@@ -75,6 +77,9 @@ final class ErasureSteps {
 
   /** The number after which erasures are new, and have not overtaken the old ones yet. */
   private long lastOldNr = Long.MAX_VALUE;
+
+  /** Erasures that have overtaken, and failed. Each step retries the first one if it is due. */
+  private final Deque<Obstacle> failedAhead = new ConcurrentLinkedDeque<>();
 
   private Mark mark = Mark.NONE;
   private Optional<Mark> reported = Optional.empty();
@@ -133,7 +138,10 @@ final class ErasureSteps {
         .skipErasures(end, offset)
         .thenApply(
             commit -> {
-              beginAt(commit instanceof Commit.Committed ? end : Mark.NONE);
+              if (commit instanceof Commit.Refused refused) {
+                throw new CompletionException(refused.cause());
+              }
+              beginAt(end);
               return !(commit instanceof Commit.Displaced);
             });
   }
@@ -174,7 +182,9 @@ final class ErasureSteps {
 
   /** Names the erasure that holds the mark up. Thread-safe. */
   Optional<String> failure() {
-    return Optional.ofNullable(obstacle).map(Obstacle::error);
+    return Optional.ofNullable(obstacle)
+        .or(() -> Optional.ofNullable(failedAhead.peek()))
+        .map(Obstacle::error);
   }
 
   /** Retries the obstacle if that is due, runs the untried erasures, and reports the mark. */
@@ -184,10 +194,15 @@ final class ErasureSteps {
     CompletionStage<Boolean> followed =
         lastNr.thenCompose(
             last -> {
-              boolean isFarBehind = lastOldNr - lastTriedNr > MAX_PER_STEP;
-              lastOldNr = isFarBehind ? Math.min(lastOldNr, last) : last;
+              if (lastOldNr > last) { // The latest erasures may have come during a restart.
+                lastOldNr = last - MAX_PER_STEP;
+              }
+              if (lastOldNr - lastTriedNr <= MAX_PER_STEP) {
+                lastOldNr = last;
+              }
               return ifTrue(
-                  retryObstacle(offset), () -> runUntried(offset, last, MAX_PER_STEP, began));
+                  ifTrue(retryObstacle(offset), () -> retryAhead(offset)),
+                  () -> runUntried(offset, last, MAX_PER_STEP, began));
             });
     return ifTrue(followed, () -> reportMark(generation))
         // Opening again empties the set, which bounds its memory.
@@ -207,7 +222,7 @@ final class ErasureSteps {
           }
           return ifTrue(
               overtakes
-                  ? overtake(next.get(), offset)
+                  ? overtake(next.get(), 1, offset)
                   : runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
               () ->
                   quota == 1 || isOver(local.settings().pollInterval(), began)
@@ -216,11 +231,28 @@ final class ErasureSteps {
         });
   }
 
-  /** A failure is retried when the mark reaches the erasure. */
-  private CompletionStage<Boolean> overtake(Entry erasure, FeedOffset offset) {
-    lastOldNr = erasure.mark().number();
+  private CompletionStage<Boolean> overtake(Entry erasure, int attempt, FeedOffset offset) {
     return erase(new Entry(mark, erasure.subject()), offset)
-        .thenApply(commit -> !(commit instanceof Commit.Displaced));
+        .thenApply(
+            commit -> {
+              if (commit instanceof Commit.Displaced) {
+                return false;
+              }
+              lastOldNr = Math.max(lastOldNr, erasure.mark().number());
+              failedAhead.removeIf(failed -> failed.erasure().equals(erasure));
+              if (commit instanceof Commit.Refused refused) {
+                failedAhead.add(logFailure(erasure, refused.error(), attempt));
+              }
+              return true;
+            });
+  }
+
+  private CompletionStage<Boolean> retryAhead(FeedOffset offset) {
+    failedAhead.removeIf(failed -> failed.erasure().mark().number() <= lastTriedNr);
+    Obstacle first = failedAhead.peek();
+    return first != null && isOver(local.settings().backoff(first.attempts()), first.at())
+        ? overtake(first.erasure(), first.attempts() + 1, offset)
+        : completedFuture(true);
   }
 
   private CompletionStage<Boolean> retryObstacle(FeedOffset offset) {
@@ -276,14 +308,18 @@ final class ErasureSteps {
       laterFailures.add(erasure);
       return;
     }
+    Obstacle before = obstacle;
+    obstacle = logFailure(erasure, cause, before == null ? 1 : before.attempts() + 1);
+  }
+
+  private Obstacle logFailure(Entry erasure, String cause, int attempts) {
     String error =
         FailureText.of(
             "onErased has failed for subject '%s': %s".formatted(erasure.subject(), cause));
-    Obstacle before = obstacle;
-    int attempts = before == null ? 1 : before.attempts() + 1;
-    obstacle = new Obstacle(erasure, error, attempts, local.clocks().now());
+
     LOG.warn(
         "Instance {} of subscription '{}' retries: {}", reportRow.instance(), local.name(), error);
+    return new Obstacle(erasure, error, attempts, local.clocks().now());
   }
 
   private static CompletionStage<Boolean> ifTrue(

@@ -12,7 +12,6 @@ import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.node.LocalSubscription;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Removes data that a handler without transactions has written after its subject's erasure. For
@@ -71,20 +71,30 @@ final class LateEffects {
             .filter(Objects::nonNull)
             .distinct()
             .toList();
-    checks.add(checkAll(subjects));
+    var unused = checkInTurn(subjects, checks::add);
   }
 
-  /** Reads all keys at once, but runs one callback at a time. A failure stops no other check. */
-  private CompletableFuture<Void> checkAll(List<String> subjects) {
-    List<CompletionStage<?>> checks = new ArrayList<>();
-    CompletionStage<?> previous = completedFuture(null);
+  /**
+   * Reads all keys at once, but runs one callback at a time. A turn also ends after a heartbeat
+   * interval, so a callback that hangs stops no other. Completes after the last turn.
+   */
+  private CompletionStage<?> checkInTurn(
+      List<String> subjects, Consumer<CompletableFuture<?>> results) {
+    CompletableFuture<Boolean> previous = completedFuture(true);
     for (String subject : subjects) {
       CompletionStage<Boolean> isErased = erasures.log().isErased(subject);
-      previous =
-          previous.handle((done, failure) -> isErased).thenCompose(read -> check(subject, read));
-      checks.add(previous);
+      CompletableFuture<CompletableFuture<Object>> begun =
+          previous.thenApply(over -> check(subject, isErased).toCompletableFuture());
+      results.accept(begun.thenCompose(result -> result));
+      previous = begun.thenCompose(this::endOfTurn);
     }
-    return Stages.all(checks);
+    return previous;
+  }
+
+  private CompletionStage<Boolean> endOfTurn(CompletableFuture<?> check) {
+    CompletableFuture<Boolean> over = check.handle((done, failure) -> true);
+    local.clocks().onTimeout(over, local.settings().heartbeatInterval(), () -> over.complete(true));
+    return over;
   }
 
   private CompletionStage<Object> check(String subject, CompletionStage<Boolean> read) {
@@ -116,7 +126,7 @@ final class LateEffects {
               due -> {
                 List<String> subjects = List.copyOf(subjectsToRetry);
                 subjects.forEach(subjectsToRetry::remove);
-                return checkAll(subjects);
+                return checkInTurn(subjects, result -> {});
               })
           .whenComplete(
               (done, failure) -> {

@@ -352,7 +352,14 @@ record TransactionalProgress(
       int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
       Edit inherit =
           owed -> inherited(old, instance).thenApply(own -> new Change(own, owed.minus(own)));
-      UnaryOperator<OffsetText> toNewOffset = any -> newOffsets.get(instance).with(mark);
+      // A restore since the read of the mark shows in the string of a former instance. One of
+      // those comes last, and then runs all callbacks again.
+      UnaryOperator<OffsetText> toNewOffset =
+          found ->
+              instance >= old.instances()
+                      || found.markFor(OffsetText.NONE).number() >= mark.number()
+                  ? newOffsets.get(instance).with(mark)
+                  : newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
           () ->
               replaceInHandover(old, instance, toNewOffset, inherit).thenApply(Optional::isPresent);
