@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * FeedFilter.all().entityType("Order").eventType("OrderPlaced", "OrderPaid").slices(0, 511)
  * }</pre>
  *
- * <p>A reader reads all logs, but the events of a batch are decoded or read from their stream only
- * if the batch may contain an event that matches. Immutable.
+ * <p>A reader skips the rows of the logs that their summaries rule out. The events of a batch are
+ * decoded or read from their stream only if the batch may contain an event that matches. Immutable.
  */
 public final class FeedFilter {
   /**

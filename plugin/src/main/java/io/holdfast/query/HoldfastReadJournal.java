@@ -265,7 +265,9 @@ public final class HoldfastReadJournal
    *
    * <p>Every acknowledged event is delivered, no matter when and by which node it was written. A
    * delivered event never disappears afterwards. Each actor's events are first delivered in the
-   * order of their sequence numbers. A query that resumes at an envelope's offset delivers no earlier event again, apart from the cases in {@code docs/guide/feed.md}, "Repeats". There is no guaranteed order between events of different actors.
+   * order of their sequence numbers. A query that resumes at an envelope's offset delivers no
+   * earlier event again, apart from the cases in {@code docs/guide/feed.md}, "Repeats". There is no
+   * guaranteed order between events of different actors.
    *
    * @param offset a {@link FeedOffset}; {@link Offset#noOffset()} for the beginning; a {@link
    *     TimestampOffset} has the same meaning as {@link FeedOffset#since(java.time.Instant)}. If

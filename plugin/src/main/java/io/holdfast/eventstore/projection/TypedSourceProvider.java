@@ -2,15 +2,19 @@
 package io.holdfast.eventstore.projection;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +31,10 @@ import org.apache.pekko.stream.javadsl.Source;
  * store's serializer. Thread-safe.
  *
  * <p>The events come as {@link io.holdfast.eventstore.EventStore#subscribeAll} delivers them: all
- * of them, each stream's in version order, and sometimes again after a stream has moved to another
- * node. {@linkplain ErasedPayload Erased} events are left out. The source fails if an event cannot
- * be deserialized or has another type, and the projection then begins again at its stored offset.
- * The failure is an {@link UnreadableEventException} with the offset after that event.
+ * of them, each stream's in version order, with the guarantees of {@code docs/guide/feed.md}.
+ * {@linkplain ErasedPayload Erased} events are left out. The source fails if an event cannot be
+ * deserialized or has another type, and the projection then begins again at its stored offset. The
+ * failure is an {@link UnreadableEventException} with the offset after that event.
  *
  * <p>If an {@link io.holdfast.serialization.Upcaster} turns one stored event into several, each has
  * its own id and offset.
@@ -69,14 +73,25 @@ public final class TypedSourceProvider<E>
       Supplier<CompletionStage<Optional<Offset>>> storedOffset) {
     return storedOffset
         .get()
-        .thenCompose(
-            stored -> streams.store().findOffset(stored.map(FeedPosition::convert).orElse(from)))
+        .thenCompose(stored -> find(stored.map(FeedPosition::convert).orElse(from)))
         .thenApply(
             begin ->
                 streams
                     .store()
                     .subscribeAll(filter, begin)
                     .statefulMapConcat(() -> new Envelopes(begin)::of));
+  }
+
+  /** The check knows no filter. So the source decides whether it needs any of the deleted rows. */
+  private CompletionStage<FeedOffset> find(FeedOffset offset) {
+    return streams
+        .store()
+        .findOffset(offset)
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure).getCause() instanceof ExpiredOffsetException
+                    ? completedFuture(offset)
+                    : failedFuture(failure));
   }
 
   /** The envelopes of one run. */
@@ -96,7 +111,7 @@ public final class TypedSourceProvider<E>
       // or a restart would skip parts.
       if (item.last()) { // The last part, or an event that is not split.
         int part = item.event().part();
-        offset = part == 0 ? after : after.afterPart(streamId, part);
+        offset = part == 0 ? after : after.afterPart(streamId, part, /* isLast= */ true);
       } else if (after.usedParts(streamId) > 0) { // An earlier part that has its own offset.
         offset = after;
       }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
-import io.holdfast.internal.writerlog.BatchNote;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -30,6 +29,7 @@ import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.BatchCopy;
+import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -348,11 +348,17 @@ public class CassandraStorage implements FenceStorage<EventRow> {
         .thenAccept(stored -> connection.logSignals().written(writer, row));
   }
 
-  @Override public boolean keepsNotes() { return true; }
+  @Override
+  public boolean keepsNotes() {
+    return true;
+  }
 
-@Override public CompletionStage<Void> insertNotes(List<BatchNote> notes) { return with(tables -> tables.commitLog().annex().insertNotes(notes)); }
+  @Override
+  public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+    return with(tables -> tables.commitLog().annex().insertNotes(notes));
+  }
 
-@Override
+  @Override
   public @Nullable ByteBuffer copyOf(Batch<EventRow> batch, LogEntry entry) {
     return connection.makesCopies() ? CopyFormat.encode(batch, entry) : null;
   }

@@ -127,14 +127,14 @@ final class Subscriptions {
   /** The events of all streams after an offset. */
   Source<Ready<FeedItem>, NotUsed> toAll(FeedFilter filter, FeedOffset from) {
     return Source.lazyCompletionStageSource(
-            () -> resolve(from).thenApply(offset -> followWithRestarts(filter, offset)))
+            () -> resolve(filter, from).thenApply(offset -> followWithRestarts(filter, offset)))
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
   /** A known position needs no read, so its source may start before storage is available. */
-  private CompletionStage<FeedOffset> resolve(FeedOffset from) {
+  private CompletionStage<FeedOffset> resolve(FeedFilter filter, FeedOffset from) {
     boolean isKnown = FeedPosition.of(from).isKnown();
-    return isKnown ? CompletableFuture.completedFuture(from) : streams.stored().find(from);
+    return isKnown ? CompletableFuture.completedFuture(from) : streams.stored().find(filter, from);
   }
 
   private Source<Ready<FeedItem>, NotUsed> followWithRestarts(FeedFilter filter, FeedOffset begin) {

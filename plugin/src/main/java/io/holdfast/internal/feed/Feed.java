@@ -47,6 +47,7 @@ import io.holdfast.internal.feed.start.TimestampSearch;
 import io.holdfast.internal.feed.states.StateChange;
 import io.holdfast.internal.feed.states.StateFilter;
 import io.holdfast.internal.feed.states.StateReads;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.notifications.HintReceiver;
@@ -70,6 +71,7 @@ import org.apache.pekko.actor.ExtensionIdProvider;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All events of all streams of a store, read from the logs of all writers. The logs also say which
@@ -77,7 +79,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * share what they read. Thread-safe.
  *
  * <p>The feed delivers every acknowledged event, and no event that can vanish. Each stream's events
- * are delivered in order and without gaps the first time. A batch that is logged twice is delivered once, unless the offset leaves open whether the reader has had it.
+ * are delivered in order and without gaps the first time. A batch that is logged twice is delivered
+ * once, unless the offset leaves open whether the reader has had it.
  *
  * <p>A source can be run any number of times and reads only on demand. It fails with a {@link
  * StorageException}, or with an {@link IllegalArgumentException} if {@code journal.feed} is off,
@@ -185,7 +188,7 @@ public final class Feed {
   private CompletionStage<MergedReads> resolveMerged(
       String storeId, FeedFilter filter, FeedOffset from) {
     SliceRange slices = filter.sliceRange();
-    return find(FeedPosition.of(from).merged().orElseThrow().within(slices))
+    return find(filter, FeedPosition.of(from).merged().orElseThrow().within(slices))
         .thenApply(begin -> rangesOf(FeedPosition.of(begin), slices))
         .thenCompose(
             ranges -> logEnds.get().thenCompose(end -> mergeAt(end, storeId, filter, ranges)));
@@ -215,12 +218,12 @@ public final class Feed {
    *     for all states
    */
   public Source<StateChange, NotUsed> liveStates(StateFilter filter, FeedOffset from) {
-    return overRange(from, /* ends= */ false, range -> changes(filter, range));
+    return overRange(filter.keys(), from, /* ends= */ false, range -> changes(filter, range));
   }
 
   /** Like {@link #liveStates}, but only for the changes before the source was run. */
   public Source<StateChange, NotUsed> currentStates(StateFilter filter, FeedOffset from) {
-    return overRange(from, /* ends= */ true, range -> changes(filter, range));
+    return overRange(filter.keys(), from, /* ends= */ true, range -> changes(filter, range));
   }
 
   private Source<StateChange, NotUsed> changes(StateFilter filter, FeedRange range) {
@@ -233,8 +236,11 @@ public final class Feed {
 
   /** A source that resolves its beginning and then its end at each run, and reads that range. */
   private <T> Source<T, NotUsed> overRange(
-      FeedOffset from, boolean ends, Function<FeedRange, Source<T, NotUsed>> read) {
-    return atEachRun(storeId -> resolveRange(storeId, from, ends), read);
+      SoughtKeys sought,
+      FeedOffset from,
+      boolean ends,
+      Function<FeedRange, Source<T, NotUsed>> read) {
+    return atEachRun(storeId -> resolveRange(storeId, sought, from, ends), read);
   }
 
   private <R, T> Source<T, NotUsed> atEachRun(
@@ -245,19 +251,22 @@ public final class Feed {
         .mapMaterializedValue(ignored -> NotUsed.getInstance());
   }
 
-  private CompletionStage<FeedRange> resolveRange(String id, FeedOffset from, boolean ends) {
-    return logPositions(FeedPosition.of(from).checkedFor(id))
+  private CompletionStage<FeedRange> resolveRange(
+      String id, SoughtKeys sought, FeedOffset from, boolean ends) {
+    return logPositions(FeedPosition.of(from).checkedFor(id), sought)
         .thenCompose(begin -> presentEndIf(ends).thenApply(end -> new FeedRange(id, begin, end)));
   }
 
   private Source<FeedRow, NotUsed> readUnmerged(FeedFilter filter, FeedOffset from, boolean ends) {
     FeedPosition begin = FeedPosition.of(from);
+    SoughtKeys sought = SoughtKeys.ofEvents(filter);
     boolean resumesStreamScan = begin.logPositions().map(LogPositions::streams).isPresent();
     if (begin.isStreamsFirst() || resumesStreamScan) {
-      return overRange(from, ends, range -> streamsThenLogs(filter, range, new SeenStreams()));
+      return overRange(
+          sought, from, ends, range -> streamsThenLogs(filter, range, new SeenStreams()));
     }
     // Each element that leaves a lazy source costs several messages. So pages are read outside it.
-    return overRange(from, ends, range -> logRows(unseen(filter, new SeenStreams()), range))
+    return overRange(sought, from, ends, range -> logRows(unseen(filter, new SeenStreams()), range))
         .via(pages(filter, budgetUse(ends)))
         .via(systemEnd.flow());
   }
@@ -324,20 +333,35 @@ public final class Feed {
    * it needs are deleted.
    */
   public CompletionStage<FeedOffset> find(FeedOffset from) {
-    Optional<SliceOffsets> merged = FeedPosition.of(from).merged();
-    if (merged.isPresent()) {
-      return findMerged(merged.get());
-    }
-    return storeId().thenCompose(id -> findUnmerged(id, FeedPosition.of(from).checkedFor(id)));
+    return resolve(from, /* filter= */ null);
   }
 
-  private CompletionStage<FeedOffset> findUnmerged(String storeId, FeedPosition from) {
+  /**
+   * The same for one reader. Known positions do not expire here: the reader finds out which rows it
+   * needs.
+   */
+  public CompletionStage<FeedOffset> find(FeedFilter filter, FeedOffset from) {
+    return resolve(from, filter);
+  }
+
+  private CompletionStage<FeedOffset> resolve(FeedOffset from, @Nullable FeedFilter filter) {
+    Optional<SliceOffsets> merged = FeedPosition.of(from).merged();
+    if (merged.isPresent()) {
+      return findMerged(merged.get(), filter);
+    }
+    return storeId()
+        .thenCompose(id -> findUnmerged(id, filter, FeedPosition.of(from).checkedFor(id)));
+  }
+
+  private CompletionStage<FeedOffset> findUnmerged(
+      String storeId, @Nullable FeedFilter filter, FeedPosition from) {
     LogPositions known = from.logPositions().orElse(null);
     if (known == null) {
-      return logPositions(from).thenApply(found -> FeedPosition.of(found).in(storeId));
+      SoughtKeys sought = filter == null ? SoughtKeys.ALL_ROWS : SoughtKeys.ofEvents(filter);
+      return logPositions(from, sought).thenApply(found -> FeedPosition.of(found).in(storeId));
     }
     return logs.check(known) // Fails for positions that no reader of this feed can have reached.
-        .thenCompose(reachable -> logs.requireKept(known))
+        .thenCompose(reachable -> filter == null ? logs.requireKept(known) : completedFuture(null))
         .thenApply(notDeleted -> from);
   }
 
@@ -349,17 +373,18 @@ public final class Feed {
         .thenCompose(new LatestSearch(system, storage, filter, before, events)::begin);
   }
 
-  private CompletionStage<FeedOffset> findMerged(SliceOffsets merged) {
+  private CompletionStage<FeedOffset> findMerged(SliceOffsets merged, @Nullable FeedFilter filter) {
     Map<FeedPosition, FeedOffset> found = new ConcurrentHashMap<>();
     List<FeedPosition> offsets =
         merged.ranges().stream().map(SliceOffsets.Range::offset).distinct().toList();
     return Stages.oneByOne(
-            offsets, offset -> find(offset).thenAccept(place -> found.put(offset, place)))
+            offsets,
+            offset -> resolve(offset, filter).thenAccept(place -> found.put(offset, place)))
         .thenApply(
             done -> merged.map(offset -> FeedPosition.of(requireNonNull(found.get(offset)))));
   }
 
-  private CompletionStage<LogPositions> logPositions(FeedPosition from) {
+  private CompletionStage<LogPositions> logPositions(FeedPosition from, SoughtKeys sought) {
     Optional<LogPositions> known = from.logPositions();
     if (known.isPresent()) {
       return completedFuture(known.get());
@@ -367,7 +392,8 @@ public final class Feed {
     Optional<Instant> since = from.time();
     if (since.isPresent()) {
       return logs.readWriters()
-          .thenCompose(all -> new TimestampSearch(system, storage, since.get()).logPositions(all));
+          .thenCompose(
+              all -> new TimestampSearch(system, storage, since.get(), sought).logPositions(all));
     }
     // A reader of the streams finds stored events there, and need not wait for their outcome.
     Duration wait = from.isStreamsFirst() ? settings.settleDelay() : settings.settleTimeout();

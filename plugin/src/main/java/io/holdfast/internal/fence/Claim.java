@@ -93,7 +93,7 @@ final class Claim {
     this.ownLog = ownLog;
     this.hasFeed = settings.maxOpenLogRows() > 0;
     this.revoker = new Revoker(storage, hasFeed ? new Arrivals(storage, clocks) : null);
-this.listener = listener;
+    this.listener = listener;
   }
 
   CompletionStage<CachedStream> run(CachedStream stream, StreamOwnership previous) {

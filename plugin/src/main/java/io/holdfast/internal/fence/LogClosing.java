@@ -50,7 +50,7 @@ public record LogClosing(FenceStorage<?> storage, Clocks clocks) {
     return storage
         .revoke(writer, Map.of()) // A revocation without streams is the notice.
         .thenCompose(told -> new Arrivals(storage, clocks).note(writer, anyStream -> true))
-.thenCompose(noted -> storage.readLogEnd(writer))
+        .thenCompose(noted -> storage.readLogEnd(writer))
         .thenCompose(end -> storage.limitLog(writer, end));
   }
 

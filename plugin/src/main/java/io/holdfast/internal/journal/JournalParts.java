@@ -2,8 +2,12 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.feed.logs.LogQueries;
+import io.holdfast.internal.feed.summary.BackgroundSummaries;
+import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.metrics.Measurements;
@@ -39,7 +43,9 @@ public record JournalParts(
     JournalSettings settings = JournalSettings.of(sections, journal, storage.partitionSize());
     Duration callTimeout = journal.positiveTime("circuit-breaker.call-timeout");
     DeletionSettings keepDeleted = DeletionSettings.of(sections);
-    LogRetention retention = new LogRetention(storage, sections);
+    Summarizer summarizer =
+        new Summarizer(storage, LogQueries.of(storage), SharedThreads.workers());
+    LogRetention retention = new LogRetention(storage, summarizer, sections);
     Measurements measurements = Measurements.get(system);
     EventMapper mapper = new EventMapper(system, clocks.wall());
     WriterLog operatorLog = new WriterLog(clocks.nanoTime());
@@ -85,6 +91,7 @@ public record JournalParts(
             operatorLog,
             new CassandraWatch(storage, clocks, measurements),
             retention,
+            new BackgroundSummaries(storage, summarizer, clocks, sections),
             new DeletionExpiry(deletions, writer),
             new CutOffClaims(store, clocks, () -> writers.newAdoption(owner -> true)),
             new StreamSweep(storage, clocks, writers::newAdoption)));

@@ -2,6 +2,7 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.summary.BackgroundSummaries;
 import io.holdfast.internal.subscriptionstore.LogRetention;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -16,6 +17,7 @@ public record Maintenance(
     WriterLog writerLog,
     CassandraWatch watch,
     LogRetention retention,
+    BackgroundSummaries summaries,
     DeletionExpiry expiry,
     CutOffClaims cutOffClaims,
     StreamSweep sweep) {
@@ -34,6 +36,7 @@ public record Maintenance(
     writerLog.sumUp(); // logs how many messages its rate limit has left out
     watch.maintain(); // checks Cassandra's quorum, clock and disks
     retention.maintain(); // deletes old rows of the writer logs
+    summaries.maintain(); // summarizes the writer logs for selective readers
     expiry.maintain(); // removes deleted events that were kept for the feed
     cutOffClaims.maintain(); // claims the streams whose claimer has died
     if (settings.feed()) {

@@ -118,7 +118,7 @@ public final class EventEnvelopes {
     if (parts == 1) {
       return after;
     } else if (after instanceof FeedPosition inFeed) {
-      return inFeed.afterPart(row.persistenceId(), part);
+      return inFeed.afterPart(row.persistenceId(), part, part == parts - 1);
     }
     return part == parts - 1 ? after : Offset.sequence(row.sequenceNr() - 1);
   }

@@ -48,6 +48,11 @@ public interface StoredStreams {
   /** Resolves an offset of the feed: "now" and a time become positions. */
   CompletionStage<FeedOffset> find(FeedOffset from);
 
+  /** The same for one reader, which needs only the rows of the log that may match its filter. */
+  default CompletionStage<FeedOffset> find(FeedFilter filter, FeedOffset from) {
+    return find(from);
+  }
+
   /** The events of all streams after an offset, including future ones. The source does not end. */
   Source<FeedItem, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from);
 

@@ -295,6 +295,11 @@ public final class StreamReader implements StoredStreams {
   }
 
   @Override
+  public CompletionStage<FeedOffset> find(FeedFilter filter, FeedOffset from) {
+    return end.guard(Stages.on(executor, feed.find(filter, from)).toCompletableFuture());
+  }
+
+  @Override
   public Source<FeedItem, NotUsed> subscribeAll(FeedFilter filter, FeedOffset from) {
     return items(filter, feed.live(filter, from));
   }

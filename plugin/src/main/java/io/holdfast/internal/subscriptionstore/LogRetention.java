@@ -14,6 +14,7 @@ import io.holdfast.internal.feed.common.FeedSettings;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -39,9 +40,9 @@ import org.slf4j.LoggerFactory;
  * subscriptions have passed. Every node does this, one request after the other. Rows that one node
  * has deleted are gone for the others. Thread-safe.
  *
- * <p>A row goes in two runs. The first moves the log's beginning past it, so that no new reader
- * starts there. The second deletes it. A subscription that began at the row just before the first
- * run has stored its offset by the second, which then keeps the row.
+ * <p>A row goes in two runs. The first summarizes it, and moves the log's beginning past it, so
+ * that no new reader starts there. The second deletes it. A subscription that began at the row just
+ * before the first run has stored its offset by the second, which then keeps the row.
  *
  * <p>The present time is the earliest one that a running node has reported. So a single clock that
  * is ahead deletes nothing too early.
@@ -70,10 +71,10 @@ public final class LogRetention {
   @GuardedBy("this")
   private Moment lastRunEnded;
 
-  public LogRetention(CassandraStorage storage, Section sections) {
+  public LogRetention(CassandraStorage storage, Summarizer summarizer, Section sections) {
     FeedSettings settings = FeedSettings.of(sections);
     this.storage = storage;
-    this.deletion = new LogDeletion(storage);
+    this.deletion = new LogDeletion(storage, summarizer::extend);
     this.lastRunEnded = clocks.now();
     this.interval = settings.retentionInterval();
     this.retention = settings.retention().filter(time -> sections.flag("journal.feed"));

@@ -3,6 +3,7 @@ package io.holdfast.internal.writerlog;
 
 import io.holdfast.internal.StableHash;
 import java.util.UUID;
+
 /**
  * A fact about a batch that may be in several logs. With it, a reader can tell from its offset
  * whether it has delivered the batch. A missing note may cause a repeat, but never a loss.
@@ -12,10 +13,13 @@ import java.util.UUID;
  * @param batch the batch's {@link #keyOf key}
  * @param log with {@code position}, a row that has the batch
  */
-public record BatchNote(UUID writer, long logPosition, long batch, Kind kind, UUID log, long position) {
+public record BatchNote(
+    UUID writer, long logPosition, long batch, Kind kind, UUID log, long position) {
   /** The fact about the row. */
   public enum Kind {
-    /** The event of this early entry was stored before its epoch ended, so no reader ruled it out. */
+    /**
+     * The event of this early entry was stored before its epoch ended, so no reader ruled it out.
+     */
     ARRIVED,
     /** The row is about to adopt the batch. An empty row may still take its place. */
     ADOPTING,
@@ -24,7 +28,8 @@ public record BatchNote(UUID writer, long logPosition, long batch, Kind kind, UU
   }
 
   public static BatchNote of(StoredBatch batch, Kind kind, UUID log, long position) {
-    return new BatchNote(batch.writer(), batch.logPosition(), keyOf(batch.entry()), kind, log, position);
+    return new BatchNote(
+        batch.writer(), batch.logPosition(), keyOf(batch.entry()), kind, log, position);
   }
 
   /** Equal for entries of the {@linkplain LogEntry#isSame same} batch. */

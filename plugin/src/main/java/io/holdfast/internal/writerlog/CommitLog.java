@@ -292,7 +292,7 @@ public final class CommitLog {
       return completedFuture(null);
     }
     int fitting = WaitingEntries.fitting(batches.stream().map(StoredBatch::entry).toList());
-List<StoredBatch> rest = batches.subList(fitting, batches.size());
+    List<StoredBatch> rest = batches.subList(fitting, batches.size());
     return adoptTogether(batches.subList(0, fitting))
         .thenCompose(done -> rest.isEmpty() ? confirm() : adopt(rest));
   }
@@ -305,8 +305,9 @@ List<StoredBatch> rest = batches.subList(fitting, batches.size());
     return enabled ? confirmation.get() : completedFuture(null);
   }
 
-  private CompletionStage<Void> adoptTogether(List<StoredBatch> batches) { Pending adoption = new Pending(batches.stream().map(StoredBatch::entry).toList());
-adoption.adopted = batches;
+  private CompletionStage<Void> adoptTogether(List<StoredBatch> batches) {
+    Pending adoption = new Pending(batches.stream().map(StoredBatch::entry).toList());
+    adoption.adopted = batches;
     adoption.fencePassed = true; // It awaits no fence read: adopt() calls confirm() afterwards.
     synchronized (this) {
       if (refusesBatches()) {
@@ -428,11 +429,15 @@ adoption.adopted = batches;
           "writer %s was cut off for so long that its log has been ended".formatted(writer);
       return failedFuture(new StorageException(message, Effect.UNKNOWN));
     }
-    if (row.row.adopted().isEmpty()) { return storage.insertLogRow(writer, row.row); }
-// The notes go first, so that a reader that has passed the row finds them. Nobody awaits the second ones.
-return storage.insertNotes(row.notes(BatchNote.Kind.ADOPTING, writer))
- .thenCompose(noted -> storage.insertLogRow(writer, row.row))
- .thenRun(() -> storage.insertNotes(row.notes(BatchNote.Kind.ADOPTED, writer)));
+    if (row.row.adopted().isEmpty()) {
+      return storage.insertLogRow(writer, row.row);
+    }
+    // The notes go first, so that a reader that has passed the row finds them. Nobody awaits the
+    // second ones.
+    return storage
+        .insertNotes(row.notes(BatchNote.Kind.ADOPTING, writer))
+        .thenCompose(noted -> storage.insertLogRow(writer, row.row))
+        .thenRun(() -> storage.insertNotes(row.notes(BatchNote.Kind.ADOPTED, writer)));
   }
 
   private synchronized boolean emptyIfRefused(OpenRow row, Throwable failure) {

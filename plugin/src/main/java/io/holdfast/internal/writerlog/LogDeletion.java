@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 
 /**
  * Deletes the first rows of logs. Any node may do this at any time, also several at once.
@@ -37,9 +38,16 @@ public final class LogDeletion {
   public record Begin(long position, boolean isLast) {}
 
   private final LogStorage storage;
+  private final BiFunction<UUID, Long, CompletionStage<Void>> beforeMove;
 
   public LogDeletion(LogStorage storage) {
+    this(storage, (writer, begin) -> completedFuture(null));
+  }
+
+  /** A log begins at a new position only after {@code beforeMove} has completed for it. */
+  public LogDeletion(LogStorage storage, BiFunction<UUID, Long, CompletionStage<Void>> beforeMove) {
     this.storage = storage;
+    this.beforeMove = beforeMove;
   }
 
   /**
@@ -92,7 +100,9 @@ public final class LogDeletion {
 
   private CompletionStage<Begin> storeBegin(UUID writer, long from, long to, long deletableTo) {
     Begin moved = new Begin(to, /* isLast= */ to == deletableTo);
-    return (to == from ? completedFuture(null) : storage.beginLogAt(writer, to))
+    return (to == from
+            ? completedFuture(null)
+            : beforeMove.apply(writer, to).thenCompose(ready -> storage.beginLogAt(writer, to)))
         .thenApply(done -> moved);
   }
 

@@ -105,7 +105,10 @@ public final class LogProof {
    * closing sweeps such streams before it records the log's end.
    */
   private CompletionStage<Result> checkLimit(
-      PreviousOwner previous, StoredBatch batch, LogSearch.Found found, List<StoredBatch> unproved) {
+      PreviousOwner previous,
+      StoredBatch batch,
+      LogSearch.Found found,
+      List<StoredBatch> unproved) {
     Optional<LogSearch.Found> ifTail = unproved.isEmpty() ? Optional.of(found) : Optional.empty();
     Result proved = new Result(Map.of(batch.writer(), found.position() + 1), unproved, ifTail);
     return batch.entry().lastSequenceNr() > previous.head()

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row of one writer's log. Each entry stands for a batch that is stored; an <em>early</em> entry,
@@ -49,8 +50,18 @@ public record LogRow(
     adopted = List.copyOf(adopted);
   }
 
-  LogRow withoutBatches() {
+  public LogRow withoutBatches() {
     return new LogRow(
         position, List.of(), settledTo, voided, after, List.of(), deletableTo, loggedAt);
+  }
+
+  /**
+   * Whether this may stand for a lost row. A repair's empty rows repeat the previous one, or have
+   * no time.
+   */
+  public boolean mayBeFilled(@Nullable LogRow previous) {
+    boolean repeats =
+        previous != null && settledTo == previous.settledTo && loggedAt.equals(previous.loggedAt);
+    return entries.isEmpty() && adopted.isEmpty() && (repeats || loggedAt.equals(Instant.EPOCH));
   }
 }

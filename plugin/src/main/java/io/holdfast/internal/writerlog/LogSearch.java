@@ -90,16 +90,21 @@ public final class LogSearch {
   }
 
   /** Reads a page like {@link LogReads#readLog(UUID, long, int)}, but may exceed the limit. */
-public interface Pages { CompletionStage<List<LogRow>> read(UUID writer, long from, int maxRows); }
+  public interface Pages {
+    CompletionStage<List<LogRow>> read(UUID writer, long from, int maxRows);
+  }
 
-private final LogReads storage;
-private final Pages pages;
+  private final LogReads storage;
+  private final Pages pages;
 
   public LogSearch(LogReads storage) {
-    this(storage, storage::readLog); }
+    this(storage, storage::readLog);
+  }
 
-/** A search whose {@code find} reads these pages. */
-public LogSearch(LogReads storage, Pages pages) { this.storage = storage; this.pages = pages;
+  /** A search whose {@code find} reads these pages. */
+  public LogSearch(LogReads storage, Pages pages) {
+    this.storage = storage;
+    this.pages = pages;
   }
 
   public CompletionStage<Optional<Found>> find(StoredBatch batch) {
@@ -124,7 +129,8 @@ public LogSearch(LogReads storage, Pages pages) { this.storage = storage; this.p
 
   private CompletionStage<Optional<Found>> readOn(
       Query query, long position, @Nullable Found soFar) {
-    return pages.read(query.writer(), position, query.pageRows(position))
+    return pages
+        .read(query.writer(), position, query.pageRows(position))
         .thenCompose(
             rows -> {
               Found found = scan(rows, query.wanted(), soFar);

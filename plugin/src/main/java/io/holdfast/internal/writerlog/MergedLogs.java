@@ -5,6 +5,7 @@ import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
 import static io.holdfast.internal.Invariant.WHOLE_FEED;
 import static java.util.Objects.requireNonNull;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ObjIntConsumer;
@@ -31,8 +33,8 @@ import java.util.function.Predicate;
  * thread-safe.
  */
 public final class MergedLogs {
-  /** A row that was taken, with the indexes of its void entries. */
-  public record Taken(UUID writer, LogRow row, Set<Integer> voided) {
+  /** A row that was taken, with the indexes of its void entries, and the position after it. */
+  public record Taken(UUID writer, LogRow row, Set<Integer> voided, long next) {
     /** Passes the valid entries, with their indexes. A row has own or adopted ones, never both. */
     public void forEach(ObjIntConsumer<LogEntry> action) {
       List<LogEntry> batches = row.entries().isEmpty() ? row.adopted() : row.entries();
@@ -54,9 +56,10 @@ public final class MergedLogs {
   /** The rows that were read of one log and not taken yet. */
   private static final class Log {
     long position; // of the next row to take
+    long skipped; // how many further rows the next one stands for
     long decidedTo; // Rows below it are final. It follows the rows' settledTo.
     final Deque<LogRow> rows = new ArrayDeque<>();
-    final Map<Long, Set<Integer>> voided = new TreeMap<>(); // entries' indexes, by row position
+    final SortedMap<Long, Set<Integer>> voided = new TreeMap<>(); // entries' indexes, by row
 
     /** No row is taken from this position on. */
     long end = Long.MAX_VALUE;
@@ -111,7 +114,7 @@ public final class MergedLogs {
 
   public long nextToRead(UUID writer) {
     Log log = log(writer);
-    return log.position + log.rows.size();
+    return log.position + log.skipped + log.rows.size();
   }
 
   /** Adds rows that were read, from {@link #nextToRead} on, without gaps. */
@@ -126,6 +129,25 @@ public final class MergedLogs {
       log.decidedTo = Math.max(log.decidedTo, row.settledTo());
       log.voided.putAll(row.voided());
     }
+  }
+
+  /** Whether no row that was read of a log waits for its outcome. */
+  public boolean areAllFinal(UUID writer) {
+    Log log = log(writer);
+    return log.rows.stream().allMatch(log::isFinal);
+  }
+
+  /**
+   * Adds one empty row with these dependencies in place of all rows before a position. None may be
+   * {@link #ahead}.
+   */
+  public void skip(UUID writer, long to, Map<UUID, Long> after) {
+    Log log = log(writer);
+    assert log.rows.isEmpty() && to > log.position
+        : WHOLE_FEED.violated("a reader skips only rows that it has not read", to);
+    log.rows.add(
+        new LogRow(log.position, List.of(), 0, Map.of(), after, List.of(), 0, Instant.MIN));
+    log.skipped = Math.min(to, log.end) - log.position - 1;
   }
 
   /** Takes the next row, if there is one that may be taken. */
@@ -170,10 +192,11 @@ public final class MergedLogs {
     assert log.isFinal(row) : TRUE_ANSWERS.violated("a reader takes only final rows", row);
     assert row.position() == log.position && areDependenciesReached(row)
         : WHOLE_FEED.violated("a reader takes a row after all that precede it", row);
-    log.position++;
+    log.position += 1 + log.skipped;
+    log.skipped = 0;
     Set<Integer> voided = requireNonNull(log.voided.getOrDefault(row.position(), Set.of()));
-    log.voided.remove(row.position());
-    return new Taken(writer, row, voided);
+    log.voided.headMap(log.position).clear();
+    return new Taken(writer, row, voided, log.position);
   }
 
   /**

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import java.util.UUID;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.StorageException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +46,16 @@ final class OpenRow {
   }
 
   /** A note for each batch that the row adopts. */
-List<BatchNote> notes(BatchNote.Kind kind, UUID log) {
-  return row.adopted().isEmpty() ? List.of() : waiting.stream().flatMap(one -> one.adopted.stream()).map(batch -> BatchNote.of(batch, kind, log, row.position())).toList();
-}
+  List<BatchNote> notes(BatchNote.Kind kind, UUID log) {
+    return row.adopted().isEmpty()
+        ? List.of()
+        : waiting.stream()
+            .flatMap(one -> one.adopted.stream())
+            .map(batch -> BatchNote.of(batch, kind, log, row.position()))
+            .toList();
+  }
 
-boolean isDecided() {
+  boolean isDecided() {
     return stored && undecided == 0;
   }
 

@@ -21,7 +21,7 @@ final class Pending {
   final CompletableFuture<Void> answer = new CompletableFuture<>();
   @Nullable BatchCopy copy; // Its events, if they are also stored in the order of the log.
   @Nullable OpenRow row;
-List<StoredBatch> adopted = List.of(); // The batches of the entries, in an adoption.
+  List<StoredBatch> adopted = List.of(); // The batches of the entries, in an adoption.
 
   /** Whether the entry was logged early, and its event's row is not stored yet. */
   boolean awaitsRows;

@@ -2,6 +2,7 @@
 package io.holdfast.internal.writerlog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.StorageException;
 import java.util.List;
 import java.util.UUID;
@@ -30,9 +31,13 @@ public interface WriterStorage extends WriterListStorage {
    */
   CompletionStage<Void> recordUnlogged(LogEntry batch);
 
-/** Whether {@link #insertNotes} stores anything. The fence does not depend on notes. */
-default boolean keepsNotes() { return false; }
+  /** Whether {@link #insertNotes} stores anything. The fence does not depend on notes. */
+  default boolean keepsNotes() {
+    return false;
+  }
 
-/** Stores notes for ever. Storing one again is harmless. */
-default CompletionStage<Void> insertNotes(List<BatchNote> notes) { return completedFuture(null); }
+  /** Stores notes for ever. Storing one again is harmless. */
+  default CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+    return completedFuture(null);
+  }
 }

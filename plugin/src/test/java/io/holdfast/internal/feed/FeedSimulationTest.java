@@ -13,9 +13,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Random histories of real writers and real readers of the logs, with several streams, early
- * entries, claims, deletions, closed logs and retention. Requests are slow, late or refused, and
- * processes freeze, crash and stop. Every reader must get each acknowledged event, in its stream's
- * order, and no event that vanishes. It must do so also while the disk is full. No event comes twice from the logs, at whichever offset a reader resumes, apart from the {@link AllowedRepeats}.
+ * entries, claims, deletions, closed logs, summaries and retention. Requests are slow, late or
+ * refused, and processes freeze, crash and stop. Every reader must get each acknowledged event, in
+ * its stream's order, and no event that vanishes. It must do so also while the disk is full. No
+ * event comes twice from the logs, at whichever offset a reader resumes, apart from the {@link
+ * AllowedRepeats}. An offset expires only if a deleted row after it has an entry for its reader.
  *
  * <p>Left to the search of the fence: replicas and transactions. Tested live: lanes, copies, merged
  * offsets, the reads of events, and {@code StreamGroups}.

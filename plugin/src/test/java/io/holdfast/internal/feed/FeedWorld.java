@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.LogClosing;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.fence.WriterSettings;
+import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -50,7 +51,15 @@ final class FeedWorld {
     OFFSETS_FORGET_AWAITED_ENTRIES,
     A_REFUSED_REVOCATION_COUNTS,
     ROWS_HAVE_NO_DEPENDENCIES,
-    NOBODY_COMPLETES_A_CLAIM, ARRIVALS_ARE_NOT_NOTED, ADOPTIONS_ARE_NOT_NOTED, A_LATE_EVENT_COUNTS_AS_ARRIVED, AN_ORIGINAL_IGNORES_ITS_ADOPTION }
+    NOBODY_COMPLETES_A_CLAIM,
+    ARRIVALS_ARE_NOT_NOTED,
+    ADOPTIONS_ARE_NOT_NOTED,
+    A_LATE_EVENT_COUNTS_AS_ARRIVED,
+    AN_ORIGINAL_IGNORES_ITS_ADOPTION,
+    SUMMARIES_LACK_DEPENDENCIES,
+    SUMMARIES_LACK_ADOPTIONS,
+    ROWS_ARE_DELETED_WITHOUT_SUMMARIES
+  }
 
   static final List<String> STREAMS = List.of("a", "b", "c", "d");
   private static final int FAULTY_MILLIS = 20_000;
@@ -60,7 +69,7 @@ final class FeedWorld {
   final Random random;
   final Bug bug;
   final ModelKeyspace keyspace = new Keyspace();
-final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
+  final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
 
   /** The highest acknowledged sequence number of each stream. */
   final Map<String, Long> acknowledged = new TreeMap<>();
@@ -74,6 +83,7 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
   private final List<SimulatedReader.Node> nodes = new ArrayList<>();
   private final Map<Map.Entry<String, Long>, Long> deliveredEpochs = new HashMap<>();
   private final SimulatedProcess janitor;
+  private final Summarizer summarizer;
   private final boolean isTraced;
   private final boolean hasRetention;
   private final boolean someReadersWrite;
@@ -89,6 +99,9 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
     this.hasRetention = random.nextInt(3) == 0;
     this.someReadersWrite = random.nextBoolean();
     this.janitor = new SimulatedProcess(this);
+    SimulatedProcess summarizing = new SimulatedProcess(this);
+    summarizing.rowsAsRead = this::asSummarized;
+    this.summarizer = new Summarizer(summarizing.storage, summarizing.storage, Runnable::run);
   }
 
   /** The first violation, if there is one. */
@@ -100,6 +113,7 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
     SimulatedReader.follow(this, FeedPosition.BEGINNING);
     sometimes(12, this::write);
     sometimes(random.nextInt(5), this::disturb);
+    sometimes(random.nextInt(8), this::summarizeLogs);
     sometimes(hasRetention ? 3 : 0, this::deleteLogs);
     sometimes(1, () -> SimulatedReader.follow(this, FeedPosition.STREAMS_FIRST));
     sometimes(1, () -> SimulatedReader.follow(this, FeedPosition.NOW));
@@ -117,7 +131,9 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
 
     isDiskFull = false;
     write();
+    summarizeLogs();
     runUntil(2_000, () -> false);
+    STREAMS.forEach(id -> SimulatedReader.readStream(this, id));
     SimulatedReader.read(this, FeedPosition.STREAMS_FIRST);
     requireProgress();
     deliveredEpochs.keySet().forEach(event -> delivered(event.getKey(), event.getValue()));
@@ -186,7 +202,8 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
     }
   }
 
-  private void closeLog(UUID writer) { allowedRepeats.closingBegins(writer);
+  private void closeLog(UUID writer) {
+    allowedRepeats.closingBegins(writer);
     Adoption sweep = adoption(janitor, writer::equals);
     tolerate(
         new LogClosing(janitor.storage, janitor.clocks)
@@ -199,8 +216,34 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
                 adoption(janitor, any -> false)));
   }
 
+  private void summarizeLogs() {
+    keyspace.writers.forEach(one -> tolerate(summarizer.extend(one.id(), keyspace.end(one.id()))));
+  }
+
+  private LogRow asSummarized(LogRow row) {
+    if (bug == Bug.SUMMARIES_LACK_ADOPTIONS && !row.adopted().isEmpty()) {
+      return row.withoutBatches();
+    }
+    return bug == Bug.SUMMARIES_LACK_DEPENDENCIES ? withoutDependencies(row) : row;
+  }
+
+  private static LogRow withoutDependencies(LogRow row) {
+    return new LogRow(
+        row.position(),
+        row.entries(),
+        row.settledTo(),
+        row.voided(),
+        Map.of(),
+        row.adopted(),
+        row.deletableTo(),
+        row.loggedAt());
+  }
+
   private void deleteLogs() {
-    LogDeletion deletion = new LogDeletion(janitor.storage);
+    LogDeletion deletion =
+        bug == Bug.ROWS_ARE_DELETED_WITHOUT_SUMMARIES
+            ? new LogDeletion(janitor.storage)
+            : new LogDeletion(janitor.storage, summarizer::extend);
     Instant before = janitor.clocks.wall().instant().minusMillis(random.nextInt(8_000));
     for (RegisteredWriter writer : keyspace.writers) {
       tolerate(
@@ -294,25 +337,49 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
   private final class Keyspace extends ModelKeyspace {
     private final Set<String> unsettled = new HashSet<>();
 
-    @Override public CompletionStage<Void> contest(String id, long claimedEpoch) { allowedRepeats.claimBegins(id); return super.contest(id, claimedEpoch); }
+    @Override
+    public CompletionStage<Void> contest(String id, long claimedEpoch) {
+      allowedRepeats.claimBegins(id);
+      return super.contest(id, claimedEpoch);
+    }
 
-@Override public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> lost) { lost.forEach(allowedRepeats::revoked); return super.copyRevocation(owner, lost); }
+    @Override
+    public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> lost) {
+      lost.forEach(allowedRepeats::revoked);
+      return super.copyRevocation(owner, lost);
+    }
 
-@Override public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
-  List<BatchNote> stored = new ArrayList<>(notes);
-  stored.removeIf(note -> bug == (note.kind() == BatchNote.Kind.ARRIVED ? Bug.ARRIVALS_ARE_NOT_NOTED : Bug.ADOPTIONS_ARE_NOT_NOTED));
-  if (bug == Bug.A_LATE_EVENT_COUNTS_AS_ARRIVED) {
-    for (BatchNote note : notes) { stored.add(new BatchNote(note.writer(), note.logPosition(), note.batch(), BatchNote.Kind.ARRIVED, note.log(), 0)); }
-  }
-  return super.insertNotes(stored);
-}
+    @Override
+    public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+      List<BatchNote> stored = new ArrayList<>(notes);
+      stored.removeIf(
+          note ->
+              bug
+                  == (note.kind() == BatchNote.Kind.ARRIVED
+                      ? Bug.ARRIVALS_ARE_NOT_NOTED
+                      : Bug.ADOPTIONS_ARE_NOT_NOTED));
+      if (bug == Bug.A_LATE_EVENT_COUNTS_AS_ARRIVED) {
+        for (BatchNote note : notes) {
+          stored.add(
+              new BatchNote(
+                  note.writer(),
+                  note.logPosition(),
+                  note.batch(),
+                  BatchNote.Kind.ARRIVED,
+                  note.log(),
+                  0));
+        }
+      }
+      return super.insertNotes(stored);
+    }
 
-@Override public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
-  boolean isHidden = bug == Bug.AN_ORIGINAL_IGNORES_ITS_ADOPTION && to == Long.MAX_VALUE;
-  return super.readNotes(writer, from, isHidden ? from : to);
-}
+    @Override
+    public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+      boolean isHidden = bug == Bug.AN_ORIGINAL_IGNORES_ITS_ADOPTION && to == Long.MAX_VALUE;
+      return super.readNotes(writer, from, isHidden ? from : to);
+    }
 
-@Override
+    @Override
     public void reportUnsettled(String id, long epoch) {
       if (bug != Bug.NOBODY_COMPLETES_A_CLAIM && unsettled.add(id)) {
         Adoption claim = adoption(janitor, any -> true);
@@ -332,18 +399,7 @@ final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
       SimulatedReader.Node notified = nodes.get(0);
       notified.process().after(1, () -> notified.shared().logs().hinted(writer, end(writer)));
       return super.insertLogRow(
-          writer,
-          bug != Bug.ROWS_HAVE_NO_DEPENDENCIES
-              ? row
-              : new LogRow(
-                  row.position(),
-                  row.entries(),
-                  row.settledTo(),
-                  row.voided(),
-                  Map.of(),
-                  row.adopted(),
-                  row.deletableTo(),
-                  row.loggedAt()));
+          writer, bug != Bug.ROWS_HAVE_NO_DEPENDENCIES ? row : withoutDependencies(row));
     }
 
     @Override

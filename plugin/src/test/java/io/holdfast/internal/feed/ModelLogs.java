@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import java.util.Collection;
-import io.holdfast.internal.writerlog.BatchNote;
-import java.util.LinkedHashSet;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.cassandra.log.StoredSummary;
 import io.holdfast.internal.feed.logs.LogQueries;
+import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -19,7 +18,10 @@ import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.Seal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +38,8 @@ abstract class ModelLogs implements LogStorage, LogQueries {
 
   private static final class Log {
     final TreeMap<Long, LogRow> rows = new TreeMap<>();
+    final List<StoredSummary> summaries = new ArrayList<>();
+    final Map<Long, LogRow> kept = new HashMap<>();
     long begin = LogRow.FIRST_POSITION;
     long deletedTo = LogRow.FIRST_POSITION;
     long limit = Long.MAX_VALUE;
@@ -45,7 +49,7 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   final List<RegisteredWriter> writers = new ArrayList<>();
   private final Map<UUID, Log> logs = new HashMap<>();
   private final List<LogEntry> unlogged = new ArrayList<>();
-private final Set<BatchNote> notes = new LinkedHashSet<>();
+  private final Set<BatchNote> notes = new LinkedHashSet<>();
 
   private Log log(UUID writer) {
     return logs.computeIfAbsent(writer, first -> new Log());
@@ -64,12 +68,16 @@ private final Set<BatchNote> notes = new LinkedHashSet<>();
     return log(writer).begin;
   }
 
-  long limit(UUID writer) { return log(writer).limit; }
+  long limit(UUID writer) {
+    return log(writer).limit;
+  }
 
-/** All rows that were ever stored. */
-Collection<LogRow> allRows(UUID writer) { return log(writer).rows.values(); }
+  /** All rows that were ever stored. */
+  Collection<LogRow> allRows(UUID writer) {
+    return log(writer).rows.values();
+  }
 
-/** All entries that were ever logged from a position on. */
+  /** All entries that were ever logged from a position on. */
   Stream<LogEntry> entries(UUID writer, long from) {
     return log(writer).rows.tailMap(from).values().stream()
         .flatMap(row -> Stream.concat(row.entries().stream(), row.adopted().stream()));
@@ -247,10 +255,59 @@ Collection<LogRow> allRows(UUID writer) { return log(writer).rows.values(); }
     return completedFuture(List.of());
   }
 
-@Override public boolean keepsNotes() { return true; }
+  @Override
+  public boolean keepsNotes() {
+    return true;
+  }
 
-@Override public CompletionStage<Void> insertNotes(List<BatchNote> more) { notes.addAll(more); return completedFuture(null); }
+  @Override
+  public CompletionStage<Void> insertNotes(List<BatchNote> more) {
+    notes.addAll(more);
+    return completedFuture(null);
+  }
 
-@Override public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
-return completedFuture(notes.stream().filter(note -> note.writer().equals(writer) && note.logPosition() >= from && note.logPosition() < to).toList()); }
+  @Override
+  public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+    return completedFuture(
+        notes.stream()
+            .filter(
+                note ->
+                    note.writer().equals(writer)
+                        && note.logPosition() >= from
+                        && note.logPosition() < to)
+            .toList());
+  }
+
+  @Override
+  public CompletionStage<Void> insertSummary(UUID writer, StoredSummary summary) {
+    log(writer).summaries.add(summary);
+    log(writer).summaries.sort(Comparator.comparingLong(StoredSummary::to));
+    return completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<List<StoredSummary>> readSummaries(
+      UUID writer, long position, List<Long> cells, int most) {
+    return completedFuture(
+        log(writer).summaries.stream()
+            .filter(one -> one.to() > position)
+            .limit(PAGE_ROWS)
+            .toList());
+  }
+
+  @Override
+  public CompletionStage<Optional<StoredSummary>> readLastSummary(UUID writer, long position) {
+    return completedFuture(log(writer).summaries.stream().reduce((earlier, later) -> later));
+  }
+
+  @Override
+  public CompletionStage<Void> keepRow(UUID writer, LogRow row) {
+    log(writer).kept.put(row.position(), row);
+    return completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Optional<LogRow>> readKeptRow(UUID writer, long position) {
+    return completedFuture(Optional.ofNullable(log(writer).kept.get(position)));
+  }
 }

@@ -6,14 +6,17 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.fence.FenceStorage;
+import io.holdfast.internal.writerlog.LogRow;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** A process of a {@link FeedWorld}: its clocks, and its faulty connection to the keyspace. */
 final class SimulatedProcess {
@@ -26,6 +29,7 @@ final class SimulatedProcess {
   final Clocks clocks;
   final Connection storage;
   boolean mayWrite = true;
+  UnaryOperator<LogRow> rowsAsRead = row -> row; // for planted bugs
   private final FeedWorld world;
   private long frozenUntil;
   private boolean isDead;
@@ -110,10 +114,17 @@ final class SimulatedProcess {
               world.trace(() -> name + Arrays.toString(arguments) + " = " + result);
             }
             after(
-                world.random.nextInt(world.fails(0.5) ? 3_000 : 8), () -> answer.complete(result));
+                world.random.nextInt(world.fails(0.5) ? 3_000 : 8),
+                () -> answer.complete(asRead(name, result)));
           }
         });
     return answer;
+  }
+
+  private Object asRead(String request, Object result) {
+    return request.equals("readLog")
+        ? ((List<?>) result).stream().map(LogRow.class::cast).map(rowsAsRead).toList()
+        : result;
   }
 
   private Object call(Method method, Object[] arguments) {

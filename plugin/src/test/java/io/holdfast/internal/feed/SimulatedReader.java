@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import java.util.HashSet;
-import java.util.Set;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -24,14 +22,17 @@ import io.holdfast.internal.feed.selection.EntryFilter;
 import io.holdfast.internal.feed.selection.EntryPart;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.feed.start.StartingPoint;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -85,9 +86,9 @@ final class SimulatedReader {
   private final Map<UUID, Long> skippedTo = new HashMap<>();
 
   /** The events before the offset that came from the logs. */
-private final Set<String> fromLogs = new HashSet<>();
+  private final Set<String> fromLogs = new HashSet<>();
 
-private FeedPosition offset;
+  private FeedPosition offset;
   private boolean hasEnded;
 
   private SimulatedReader(
@@ -112,9 +113,14 @@ private FeedPosition offset;
     new SimulatedReader(world, from, false, someStreams(world)).runAfter(0);
   }
 
+  /** The same for one stream from the beginning, so that the reader skips many rows. */
+  static void readStream(FeedWorld world, String id) {
+    new SimulatedReader(world, FeedPosition.BEGINNING, false, Map.of(id, 0L)).runAfter(0);
+  }
+
   private static Map<String, Long> someStreams(FeedWorld world) {
     return FeedWorld.STREAMS.stream()
-        .skip(world.random.nextInt(2))
+        .skip(world.any(List.of(0, 0, 1, 3)))
         .collect(Collectors.toMap(id -> id, id -> 0L));
   }
 
@@ -217,8 +223,8 @@ private FeedPosition offset;
     }
     if (isLive) {
       SimulatedReader resumed = new SimulatedReader(world, offset, false, delivered);
-resumed.fromLogs.addAll(fromLogs);
-resumed.runAfter(world.random.nextInt(8_000));
+      resumed.fromLogs.addAll(fromLogs);
+      resumed.runAfter(world.random.nextInt(8_000));
     }
   }
 
@@ -237,7 +243,14 @@ resumed.runAfter(world.random.nextInt(8_000));
   private boolean needsDeletedRows() {
     LogPositions needed = offset.logPositions().orElseThrow().beforeAwaited();
     return world.keyspace.writers.stream()
-        .anyMatch(one -> needed.firstNeeded(one.number()) < world.keyspace.begin(one.id()));
+        .anyMatch(one -> hasDeletedMatch(one.id(), needed.firstNeeded(one.number())));
+  }
+
+  private boolean hasDeletedMatch(UUID log, long from) {
+    return world.keyspace.allRows(log).stream()
+        .filter(row -> row.position() >= from && row.position() < world.keyspace.begin(log))
+        .flatMap(row -> row.entries().stream())
+        .anyMatch(entry -> delivered.containsKey(entry.persistenceId()));
   }
 
   @Override
@@ -265,6 +278,15 @@ resumed.runAfter(world.random.nextInt(8_000));
     @Override
     public boolean wants(LogEntry entry, long from) {
       return from <= entry.lastSequenceNr() && selects(entry);
+    }
+
+    /** In a summary, an id without a separator is its own category. */
+    @Override
+    public SoughtKeys keys() {
+      return delivered.size() == FeedWorld.STREAMS.size()
+          ? SoughtKeys.ofEvents(FeedFilter.all())
+          : SoughtKeys.ofEvents(
+              FeedFilter.all().category(delivered.keySet().toArray(String[]::new)));
     }
 
     @Override
@@ -308,8 +330,12 @@ resumed.runAfter(world.random.nextInt(8_000));
       }
       for (long next = part.fromSequenceNr(); next <= entry.lastSequenceNr(); next++) {
         String id = entry.persistenceId();
-if (next > world.keyspace.deletedTo(id) && !fromLogs.add(id + next) && !world.allowedRepeats.contains(entry)) { world.violate("a repeat: " + SimulatedReader.this + " gets " + entry); }
-deliver(id, next, row.offsetAfter(part, next));
+        if (next > world.keyspace.deletedTo(id)
+            && !fromLogs.add(id + next)
+            && !world.allowedRepeats.contains(entry)) {
+          world.violate("a repeat: " + SimulatedReader.this + " gets " + entry);
+        }
+        deliver(id, next, row.offsetAfter(part, next));
       }
     }
 

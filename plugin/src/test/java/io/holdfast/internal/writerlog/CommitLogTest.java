@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import java.util.stream.Stream;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -348,7 +348,8 @@ class CommitLogTest {
     assertThat(adopted.toCompletableFuture()).isCompletedExceptionally();
     assertThat(ended).isCompletedExceptionally();
     assertThat(append("d", completedFuture(null))).isCompletedExceptionally();
-    assertThat(log.adopt(storedBatches(entry("e"))).toCompletableFuture()).isCompletedExceptionally();
+    assertThat(log.adopt(storedBatches(entry("e"))).toCompletableFuture())
+        .isCompletedExceptionally();
     assertThat(log.end().toCompletableFuture()).isCompletedExceptionally();
     assertThat(storage.sent).hasSize(1);
     assertThat(storage.retired).isEmpty();
@@ -769,5 +770,9 @@ class CommitLogTest {
     return new RegisteredWriter(number, new UUID(0, 100 + number), lastHeartbeat, end);
   }
 
-private static List<StoredBatch> storedBatches(LogEntry... entries) { return Stream.of(entries).map(entry -> new StoredBatch(entry, new UUID(0, 0), 1, null)).toList(); }
+  private static List<StoredBatch> storedBatches(LogEntry... entries) {
+    return Stream.of(entries)
+        .map(entry -> new StoredBatch(entry, new UUID(0, 0), 1, null))
+        .toList();
+  }
 }

@@ -200,7 +200,7 @@ final class FormerWriters implements AutoCloseable {
         });
   }
 
-  private static void forEach(int count, IntFunction<CompletionStage<?>> step) throws Exception {
+  static void forEach(int count, IntFunction<CompletionStage<?>> step) throws Exception {
     for (int from = 0; from < count; from += IN_FLIGHT) {
       get(
           CompletableFuture.allOf(
@@ -210,7 +210,7 @@ final class FormerWriters implements AutoCloseable {
     }
   }
 
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
+  static <T> T get(CompletionStage<T> stage) throws Exception {
     return stage.toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 

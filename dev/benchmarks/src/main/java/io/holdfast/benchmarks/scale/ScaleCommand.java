@@ -26,7 +26,9 @@ public final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
     LATE,
     CRASHED,
     SWEEP,
-    ENDED;
+    ENDED,
+    QUIET,
+    SUMMARIES;
 
     @Override
     public String toString() {
@@ -54,6 +56,8 @@ public final class ScaleCommand implements Callable<Integer>, ScaleCase.Counts {
       case CRASHED -> FormerWriters::crashed;
       case SWEEP -> FormerWriters::sweep;
       case ENDED -> FormerWriters::ended;
+      case QUIET -> QuietTag::bytes;
+      case SUMMARIES -> QuietTag::background;
     };
   }
 

@@ -1,34 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.query;
 
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.logs.LogQueries;
+import io.holdfast.internal.feed.summary.Summarizer;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestEvent;
+import io.holdfast.it.fixtures.WriterLogs;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.junit.jupiter.api.BeforeEach;
-import org.apache.pekko.persistence.journal.Tagged;
-import io.holdfast.it.fixtures.CqlRequest;
-import io.holdfast.it.fixtures.TestEvent;
-import java.util.List;
-import java.io.IOException;
-import io.holdfast.it.fixtures.CqlGate;
-import io.holdfast.it.fixtures.Keyspaces;
-import io.holdfast.testkit.CassandraExtension;
-import org.junit.jupiter.api.AfterEach;
-import io.holdfast.feed.FeedOffset;
-import io.holdfast.it.fixtures.JournalSystem;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.time.Duration;
-import org.apache.pekko.persistence.query.Offset;
-import org.junit.jupiter.api.Tag;
-import io.holdfast.it.fixtures.WriterLogs;
-import org.junit.jupiter.api.Test;
 import org.apache.pekko.persistence.AtomicWrite;
-import io.holdfast.internal.cassandra.CassandraStorage;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.holdfast.it.fixtures.Stages.get;
-import static org.awaitility.Awaitility.await;
+import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** After a crash, a query resumes at each offset without a repeat, although claims log batches again. */
+/**
+ * After a crash, a query resumes at each offset without a repeat, although claims log batches
+ * again.
+ */
 @Tag("feed")
 class ExactResumptionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -44,7 +50,8 @@ class ExactResumptionTest {
 
   @BeforeEach
   void storeTheFirstEvent() {
-    surviving = JournalSystem.start(CASSANDRA, keyspace, "holdfast.advanced.feed.settle-delay = 100 ms");
+    surviving =
+        JournalSystem.start(CASSANDRA, keyspace, "holdfast.advanced.feed.settle-delay = 100 ms");
     storage = new CassandraStorage(surviving.system());
     get(storage.connect());
     reader = Reader.of(surviving);
@@ -55,7 +62,12 @@ class ExactResumptionTest {
   }
 
   @AfterEach
-  void stop() { gate.kill(); crashing.close(); surviving.close(); gate.close(); }
+  void stop() {
+    gate.kill();
+    crashing.close();
+    surviving.close();
+    gate.close();
+  }
 
   @Test
   void aClaimRepeatsNoEventOfTheLastRow() {
@@ -64,14 +76,18 @@ class ExactResumptionTest {
     surviving.write(event(3));
 
     assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
-    assertThat(reader.all(reader.journal().currentEventsBySlices("Cart", 0, 1023, caughtUp))).hasSize(1);
+    assertThat(reader.all(reader.journal().currentEventsBySlices("Cart", 0, 1023, caughtUp)))
+        .hasSize(1);
   }
 
   @Test
   @Tag("slow")
   void aClosingAndFurtherClaimsRepeatNoEvent() {
     Offset caughtUp = crashAndCatchUp();
-    Sweeper.sweepUntil(storage, Duration.ofHours(1), () -> get(storage.readWriter(1)).orElseThrow().end().isPresent());
+    Sweeper.sweepUntil(
+        storage,
+        Duration.ofHours(1),
+        () -> get(storage.readWriter(1)).orElseThrow().end().isPresent());
     get(Sweeper.newWriter(storage).recover("Cart|1"));
     surviving.replay("Cart|1");
     surviving.write(event(3));
@@ -113,6 +129,21 @@ class ExactResumptionTest {
     assertThat(Reader.sequenceNrs(after(FeedOffset.parse("2:1." + (end + 1))))).containsExactly(2L);
   }
 
+  @Test
+  @Tag("slow")
+  void aDeletedAdoptionNeitherRepeatsNorExpires() {
+    Offset caughtUp = crashAndCatchUp();
+    surviving.replay("Cart|1");
+    surviving.store("Other|1", 1, "untagged");
+    UUID adopter = get(storage.readWriter(2)).orElseThrow().id();
+    long rows = WriterLogs.awaitSettled(storage, adopter).size();
+    get(new Summarizer(storage, LogQueries.of(storage), Runnable::run).extend(adopter, rows));
+    WriterLogs.deleteAll(storage);
+    assertThat(get(storage.readLog(adopter, 1))).isEmpty();
+
+    assertThat(after(caughtUp)).isEmpty();
+  }
+
   private Offset crashAndCatchUp() {
     gate.holdRequests(CqlRequest.marker());
     crashing.write(event(2));
@@ -121,9 +152,14 @@ class ExactResumptionTest {
     return FeedOffset.parse(after(Offset.noOffset()).get(1).offset().toString());
   }
 
-  private List<EventEnvelope> after(Offset offset) { return reader.all(reader.journal().currentEventsByTag("carts", offset)); }
+  private List<EventEnvelope> after(Offset offset) {
+    return reader.all(reader.journal().currentEventsByTag("carts", offset));
+  }
 
   private static AtomicWrite event(long sequenceNr) {
-    return JournalSystem.atomic(List.of(JournalSystem.event("Cart|1", sequenceNr, new Tagged(new TestEvent("added"), Set.of("carts")))));
+    return JournalSystem.atomic(
+        List.of(
+            JournalSystem.event(
+                "Cart|1", sequenceNr, new Tagged(new TestEvent("added"), Set.of("carts")))));
   }
 }

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.projection.TypedSourceProvider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -127,6 +129,17 @@ class LogRetentionTest {
         .hasCauseInstanceOf(ExpiredOffsetException.class);
     assertThat(versions(FeedOffset.streamsFirst()))
         .containsExactlyElementsOf(LongStream.rangeClosed(1, EVENTS + 1).boxed().toList());
+
+    get(store.append(AppendEventInput.of("Quiet|1", "Changed", Map.of())));
+    for (FeedOffset from : List.of(FeedOffset.beginning(), FeedOffset.since(Instant.EPOCH))) {
+      var quiet =
+          TypedSourceProvider.of(
+              store.streams("Quiet", Object.class), FeedFilter.all().sliceRange(), from);
+      var events = get(quiet.source(() -> CompletableFuture.completedFuture(Optional.empty())));
+      assertThat(get(events.runWith(Sink.head(), cluster.node(0).system())).persistenceId())
+          .as("a projection that needs no deleted row")
+          .isEqualTo("Quiet|1");
+    }
   }
 
   /** The clock of this node is an hour ahead, that of another node is right. */

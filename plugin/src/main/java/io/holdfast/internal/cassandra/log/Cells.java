@@ -5,7 +5,9 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,14 @@ final class Cells {
 
   ByteBuffer value(int index) {
     return columns[index].slice(valueStarts[index], length(index));
+  }
+
+  Map<Long, ByteBuffer> toMap() {
+    Map<Long, ByteBuffer> cells = new HashMap<>();
+    for (int i = 0; i < keys.length; i++) {
+      cells.put(keys[i], value(i));
+    }
+    return cells;
   }
 
   @Nullable ByteBuffer find(long key) {

@@ -118,7 +118,7 @@ public final class CommitLogTable {
 
   private static final LogAnnex.Cql ANNEX = LogAnnex.Cql.of(DEFINITION);
 
-public static final long BUCKET_SIZE = 10_000;
+  public static final long BUCKET_SIZE = 10_000;
 
   private static final long BEGIN = LogRow.FIRST_POSITION - 1;
   private static final long LIMIT = -BUCKET_SIZE;
@@ -154,9 +154,11 @@ public static final long BUCKET_SIZE = 10_000;
     this.statements = statements;
   }
 
-  public LogAnnex annex() { return new LogAnnex(requests, statements, ANNEX); }
+  public LogAnnex annex() {
+    return new LogAnnex(requests, statements, ANNEX);
+  }
 
-public CompletionStage<Void> insert(UUID writer, LogRow row) {
+  public CompletionStage<Void> insert(UUID writer, LogRow row) {
     return insert(writer, row, ROW_WRITE_TIME);
   }
 

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
-import java.util.UUID;
-import io.holdfast.internal.cassandra.table.Statements;
-import io.holdfast.internal.Stages;
-import java.util.ArrayList;
-import java.util.List;
 import com.datastax.oss.driver.api.core.cql.Row;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import io.holdfast.internal.StableHash;
-import io.holdfast.internal.writerlog.BatchNote;
-import java.util.HexFormat;
-import java.util.concurrent.CompletionStage;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.requests.Requests;
-import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
+import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.LogRow;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+
 /**
  * Data about a writer log, in partitions of {@code commit_log} that no position of the log maps to.
  * So earlier builds and retention never meet it. A row has only cells of {@code lane_entries}, and
@@ -24,20 +27,41 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
  */
 public final class LogAnnex {
   private static final long NOTES_BUCKET = Long.MIN_VALUE;
+  private static final long BACKFILL_BUCKET = NOTES_BUCKET + 1;
+  private static final long KEPT_ROWS_BUCKET = NOTES_BUCKET + 2;
+  private static final long FIRST_SUMMARY_BUCKET = NOTES_BUCKET + 3;
+
+  /** A summary's position is its end times this, plus its length. */
+  private static final long LENGTHS = 1 << 14;
+
+  /** A read of more cells selects all. */
+  private static final int SELECTED_CELLS = 8;
+
+  private static final int WHOLE_SUMMARIES_PER_PAGE = 8;
   private static final int NOTE_BYTES = 1 + 4 * Long.BYTES;
 
-/** A kind is stored as its index here. */
-private static final List<BatchNote.Kind> KINDS = List.of(BatchNote.Kind.ARRIVED, BatchNote.Kind.ADOPTING, BatchNote.Kind.ADOPTED);
+  /** A kind is stored as its index here. */
+  private static final List<BatchNote.Kind> KINDS =
+      List.of(BatchNote.Kind.ARRIVED, BatchNote.Kind.ADOPTING, BatchNote.Kind.ADOPTED);
 
   /** The statements, which must be added to the table's definition before that is used. */
-  record Cql(TableStatement add, TableStatement select) {
-    private static final String RANGE = " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?";
+  record Cql(
+      TableStatement add,
+      TableStatement select,
+      TableStatement selectCells,
+      TableStatement selectLast) {
+    private static final String RANGE =
+        " FROM %s.commit_log WHERE writer_id = ? AND bucket = ? AND position >= ? AND position < ?";
 
     static Cql of(TableDefinition table) {
       return new Cql(
-          table.statement("UPDATE %s.commit_log USING TIMESTAMP 1 SET lane_entries = lane_entries + ?"
-          + " WHERE writer_id = ? AND bucket = ? AND position = ?"),
-          table.statement("SELECT position, lane_entries" + RANGE));
+          table.statement(
+              "UPDATE %s.commit_log USING TIMESTAMP 1 SET lane_entries = lane_entries + ?"
+                  + " WHERE writer_id = ? AND bucket = ? AND position = ?"),
+          table.statement("SELECT position, lane_entries" + RANGE),
+          table.statement("SELECT position" + ", lane_entries[?]".repeat(SELECTED_CELLS) + RANGE),
+          table.statement(
+              "SELECT position, lane_entries" + RANGE + " ORDER BY position DESC LIMIT 1"));
     }
   }
 
@@ -47,21 +71,31 @@ private static final List<BatchNote.Kind> KINDS = List.of(BatchNote.Kind.ARRIVED
   private final Statements statements;
   private final Cql cql;
 
-  LogAnnex(Requests requests, Statements statements, Cql cql) { this.requests = requests; this.statements = statements; this.cql = cql; }
+  LogAnnex(Requests requests, Statements statements, Cql cql) {
+    this.requests = requests;
+    this.statements = statements;
+    this.cql = cql;
+  }
 
   private CompletionStage<Void> add(Key row, Map<Long, ByteBuffer> cells) {
     var update = statements.get(cql.add()).bind(cells, row.writer(), row.bucket(), row.position());
-    return requests.send(update, "write beside the log of writer %s", row.writer()).thenApply(stored -> null);
+    return requests
+        .send(update, "write beside the log of writer %s", row.writer())
+        .thenApply(stored -> null);
   }
 
   public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
     Map<Key, Map<Long, ByteBuffer>> rows = new HashMap<>();
     for (BatchNote note : notes) {
       byte[] bytes = new byte[NOTE_BYTES];
-ByteBuffer value = ByteBuffer.wrap(bytes).put((byte) KINDS.indexOf(note.kind())).putLong(note.batch());
-      value.putLong(note.log().getMostSignificantBits()).putLong(note.log().getLeastSignificantBits());
+      ByteBuffer value =
+          ByteBuffer.wrap(bytes).put((byte) KINDS.indexOf(note.kind())).putLong(note.batch());
+      value
+          .putLong(note.log().getMostSignificantBits())
+          .putLong(note.log().getLeastSignificantBits());
       value.putLong(note.position()).flip();
-      rows.computeIfAbsent(new Key(note.writer(), NOTES_BUCKET, note.logPosition()), first -> new HashMap<>())
+      rows.computeIfAbsent(
+              new Key(note.writer(), NOTES_BUCKET, note.logPosition()), first -> new HashMap<>())
           .put(StableHash.of(HexFormat.of().formatHex(bytes)), value);
     }
     return Stages.tryEach(rows.entrySet(), row -> add(row.getKey(), row.getValue()));
@@ -70,7 +104,8 @@ ByteBuffer value = ByteBuffer.wrap(bytes).put((byte) KINDS.indexOf(note.kind()))
   /** The notes on a writer's batches with log positions from {@code from} to below {@code to}. */
   public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
     var select = statements.get(cql.select()).bind(writer, NOTES_BUCKET, from, to);
-    return requests.readAll(select, () -> "read the notes on the log of writer " + writer)
+    return requests
+        .readAll(select, () -> "read the notes on the log of writer " + writer)
         .thenApply(rows -> rows.stream().flatMap(row -> notesIn(writer, row).stream()).toList());
   }
 
@@ -84,9 +119,109 @@ ByteBuffer value = ByteBuffer.wrap(bytes).put((byte) KINDS.indexOf(note.kind()))
       if (kind >= 0 && kind < KINDS.size()) {
         long batch = value.getLong();
         UUID log = new UUID(value.getLong(), value.getLong());
-        notes.add(new BatchNote(writer, row.getLong(0), batch, KINDS.get(kind), log, value.getLong()));
+        notes.add(
+            new BatchNote(writer, row.getLong(0), batch, KINDS.get(kind), log, value.getLong()));
       }
     }
     return notes;
+  }
+
+  /** Stores a copy of a row that has only adopted entries. */
+  public CompletionStage<Void> keepRow(UUID writer, LogRow row) {
+    return add(
+        new Key(writer, KEPT_ROWS_BUCKET, row.position()),
+        Map.of(0L, LaneHeader.encode(row, ByteBuffer.allocate(0))));
+  }
+
+  public CompletionStage<Optional<LogRow>> readKeptRow(UUID writer, long position) {
+    var select =
+        statements.get(cql.select()).bind(writer, KEPT_ROWS_BUCKET, position, position + 1);
+    return requests
+        .send(select, "read a kept row of the log of writer %s", writer)
+        .thenApply(page -> Optional.ofNullable(page.one()).map(row -> allCells(row).get(0L)))
+        .thenApply(cell -> cell.map(header -> LaneHeader.decode(header).row()));
+  }
+
+  private static long summaryBucket(long position) {
+    return FIRST_SUMMARY_BUCKET + position / StoredSummary.SECTION_ROWS;
+  }
+
+  public CompletionStage<Void> insertSummary(UUID writer, StoredSummary summary) {
+    long position = summary.to() * LENGTHS + summary.to() - summary.from();
+    return add(new Key(writer, summaryBucket(summary.from()), position), summary.cells());
+  }
+
+  /** The first summaries in a position's section that end after it, with at least these cells. */
+  public CompletionStage<List<StoredSummary>> readSummaries(
+      UUID writer, long position, List<Long> cells, int most) {
+    boolean isWhole = cells.size() > SELECTED_CELLS;
+    List<Object> values = new ArrayList<>();
+    for (int i = 0; !isWhole && i < SELECTED_CELLS; i++) {
+      values.add(
+          i < cells.size() ? cells.get(i) : Long.valueOf(-1L - i)); // No cell has a negative key.
+    }
+    values.addAll(
+        List.of(writer, summaryBucket(position), (position + 1) * LENGTHS, Long.MAX_VALUE));
+    var select = statements.get(isWhole ? cql.select() : cql.selectCells()).bind(values.toArray());
+    return requests
+        .readPage(
+            select.setPageSize(isWhole ? WHOLE_SUMMARIES_PER_PAGE : most),
+            "read the summaries of the log of writer %s",
+            writer)
+        .thenApply(
+            page -> {
+              List<StoredSummary> found = new ArrayList<>();
+              page.currentPage()
+                  .forEach(
+                      row ->
+                          found.add(summary(row, isWhole ? allCells(row) : selected(row, cells))));
+              return found;
+            });
+  }
+
+  /** The summary that ends last in a position's section. The read repairs all of its cells. */
+  public CompletionStage<Optional<StoredSummary>> readLastSummary(UUID writer, long position) {
+    return readLast(writer, summaryBucket(position))
+        .thenApply(found -> found.map(row -> summary(row, allCells(row))));
+  }
+
+  /**
+   * Records, beside the first writer's log, that the logs up to a number need no more summaries.
+   */
+  public CompletionStage<Void> recordSummarized(UUID firstWriter, long number) {
+    return add(new Key(firstWriter, BACKFILL_BUCKET, number), Map.of(0L, ByteBuffer.allocate(1)));
+  }
+
+  /** The highest number of {@link #recordSummarized}, or 0. */
+  public CompletionStage<Long> readSummarized(UUID firstWriter) {
+    return readLast(firstWriter, BACKFILL_BUCKET)
+        .thenApply(found -> found.map(row -> row.getLong(0)).orElse(0L));
+  }
+
+  private CompletionStage<Optional<Row>> readLast(UUID writer, long bucket) {
+    var select = statements.get(cql.selectLast()).bind(writer, bucket, 0L, Long.MAX_VALUE);
+    return requests
+        .send(select, "read the last summary of the log of writer %s", writer)
+        .thenApply(page -> Optional.ofNullable(page.one()));
+  }
+
+  private static StoredSummary summary(Row row, Map<Long, ByteBuffer> cells) {
+    long to = row.getLong(0) / LENGTHS;
+    return new StoredSummary(to - row.getLong(0) % LENGTHS, to, cells);
+  }
+
+  private static Map<Long, ByteBuffer> allCells(Row row) {
+    return Cells.of(row, 1, row.size()).toMap();
+  }
+
+  private static Map<Long, ByteBuffer> selected(Row row, List<Long> keys) {
+    Map<Long, ByteBuffer> cells = new HashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      ByteBuffer value = row.getBytesUnsafe(1 + i);
+      if (value != null) {
+        cells.put(keys.get(i), value);
+      }
+    }
+    return cells;
   }
 }

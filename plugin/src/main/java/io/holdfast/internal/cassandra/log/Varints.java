@@ -5,12 +5,12 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /** Numbers in groups of seven bits, the lowest first. A set high bit says that more follow. */
-final class Varints {
-  static final int MAX_BYTES = 10;
+public final class Varints {
+  public static final int MAX_BYTES = 10;
 
   private Varints() {}
 
-  static void put(ByteBuffer bytes, long... numbers) {
+  public static void put(ByteBuffer bytes, long... numbers) {
     for (long number : numbers) {
       long rest = number;
       for (; (rest >>> 7) != 0; rest >>>= 7) {
@@ -20,7 +20,7 @@ final class Varints {
     }
   }
 
-  static long number(ByteBuffer bytes) {
+  public static long number(ByteBuffer bytes) {
     long number = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte digit = bytes.get();

@@ -4,7 +4,6 @@ package io.holdfast.internal.feed.cursor;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -27,7 +26,6 @@ import io.holdfast.internal.feed.verdicts.EntryVerdicts;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.writerlog.KnownWriters;
-import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * demand, answer or new row runs {@link #goOn}:
  *
  * <ol>
- *   <li>Request the rows that the {@link LogMerge} lacks, from the node's cache if possible.
+ *   <li>Request the rows that the {@link LogMerge} lacks, through {@link RowReads}.
  *   <li>On demand, take rows in the merged order, filter them, and emit them as one list.
  *   <li>If rows are left but none can be taken, handle the cause. For example, row 7 of log A may
  *       wait for row 3 of log B, or for A's row 8, which says whether its batches were
@@ -94,17 +92,16 @@ public final class LogCursor {
   private final Stalls stalls;
   private final UndecidedRows undecidedRows;
   private final Lanes lanes;
-  private final Moment readerBegan; // Other readers' reads since then may be shared.
+  private final RowReads reads;
   private final Runnable listener = this::wake;
 
-  private final Set<UUID> readsInFlight = new HashSet<>(); // writers whose log is being read
   private final Set<UUID> lookupsInFlight = new HashSet<>(); // writers that findInList looks for
 
   /** Null until the beginning is checked. */
   private @Nullable LogMerge openedMerge;
 
   private @Nullable TakenRows openedRows;
-private boolean hasTimer;
+  private boolean hasTimer;
   private boolean isStopped;
 
   public LogCursor(Node node, EntryFilter filter, FeedRange range, Host host, WaitListener waits) {
@@ -124,7 +121,7 @@ private boolean hasTimer;
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
     this.undecidedRows = new UndecidedRows(node, selection, stalls, this::onAnswer);
     this.lanes = Lanes.ofSlices(filter.slices().min(), filter.slices().max());
-    this.readerBegan = node.clocks().now();
+    this.reads = new RowReads(node, selection, lanes, this::onAnswer);
   }
 
   public void start() {
@@ -139,7 +136,9 @@ private boolean hasTimer;
 
   /** An offset <em>awaits</em> the entries that it has passed while their events were missing. */
   private void readAwaitedAndOpen(KnownWriters known) {
-    onAnswer(AwaitedEntries.read(range.begin(), known, logs), awaited -> open(known, awaited));
+    onAnswer(
+        AwaitedEntries.read(range.begin(), known, logs, selection.filter().keys()),
+        awaited -> open(known, awaited));
   }
 
   private void open(KnownWriters known, List<Awaited> awaited) {
@@ -148,7 +147,7 @@ private boolean hasTimer;
     selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their verdicts must be read again.
     openedMerge =
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
-openedRows = new TakenRows(logs, selection, openedMerge, this::onAnswer);
+    openedRows = new TakenRows(logs, selection, openedMerge, this::onAnswer);
   }
 
   void stop() {
@@ -194,21 +193,25 @@ openedRows = new TakenRows(logs, selection, openedMerge, this::onAnswer);
   public void goOn() {
     LogMerge merge = openedMerge;
     TakenRows rows = openedRows;
-if (merge == null || rows == null || isStopped) {
+    if (merge == null || rows == null || isStopped) {
       return;
     } else if (logs.writers() != merge.writers()) {
       fail(LogCache.listReplaced()); // The object changes only if the stored list is replaced.
       return;
     }
     List<WantedRow> wanted = new ArrayList<>(); // Passing a row adds its wanted batches here.
-if (rows.holdsRow() && !(host.hasDemand() && rows.passHeld(wanted))) { return; }
-readAll(merge);
+    if (rows.holdsRow() && !(host.hasDemand() && rows.passHeld(wanted))) {
+      return;
+    }
+    readAll(merge);
     if (host.hasDemand()) {
       undecidedRows.askForAwaited(); // Requests the verdicts of the awaited entries.
     }
     boolean hasOnlySkipped = host.hasDemand() && emitOrSkip(merge, rows, wanted);
-if (rows.holdsRow()) { return; }
-if (merge.isAtEnd() && undecidedRows.mayEnd()) {
+    if (rows.holdsRow()) {
+      return;
+    }
+    if (merge.isAtEnd() && undecidedRows.mayEnd()) {
       stop();
       host.complete();
     } else if (hasOnlySkipped) {
@@ -223,9 +226,9 @@ if (merge.isAtEnd() && undecidedRows.mayEnd()) {
     Optional<Duration> recheckDelay = undecidedRows.askForRows(merge); // Requests due verdicts.
     List<UUID> neededLogs = merge.lacking(); // Another log waits for their next row.
     neededLogs.stream()
-        .filter(id -> !readsInFlight.contains(id))
+        .filter(id -> !reads.inFlight().contains(id))
         .forEach(id -> stalls.notFound(id, merge.nextToRead(id)));
-    boolean awaitsAnswer = !readsInFlight.isEmpty() || !lookupsInFlight.isEmpty();
+    boolean awaitsAnswer = !reads.inFlight().isEmpty() || !lookupsInFlight.isEmpty();
     if (recheckDelay.isEmpty() && neededLogs.isEmpty() && !awaitsAnswer) {
       stalls.unexplained(positions.current());
     }
@@ -239,12 +242,14 @@ if (merge.isAtEnd() && undecidedRows.mayEnd()) {
   /** Takes rows, and emits the wanted ones. Returns true if it took some, and none was wanted. */
   private boolean emitOrSkip(LogMerge merge, TakenRows rows, List<WantedRow> wanted) {
     boolean hasMoved = undecidedRows.passDecided(merge, rows, wanted); // rows with verdicts
-if (hasMoved && !rows.holdsRow()) {
+    if (hasMoved && !rows.holdsRow()) {
       readAll(merge);
     }
     long room = Math.min(EMITTED_SIZE, node.settings().maxEventsAhead()) - sizeOf(wanted);
-    for (int takenRows = 0; takenRows < MAX_ROWS_AT_ONCE && room > 0 && !rows.holdsRow(); takenRows++) {
-      Taken taken = merge.take(readsInFlight).orElse(null); // A read may still bring an older row.
+    for (int takenRows = 0;
+        takenRows < MAX_ROWS_AT_ONCE && room > 0 && !rows.holdsRow();
+        takenRows++) {
+      Taken taken = merge.take(reads.inFlight()).orElse(null); // A read may bring an older row.
       if (taken == null) {
         break;
       }
@@ -253,7 +258,7 @@ if (hasMoved && !rows.holdsRow()) {
       rows.pass(taken, /* missing= */ List.of(), wanted);
       room -= sizeOf(wanted.subList(firstAdded, wanted.size()));
       if (merge.ids().contains(taken.writer())) {
-        read(merge, taken.writer());
+        reads.read(merge, taken.writer());
       } else {
         readAll(merge); // That log is finished, so others may begin.
       }
@@ -270,7 +275,7 @@ if (hasMoved && !rows.holdsRow()) {
 
   private void readAll(LogMerge merge) {
     merge.update(unknownWriter -> findInList(merge, unknownWriter)); // Opens and finishes logs.
-    merge.ids().forEach(id -> read(merge, id));
+    reads.readAll(merge);
   }
 
   /** Finds a writer on whose log a row depends, and which this node does not know yet. */
@@ -290,26 +295,5 @@ if (hasMoved && !rows.holdsRow()) {
             }
           });
     }
-  }
-
-  private void read(LogMerge merge, UUID id) {
-    if (readsInFlight.contains(id) || !merge.needsRows(id)) {
-      return;
-    }
-    long next = merge.nextToRead(id);
-    Optional<List<LogRow>> cached = logs.latest(id, next).filter(lanes::areIn);
-    boolean isKnownStored = next < Math.max(merge.storedTo(id), logs.storedTo(id));
-    boolean isOutdated = isKnownStored && cached.filter(List::isEmpty).isPresent(); // "no new row"
-    if (cached.isPresent() && !isOutdated) {
-      merge.add(id, cached.get());
-      return;
-    }
-    readsInFlight.add(id);
-    onAnswer(
-        logs.readShared(id, next, isKnownStored, readerBegan, lanes),
-        rows -> {
-          readsInFlight.remove(id);
-          merge.add(id, rows);
-        });
   }
 }

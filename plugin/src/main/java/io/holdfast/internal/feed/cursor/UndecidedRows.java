@@ -243,7 +243,8 @@ final class UndecidedRows {
   }
 
   /** Takes the row out of the merge, delivers its valid entries, and awaits the unrevoked ones. */
-  private void pass(LogMerge merge, TakenRows rows, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
+  private void pass(
+      LogMerge merge, TakenRows rows, Wait wait, List<Verdict> verdicts, List<WantedRow> wanted) {
     Set<Integer> leftOut = new HashSet<>();
     List<Awaited> missing = new ArrayList<>();
     for (int index = 0; index < verdicts.size(); index++) {

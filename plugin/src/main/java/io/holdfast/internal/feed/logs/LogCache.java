@@ -109,12 +109,16 @@ public final class LogCache {
   }
 
   /** For reads that bypass this cache. */
-public LogStorage storage() { return storage; }
+  public LogStorage storage() {
+    return storage;
+  }
 
-/** For reads that bypass this cache. */
-public LogQueries queries() { return queries; }
+  /** For reads that bypass this cache. */
+  public LogQueries queries() {
+    return queries;
+  }
 
-public int readers() {
+  public int readers() {
     return listeners.size();
   }
 

@@ -97,18 +97,18 @@ final class PositionChecks {
                   found ->
                       found
                           ? completedFuture(null)
-                          : requireOnlyUsedRowsGone(positions, log.getKey(), writer, last));
+                          : requireDeleted(positions, log.getKey(), writer, last));
     }
     return checked;
   }
 
-  /** The last used row is missing. That is fine if retention took it, and kept the next one. */
-  private CompletionStage<Void> requireOnlyUsedRowsGone(
+  /** The last used row is missing. That is fine if retention took it. */
+  private CompletionStage<Void> requireDeleted(
       LogPositions positions, long number, UUID writer, long last) {
     long next = last + 1;
     return storage
         .readLogBegin(writer)
-        .thenCompose(
+        .thenAccept(
             begin -> {
               if (next > begin.position()) { // Retention has not come as far as the missing row.
                 String problem =
@@ -119,13 +119,6 @@ final class PositionChecks {
                         number);
                 throw new ForeignOffsetException(FeedPosition.of(positions), problem);
               }
-              // A row before the log's recorded beginning is kept while a subscription needs it.
-              return next == begin.position()
-                  ? completedFuture(null)
-                  : table
-                      .contains(writer, next)
-                      .thenApply(hasNextRow -> hasNextRow ? next : begin.position())
-                      .thenAccept(actualBegin -> requireKept(writer, next, actualBegin));
             });
   }
 

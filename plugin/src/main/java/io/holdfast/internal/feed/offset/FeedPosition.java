@@ -150,15 +150,29 @@ public final class FeedPosition extends FeedOffset {
    * @param part from 0
    */
   public FeedPosition afterPart(String streamId, int part) {
+    return afterPart(streamId, part, /* isLast= */ false);
+  }
+
+  /** The same. The position after the last part outlives its row if this one does. */
+  public FeedPosition afterPart(String streamId, int part, boolean isLast) {
     if (merged != null) {
-      return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part));
+      return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part, isLast));
     }
     LogPositions atEvent = positionsAtEvent();
     if (atEvent == null) {
       return this;
     }
+    boolean endsRow = isLast && (lastEvent != null || atEvent.isLastMatch());
     // Positions cannot name an awaited entry's event. A reader from here gets all its parts again.
-    return inLogs(store, atEvent, atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
+    return inLogs(
+        store, atEvent.withLastMatch(endsRow), atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
+  }
+
+  /** The same position, for a reader whose filter excludes the rest of the row. */
+  public FeedPosition asLastMatch() {
+    return logPositions == null
+        ? this
+        : inLogs(store, logPositions.withLastMatch(true), usedEventParts);
   }
 
   /** Names the same event, but awaits no entries. A reader from here on would miss their events. */
@@ -355,7 +369,11 @@ public final class FeedPosition extends FeedOffset {
   public Optional<LogPositions> logPositions() {
     return Optional.ofNullable(logPositions)
         // A partly used event is read again; usedParts says which parts the reader leaves out.
-        .map(positions -> usedEventParts == 0 ? positions : positions.beforeEvent());
+        .map(
+            positions ->
+                usedEventParts == 0
+                    ? positions
+                    : positions.beforeEvent().withLastMatch(positions.isLastMatch()));
   }
 
   @Override

@@ -93,6 +93,14 @@ public record LogPositions(
     return usedPart != null || (streams != null && !streams.equals(StreamPlace.BEGINNING));
   }
 
+  boolean isLastMatch() {
+    return usedPart != null && usedPart.isLastMatch();
+  }
+
+  LogPositions withLastMatch(boolean isLast) {
+    return usedPart == null ? this : at(usedPart.withLastMatch(isLast));
+  }
+
   /** Whether both name the same event, however far they have read other logs. */
   boolean namesSameEvent(LogPositions other) {
     return usedPart == null

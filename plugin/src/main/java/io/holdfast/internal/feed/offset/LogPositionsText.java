@@ -16,8 +16,8 @@ final class LogPositionsText {
 
   private static final String AWAITED = "@w";
 
-/** A leading zero, which earlier builds accept and drop. */
-private static final String KEEPS_AWAITED = "0";
+  /** The flags of a {@link UsedPart} are leading zeros, which earlier builds accept and drop. */
+  private static final String FLAG = "0";
 
   private LogPositionsText() {}
 
@@ -34,9 +34,9 @@ private static final String KEEPS_AWAITED = "0";
     }
     UsedPart usedPart = logPositions.usedPart();
     if (usedPart != null) {
-      text.append('@').append(usedPart.keepsAwaited() ? KEEPS_AWAITED : "");
-text.append(usedPart.writer()).append('.').append(usedPart.entry());
-      text.append('.').append(usedPart.sequenceNr());
+      text.append('@').append(usedPart.keepsAwaited() ? FLAG : "");
+      text.append(usedPart.writer()).append('.').append(usedPart.entry());
+      text.append('.').append(usedPart.isLastMatch() ? FLAG : "").append(usedPart.sequenceNr());
     }
     StreamPlace streams = logPositions.streams();
     if (streams != null) {
@@ -110,7 +110,11 @@ text.append(usedPart.writer()).append('.').append(usedPart.entry());
     String[] parts = text.split("\\.", -1);
     UsedPart usedPart =
         new UsedPart(
-            positiveNumber(parts[0]), Integer.parseInt(parts[1]), positiveNumber(parts[2]), text.startsWith(KEEPS_AWAITED));
+            positiveNumber(parts[0]),
+            Integer.parseInt(parts[1]),
+            positiveNumber(parts[2]),
+            text.startsWith(FLAG),
+            parts[2].startsWith(FLAG));
     boolean isOpen =
         logPositions.positions().containsKey(usedPart.writer())
             || logPositions.unread().contains(usedPart.writer());

@@ -2,6 +2,7 @@
 package io.holdfast.internal.feed.offset;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * The used part of a row.
  *
@@ -9,12 +10,33 @@ import org.jspecify.annotations.Nullable;
  * @param entry the index of the last entry of which events have been used; all entries before it
  *     are completely used
  * @param sequenceNr the last event of that entry that has been used
- * @param keepsAwaited whether the row adopts batches, and the offset still awaits those of their originals that the reader awaited before the row. Offsets of earlier builds do not
+ * @param keepsAwaited whether the row adopts batches, and the offset still awaits those of their
+ *     originals that the reader awaited before the row. Offsets of earlier builds do not
+ * @param isLastMatch whether the rest of the row has no event for the reader's filter. The offset
+ *     then outlives the row
  */
-public record UsedPart(long writer, int entry, long sequenceNr, boolean keepsAwaited) {
-public UsedPart(long writer, int entry, long sequenceNr) { this(writer, entry, sequenceNr, false); }
+public record UsedPart(
+    long writer, int entry, long sequenceNr, boolean keepsAwaited, boolean isLastMatch) {
+  public UsedPart(long writer, int entry, long sequenceNr) {
+    this(writer, entry, sequenceNr, false);
+  }
 
-boolean endsWithSameEvent(@Nullable UsedPart other) { return other != null && writer == other.writer && entry == other.entry && sequenceNr == other.sequenceNr; }
+  public UsedPart(long writer, int entry, long sequenceNr, boolean keepsAwaited) {
+    this(writer, entry, sequenceNr, keepsAwaited, false);
+  }
 
-UsedPart beforeEvent() { return new UsedPart(writer, entry, sequenceNr - 1, keepsAwaited); }
+  UsedPart withLastMatch(boolean isLast) {
+    return new UsedPart(writer, entry, sequenceNr, keepsAwaited, isLast);
+  }
+
+  boolean endsWithSameEvent(@Nullable UsedPart other) {
+    return other != null
+        && writer == other.writer
+        && entry == other.entry
+        && sequenceNr == other.sequenceNr;
+  }
+
+  UsedPart beforeEvent() {
+    return new UsedPart(writer, entry, sequenceNr - 1, keepsAwaited);
+  }
 }

@@ -181,7 +181,7 @@ public final class LogMerge {
   }
 
   /** Whether a log is open, and all rows that were read of it have been taken. */
-  private boolean isDrained(UUID id) {
+  public boolean isDrained(UUID id) {
     return open.containsKey(id) && merged.ahead(id) == 0;
   }
 
@@ -206,6 +206,16 @@ public final class LogMerge {
   /** A position below which the log is known to have all rows. */
   public long storedTo(UUID id) {
     return Math.max(range.endOf(id).orElse(0L), finishOf(id).orElse(0L));
+  }
+
+  /** Whether the rows that were read of a log need no later one for their outcomes. */
+  public boolean areAllFinal(UUID id) {
+    return merged.areAllFinal(id);
+  }
+
+  /** Lets a {@linkplain #isDrained drained} log go on at a position, after these dependencies. */
+  public void skip(UUID id, long to, Map<UUID, Long> after) {
+    merged.skip(id, to, after);
   }
 
   /** Adds rows from {@link #nextToRead} on. */
@@ -244,7 +254,7 @@ public final class LogMerge {
 
   /** Moves the positions behind a row that was taken. */
   public void pass(Taken taken) {
-    positions.use(numberOf(taken.writer()), taken.row().position());
+    positions.use(numberOf(taken.writer()), taken.row().position(), taken.next());
     finishIfAllPassed(taken.writer());
   }
 }

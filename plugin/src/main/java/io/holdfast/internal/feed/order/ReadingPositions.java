@@ -65,7 +65,7 @@ public final class ReadingPositions {
   }
 
   /** The next row to use of a log that is not finished. */
-  long of(long writer) {
+  public long of(long writer) {
     return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
   }
 
@@ -80,13 +80,13 @@ public final class ReadingPositions {
     current = null;
   }
 
-  /** Moves on behind a row. */
-  void use(long writer, long position) {
+  /** Moves on behind a row, and any rows that were skipped with it. */
+  void use(long writer, long position, long next) {
     assert position == of(writer) && !isFinished(writer)
         : WHOLE_FEED.violated("an offset moves row by row", current());
     usedPart = null;
     unread = unread.without(writer);
-    positions.put(writer, position + 1);
+    positions.put(writer, next);
     current = null;
   }
 

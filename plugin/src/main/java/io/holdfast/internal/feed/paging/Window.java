@@ -6,6 +6,7 @@ import io.holdfast.internal.cassandra.events.EventRanges.Part;
 import io.holdfast.internal.cassandra.events.EventRanges.StreamRange;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.fetch.WantedBatch;
+import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.selection.EntryPart;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,6 +90,7 @@ final class Window {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
     long deleted = 0;
+    int lastMatched = -1; // the batch of the last event
     int[] nextRowOfRange = new int[ranges.size()]; // A range's batches take its rows in turn.
     for (int i = 0; i < batches.size(); i++) {
       WantedBatch batch = batches.get(i);
@@ -103,6 +105,7 @@ final class Window {
             && filter.includes(event.persistenceId(), event.type(), event.tags())) {
           events.add(new FeedRow(event, batch.row().offsetAfter(batch.part(), event.sequenceNr())));
           bytes += event.sizeInBytes();
+          lastMatched = i;
         }
       }
       long lastDeleted = Math.min(last, source.deletedTo());
@@ -114,7 +117,23 @@ final class Window {
       } else if (isInRange) {
         nextRowOfRange[rangeOf[i]] = next;
       }
+      if (lastMatched == i && batch.row().isLast(batch.part())) {
+        markLastMatch(events, last);
+      }
     }
     return new Page(events, bytes, List.of(), deleted);
+  }
+
+  /**
+   * The offset of an event before the end of its batch is within the row, although no match
+   * follows.
+   */
+  private static void markLastMatch(List<FeedRow> events, long lastOfBatch) {
+    FeedRow event = events.get(events.size() - 1);
+    if (event.row().sequenceNr() < lastOfBatch) {
+      events.set(
+          events.size() - 1,
+          new FeedRow(event.row(), FeedPosition.of(event.offset()).asLastMatch()));
+    }
   }
 }

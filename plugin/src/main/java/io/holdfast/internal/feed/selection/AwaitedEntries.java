@@ -2,13 +2,18 @@
 package io.holdfast.internal.feed.selection;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.order.ReadingPositions;
+import io.holdfast.internal.feed.summary.NeededRows;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -19,6 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -52,18 +58,41 @@ public final class AwaitedEntries {
 
   /** Reads the entries that an offset names, each row once. The result has the offset's order. */
   public static CompletionStage<List<Awaited>> read(
-      LogPositions offset, KnownWriters writers, LogCache logs) {
-    Map<List<Long>, CompletionStage<LogRow>> rows = new HashMap<>();
+      LogPositions offset, KnownWriters writers, LogCache logs, SoughtKeys sought) {
+    Map<List<Long>, CompletionStage<Optional<LogRow>>> rows = new HashMap<>();
     List<Awaited> found = new ArrayList<>();
     CompletionStage<?> all = completedFuture(null);
     for (EntryPlace place : offset.awaited()) {
       UUID writer = writers.get(place.writer()).id();
       List<Long> rowKey = List.of(place.writer(), place.position());
-      CompletionStage<LogRow> read =
-          rows.computeIfAbsent(rowKey, key -> logs.readRow(writer, place.position()));
-      all = all.thenCombine(read, (before, row) -> found.add(entryAt(place, writer, row, offset)));
+      CompletionStage<Optional<LogRow>> read =
+          rows.computeIfAbsent(rowKey, key -> readRow(logs, writer, place.position(), sought));
+      all =
+          all.thenCombine(
+              read,
+              (before, row) ->
+                  row.isPresent() && found.add(entryAt(place, writer, row.get(), offset)));
     }
     return all.thenApply(done -> found);
+  }
+
+  /** Empty if the row is deleted, and had nothing for the reader. */
+  private static CompletionStage<Optional<LogRow>> readRow(
+      LogCache logs, UUID writer, long position, SoughtKeys sought) {
+    return logs.readRow(writer, position)
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure -> {
+              if (!(Stages.unwrap(failure) instanceof ExpiredOffsetException)) {
+                return failedFuture(failure);
+              }
+              return NeededRows.read(logs.queries(), writer, position, sought.exactly())
+                  .thenCompose(
+                      needed ->
+                          needed.next(position) > position
+                              ? completedFuture(Optional.<LogRow>empty())
+                              : failedFuture(failure));
+            });
   }
 
   private static Awaited entryAt(EntryPlace place, UUID writer, LogRow row, LogPositions offset) {
@@ -114,9 +143,9 @@ public final class AwaitedEntries {
   }
 
   /**
-   * Returns the entries that must be delivered before a row. Adds those to {@code relogged} that the row logs
-   * again, and so delivers itself. Suppose event 5 is awaited. If the row logs event 6, even in a
-   * void entry, event 5 must be stored by now, and is due.
+   * Returns the entries that must be delivered before a row. Adds those to {@code relogged} that
+   * the row logs again, and so delivers itself. Suppose event 5 is awaited. If the row logs event
+   * 6, even in a void entry, event 5 must be stored by now, and is due.
    */
   List<Awaited> overtakenBy(Taken taken, List<Awaited> relogged) {
     LogRow row = taken.row();

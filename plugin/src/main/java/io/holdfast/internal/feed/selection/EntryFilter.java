@@ -2,6 +2,7 @@
 package io.holdfast.internal.feed.selection;
 
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.LogEntry;
 
 /** Decides which entries of the logs a reader wants. */
@@ -17,8 +18,15 @@ public interface EntryFilter {
   /** Whether the reader may want an entry. Changes nothing. */
   boolean selects(LogEntry entry);
 
-/** Like {@link #selects}, but false if the reader remembers that it has had the batch. */
-default boolean mayBeNew(LogEntry entry) { return selects(entry); }
+  /** Like {@link #selects}, but false if the reader remembers that it has had the batch. */
+  default boolean mayBeNew(LogEntry entry) {
+    return selects(entry);
+  }
+
+  /** The keys of all entries that it may want. */
+  default SoughtKeys keys() {
+    return SoughtKeys.ALL_ROWS;
+  }
 
   /** The slices of all entries that it may want. */
   FeedFilter.SliceRange slices();

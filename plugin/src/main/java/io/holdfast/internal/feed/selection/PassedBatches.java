@@ -1,38 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.selection;
 
-import java.util.UUID;
-import io.holdfast.internal.cassandra.log.LogPage;
-import io.holdfast.internal.feed.logs.LogCache;
-import java.util.List;
-import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.writerlog.StoredBatch;
-import io.holdfast.internal.feed.offset.LogPositions;
-import java.util.concurrent.ConcurrentHashMap;
-import io.holdfast.internal.writerlog.EarlierWriters;
-import java.util.Map;
-import io.holdfast.internal.writerlog.LogSearch;
-import io.holdfast.internal.writerlog.BatchNote;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.writerlog.KnownWriters;
-import io.holdfast.internal.writerlog.LogStorage;
-import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogEntry;
-import io.holdfast.internal.feed.offset.EntryPlace;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.EarlierWriters;
+import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
+import io.holdfast.internal.writerlog.LogStorage;
+import io.holdfast.internal.writerlog.StoredBatch;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
 /**
  * Tells whether a reader at some positions has delivered a batch from another row. A wrong yes
- * would lose an event, so an entry counts only if <em>every</em> reader that has passed it got its batch:
+ * would lose an event, so an entry counts only if <em>every</em> reader that has passed it got its
+ * batch:
  *
  * <ul>
  *   <li>An adoption always counts. {@link BatchNote}s lead to it.
- *   <li>The <em>original</em> entry, in the log of the batch's writer, counts if it is acknowledged.
- *       While it is open, it counts if it is not early, or if its event has {@linkplain
- *       BatchNote.Kind#ARRIVED arrived} in time. It never counts if it is void or awaited.
+ *   <li>The <em>original</em> entry, in the log of the batch's writer, counts if it is
+ *       acknowledged. While it is open, it counts if it is not early, or if its event has
+ *       {@linkplain BatchNote.Kind#ARRIVED arrived} in time. It never counts if it is void or
+ *       awaited.
  *   <li>In a finished log, no row counts that lies at or after the limit of a closing.
  * </ul>
  *
@@ -52,7 +56,11 @@ final class PassedBatches {
   private final Map<Page, CompletionStage<List<LogRow>>> pages = new ConcurrentHashMap<>();
   private final Map<UUID, CompletionStage<Long>> passedTo = new ConcurrentHashMap<>();
 
-  PassedBatches(LogCache logs, LogPositions positions) { this.logs = logs; this.storage = logs.storage(); this.positions = positions; }
+  PassedBatches(LogCache logs, LogPositions positions) {
+    this.logs = logs;
+    this.storage = logs.storage();
+    this.positions = positions;
+  }
 
   /**
    * Damage proves nothing. The reader meets it when it fetches the events.
@@ -60,24 +68,43 @@ final class PassedBatches {
    * @param orOriginal whether to look at the original entry, too
    */
   CompletionStage<Boolean> contains(LogEntry entry, boolean orOriginal) {
-    return storage.readBatch(entry.persistenceId(), entry.lastSequenceNr())
+    return storage
+        .readBatch(entry.persistenceId(), entry.lastSequenceNr())
         .thenApply(found -> found.filter(batch -> batch.entry().isSame(entry)))
-        .thenCompose(found -> found.isEmpty() ? completedFuture(false) : notesOn(found.get()).thenCompose(noted -> isInPassedRow(found.get(), noted, orOriginal)))
-        .exceptionallyCompose(failure -> DamageException.in(failure).isPresent() ? completedFuture(false) : failedFuture(failure));
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(false)
+                    : notesOn(found.get())
+                        .thenCompose(noted -> isInPassedRow(found.get(), noted, orOriginal)))
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? completedFuture(false)
+                    : failedFuture(failure));
   }
 
   private CompletionStage<List<BatchNote>> notesOn(StoredBatch batch) {
     long key = BatchNote.keyOf(batch.entry());
-    return notes.computeIfAbsent(new Place(batch.writer(), batch.logPosition()), at -> logs.queries().readNotes(at.log(), at.position(), at.position() + 1))
+    return notes
+        .computeIfAbsent(
+            new Place(batch.writer(), batch.logPosition()),
+            at -> logs.queries().readNotes(at.log(), at.position(), at.position() + 1))
         .thenApply(all -> all.stream().filter(note -> note.batch() == key).toList());
   }
 
-  private CompletionStage<Boolean> isInPassedRow(StoredBatch batch, List<BatchNote> noted, boolean orOriginal) {
-    boolean hasArrived = !batch.entry().mayBeEarly() || noted.stream().anyMatch(note -> note.kind() == BatchNote.Kind.ARRIVED);
-    CompletionStage<Boolean> any = orOriginal ? hasPassedOriginal(batch, hasArrived) : completedFuture(false);
+  private CompletionStage<Boolean> isInPassedRow(
+      StoredBatch batch, List<BatchNote> noted, boolean orOriginal) {
+    boolean hasArrived =
+        !batch.entry().mayBeEarly()
+            || noted.stream().anyMatch(note -> note.kind() == BatchNote.Kind.ARRIVED);
+    CompletionStage<Boolean> any =
+        orOriginal ? hasPassedOriginal(batch, hasArrived) : completedFuture(false);
     for (BatchNote note : noted) {
       if (note.kind() != BatchNote.Kind.ARRIVED) {
-        any = any.thenCompose(found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), note));
+        any =
+            any.thenCompose(
+                found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), note));
       }
     }
     return any;
@@ -86,15 +113,62 @@ final class PassedBatches {
   private CompletionStage<Boolean> hasPassedOriginal(StoredBatch batch, boolean hasArrived) {
     // A reader of some lanes may have seen a voiding row that a read of all lanes finds incomplete.
     int slice = FeedFilter.sliceOf(batch.entry().persistenceId());
-    LogSearch.Pages ofLane = (log, from, maxRows) -> read(new Page(log, from, Lanes.ofSlices(slice, slice)));
-    Predicate<LogSearch.Found> counts = entry -> entry.isAcknowledged() || (entry.outcome() == LogSearch.Outcome.OPEN && hasArrived);
-    return new LogSearch(storage, ofLane).find(batch).thenApply(found -> found.filter(counts))
-        .thenCompose(found -> found.isEmpty() ? completedFuture(false)
-            : hasPassed(batch.writer(), found.get().position()).thenApply(passed -> passed && !isAwaited(batch.writer(), found.get())));
+    LogSearch.Pages ofLane =
+        (log, from, maxRows) -> read(new Page(log, from, Lanes.ofSlices(slice, slice)));
+    LogSearch search = new LogSearch(storage, ofLane);
+    return passedTo(batch.writer())
+        .thenCompose(
+            end ->
+                search
+                    .find(batch)
+                    .thenCompose(
+                        found ->
+                            found.isEmpty()
+                                ? wasPassedAndDeleted(search, batch, end)
+                                : completedFuture(
+                                    counts(found.get(), end, hasArrived)
+                                        && !isAwaited(batch.writer(), found.get()))));
+  }
+
+  /**
+   * The reader may have seen a voiding row that is lost by now, so no row may be missing or filled.
+   */
+  private static boolean counts(LogSearch.Found entry, long passedTo, boolean hasArrived) {
+    List<LogRow> read = entry.page();
+    boolean isOpen =
+        entry.outcome() == LogSearch.Outcome.OPEN
+            && passedTo <= read.get(read.size() - 1).position() + 1;
+    return entry.position() < passedTo
+        && (entry.isAcknowledged() || (isOpen && hasArrived))
+        && IntStream.range(1, read.size()).noneMatch(i -> read.get(i).mayBeFilled(read.get(i - 1)));
+  }
+
+  /**
+   * The row of a deleted entry is unknown, so the reader must have passed all that could have it.
+   */
+  private CompletionStage<Boolean> wasPassedAndDeleted(
+      LogSearch search, StoredBatch batch, long passedTo) {
+    if (passedTo <= batch.logPosition() || !positions.awaited().isEmpty()) {
+      return completedFuture(false);
+    }
+    return rowAt(batch.writer(), passedTo - 1)
+        .thenCompose(
+            last ->
+                last.isEmpty() || last.get(0).deletableTo() <= batch.logPosition()
+                    ? completedFuture(false)
+                    : search.wasInDeletedRows(batch));
+  }
+
+  private CompletionStage<List<LogRow>> rowAt(UUID log, long position) {
+    return rows.computeIfAbsent(
+        new Place(log, position), absent -> storage.readLog(log, position, 1));
   }
 
   private CompletionStage<List<LogRow>> read(Page page) {
-    return pages.computeIfAbsent(page, absent -> logs.queries().read(page.log(), page.from(), page.lane()).thenApply(LogPage::rows));
+    return pages.computeIfAbsent(
+        page,
+        absent ->
+            logs.queries().read(page.log(), page.from(), page.lane()).thenApply(LogPage::rows));
   }
 
   private boolean isAwaited(UUID log, LogSearch.Found entry) {
@@ -103,27 +177,43 @@ final class PassedBatches {
   }
 
   private CompletionStage<Boolean> hasPassedAdoption(LogEntry batch, BatchNote note) {
-    return hasPassed(note.log(), note.position()).thenCompose(passed -> passed ? isAdopted(batch, note) : completedFuture(false));
+    return passedTo(note.log())
+        .thenCompose(
+            end -> note.position() < end ? isAdopted(batch, note) : completedFuture(false));
   }
 
   /** Reads the row, because its writer or a repair may have stored an empty one in its place. */
   private CompletionStage<Boolean> isAdopted(LogEntry batch, BatchNote note) {
-    return rows.computeIfAbsent(new Place(note.log(), note.position()), at -> storage.readLog(at.log(), at.position(), 1))
-        .thenCompose(found -> found.isEmpty()
-            ? storage.readLogBegin(note.log()).thenApply(begin -> note.kind() == BatchNote.Kind.ADOPTED && note.position() < begin.position())
-            : completedFuture(found.get(0).adopted().stream().anyMatch(batch::isSame)));
+    return rowAt(note.log(), note.position())
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? storage
+                        .readLogBegin(note.log())
+                        .thenApply(
+                            begin ->
+                                note.kind() == BatchNote.Kind.ADOPTED
+                                    && note.position() < begin.position())
+                    : completedFuture(found.get(0).adopted().stream().anyMatch(batch::isSame)));
   }
 
-  private CompletionStage<Boolean> hasPassed(UUID log, long position) {
-    return passedTo.computeIfAbsent(log, absent -> new EarlierWriters(storage, logs.writers()).find(log).thenCompose(known -> readPassedTo(log, known)))
-        .thenApply(end -> position < end);
+  private CompletionStage<Long> passedTo(UUID log) {
+    return passedTo.computeIfAbsent(
+        log,
+        absent ->
+            new EarlierWriters(storage, logs.writers())
+                .find(log)
+                .thenCompose(known -> readPassedTo(log, known)));
   }
 
   /** Nodes that close a log together may record different ends, but none before its limit. */
   private CompletionStage<Long> readPassedTo(UUID log, KnownWriters known) {
     long number = known.numberOf(log).orElse(Long.MAX_VALUE);
     long next = positions.firstNeeded(number);
-    return next < Long.MAX_VALUE ? completedFuture(next)
-        : storage.readLogLimit(log).thenApply(limit -> Math.min(limit, known.get(number).end().orElse(0)));
+    return next < Long.MAX_VALUE
+        ? completedFuture(next)
+        : storage
+            .readLogLimit(log)
+            .thenApply(limit -> Math.min(limit, known.get(number).end().orElse(0)));
   }
 }

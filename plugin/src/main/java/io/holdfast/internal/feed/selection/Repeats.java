@@ -1,29 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.selection;
 
-import java.util.HashSet;
-import java.util.Set;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.holdfast.internal.RecentEntries;
-import java.util.UUID;
-import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.feed.offset.UsedPart;
-import java.util.TreeMap;
+import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.util.Collections;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.writerlog.BatchNote;
-import java.util.concurrent.CompletionStage;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
- * Finds the entries of a row whose batches one reader has delivered before, in this run or before its offset.
+ * Finds the entries of a row whose batches one reader has delivered before, in this run or before
+ * its offset.
  *
- * <p>A batch is in several logs only if it was adopted. So {@link PassedBatches} is asked about each
- * adopted entry, and about an ordinary one only if an adoption may have overtaken it. The reader
- * knows the adoptions of this run. It finds the earlier ones with one read of each log's notes.
+ * <p>A batch is in several logs only if it was adopted. So {@link PassedBatches} is asked about
+ * each adopted entry, and about an ordinary one only if an adoption may have overtaken it. The
+ * reader knows the adoptions of this run. It finds the earlier ones with one read of each log's
+ * notes.
  *
  * <p>The reader must not move, or call again, until it has the answer.
  */
@@ -45,22 +49,31 @@ public final class Repeats {
   public Repeats(LogCache logs, RowSelection selection) {
     this.logs = logs;
     this.selection = selection;
-    boolean isAtBeginning = selection.positions().current().nextWriter() == LogPositions.FIRST_WRITER;
+    boolean isAtBeginning =
+        selection.positions().current().nextWriter() == LogPositions.FIRST_WRITER;
     this.lastEarlierWriter = isAtBeginning ? 0 : logs.writers().last();
   }
 
   /** The indexes of the repeated entries. For most rows, the stage is complete at once. */
   public CompletionStage<Set<Integer>> in(Taken taken, long writerNr) {
     boolean adopts = !taken.row().adopted().isEmpty();
-    boolean lacksNotes = !adopts && writerNr <= lastEarlierWriter && !logsWithReadNotes.contains(taken.writer());
-    if (!adopts && !lacksNotes && adopted.isEmpty()) { return completedFuture(Set.of()); }
+    boolean lacksNotes =
+        !adopts && writerNr <= lastEarlierWriter && !logsWithReadNotes.contains(taken.writer());
+    if (!adopts && !lacksNotes && adopted.isEmpty()) {
+      return completedFuture(Set.of());
+    }
     Map<Integer, LogEntry> suspects = new TreeMap<>();
-    taken.forEach((entry, index) -> {
-      if (!entry.isState() && (adopts || lacksNotes || adopted.contains(BatchNote.keyOf(entry))) && selection.filter().mayBeNew(entry)) {
-        suspects.put(index, entry);
-      }
-    });
-    if (suspects.isEmpty()) { return completedFuture(Set.of()); }
+    taken.forEach(
+        (entry, index) -> {
+          if (!entry.isState()
+              && (adopts || lacksNotes || adopted.contains(BatchNote.keyOf(entry)))
+              && selection.filter().mayBeNew(entry)) {
+            suspects.put(index, entry);
+          }
+        });
+    if (suspects.isEmpty()) {
+      return completedFuture(Set.of());
+    }
     PassedBatches passed = new PassedBatches(logs, selection.positions().current());
     if (adopts) {
       suspects.values().forEach(entry -> adopted.add(BatchNote.keyOf(entry)));
@@ -74,14 +87,21 @@ public final class Repeats {
   /** No batch of this row or a later one has a log position below the row's {@code deletableTo}. */
   private CompletionStage<Void> readNotes(Taken taken) {
     logsWithReadNotes.add(taken.writer());
-    return logs.queries().readNotes(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
+    return logs.queries()
+        .readNotes(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
         .thenAccept(notes -> notes.forEach(note -> adopted.add(note.batch())));
   }
 
-  private CompletionStage<Set<Integer>> among(Map<Integer, LogEntry> suspects, PassedBatches passed, boolean orOriginal) {
+  private CompletionStage<Set<Integer>> among(
+      Map<Integer, LogEntry> suspects, PassedBatches passed, boolean orOriginal) {
     suspects.values().removeIf(entry -> !adopted.contains(BatchNote.keyOf(entry)));
     Set<Integer> repeated = ConcurrentHashMap.newKeySet();
-    return Stages.tryEach(suspects.entrySet(), one -> passed.contains(one.getValue(), orOriginal).thenApply(found -> found && repeated.add(one.getKey())))
+    return Stages.tryEach(
+            suspects.entrySet(),
+            one ->
+                passed
+                    .contains(one.getValue(), orOriginal)
+                    .thenApply(found -> found && repeated.add(one.getKey())))
         .thenApply(done -> repeated);
   }
 }

@@ -42,7 +42,7 @@ public record RowSelection(
    */
   public void pass(Taken taken, List<Awaited> missing, LogMerge logs, List<WantedRow> wanted) {
     List<Awaited> relogged = new ArrayList<>();
-if (!awaited.isEmpty() || !missing.isEmpty()) {
+    if (!awaited.isEmpty() || !missing.isEmpty()) {
       deliver(awaited.overtakenBy(taken, relogged), wanted);
       awaited.addAll(missing, Verdict.UNREVOKED);
     }
@@ -76,12 +76,17 @@ if (!awaited.isEmpty() || !missing.isEmpty()) {
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
-  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. Offsets within the row still await the {@code relogged} entries, or {@link Repeats} would take them for delivered. */
+  /**
+   * Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. Offsets
+   * within the row still await the {@code relogged} entries, or {@link Repeats} would take them for
+   * delivered.
+   */
   private Optional<WantedRow> selectAndPass(Taken taken, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writerNr = logs.numberOf(taken.writer());
     List<EntryPart> wanted = wantedParts(taken, writerNr);
-    if (wanted.isEmpty()) { relogged.forEach(awaited::remove);
+    if (wanted.isEmpty()) {
+      relogged.forEach(awaited::remove);
       logs.pass(taken);
       return Optional.empty();
     }
@@ -91,11 +96,14 @@ if (!awaited.isEmpty() || !missing.isEmpty()) {
           Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
     }
     LogPositions before = positions.current();
-UsedPart resumed = positions.usedPart();
-boolean keepsAwaited = !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
-relogged.forEach(awaited::remove); logs.pass(taken);
+    UsedPart resumed = positions.usedPart();
+    boolean keepsAwaited =
+        !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
+    relogged.forEach(awaited::remove);
+    logs.pass(taken);
     EntryPart last = wanted.get(wanted.size() - 1);
-    UsedPart lastEvent = new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
+    UsedPart lastEvent =
+        new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
     // The offset after the row also names the event to which it belongs.
     FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent));
     WantedRow.Offsets withinRow =

@@ -3,6 +3,7 @@ package io.holdfast.internal.feed.selection;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -11,7 +12,8 @@ import java.util.Map;
 /**
  * The highest sequence numbers that one reader has seen in its most recent streams. If a writer
  * dies just after logging event 5, the stream's next owner may log it again. The reader skips that
- * second entry. For streams that it has forgotten, it asks {@link Repeats}, which costs reads. Not thread-safe.
+ * second entry. For streams that it has forgotten, it asks {@link Repeats}, which costs reads. Not
+ * thread-safe.
  */
 public final class SeenStreams {
   private static final int MAX_STREAMS = 10_000;
@@ -43,14 +45,22 @@ public final class SeenStreams {
     }
 
     @Override
+    public SoughtKeys keys() {
+      return SoughtKeys.ofEvents(filter);
+    }
+
+    @Override
     public boolean selects(LogEntry batch) {
       return batch.firstSequenceNr() <= batch.lastSequenceNr() // False for a durable state.
           && filter.mayInclude(batch.persistenceId(), batch.eventTypes(), batch.tags());
     }
 
-    @Override public boolean mayBeNew(LogEntry batch) { return selects(batch) && !seen.isSeen(batch); }
+    @Override
+    public boolean mayBeNew(LogEntry batch) {
+      return selects(batch) && !seen.isSeen(batch);
+    }
 
-@Override
+    @Override
     public boolean wants(LogEntry batch, long from) {
       if (from > batch.lastSequenceNr() || !selects(batch)) {
         return false;

@@ -38,9 +38,12 @@ public record WantedRow(Offsets offsets, FeedOffset after, List<EntryPart> parts
     return Math.max(events(), Math.max(parts.size(), copies));
   }
 
+  public boolean isLast(EntryPart part) {
+    return part.index() == parts.get(parts.size() - 1).index();
+  }
+
   public FeedOffset offsetAfter(EntryPart part, long sequenceNr) {
-    boolean isLast = part.index() == parts.get(parts.size() - 1).index();
-    return isLast && sequenceNr == part.entry().lastSequenceNr()
+    return isLast(part) && sequenceNr == part.entry().lastSequenceNr()
         ? after
         : offsets.after(part, sequenceNr);
   }

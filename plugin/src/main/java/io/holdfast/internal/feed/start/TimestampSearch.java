@@ -5,9 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.summary.NeededRows;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
+import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -16,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -25,8 +30,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * Finds the position in each log from which on rows were logged at or after a time. The timestamps
  * of a log never decrease, so a binary search finds the position. In a log that has ended, the last
  * row is checked first. If its writer's last heartbeat is much older than the time, the log is not
- * read at all. If a row of that time or later is deleted, the search fails with an {@link
- * ExpiredOffsetException}.
+ * read at all. If a row of that time or later is deleted, and the reader may need it, the search
+ * fails with an {@link ExpiredOffsetException}.
  */
 public final class TimestampSearch {
   private static final int PARALLELISM = 16;
@@ -43,8 +48,11 @@ public final class TimestampSearch {
   private final ActorSystem system;
   private final CassandraStorage storage;
   private final Instant time;
+  private final SoughtKeys sought;
 
-  public TimestampSearch(ActorSystem system, CassandraStorage storage, Instant time) {
+  public TimestampSearch(
+      ActorSystem system, CassandraStorage storage, Instant time, SoughtKeys sought) {
+    this.sought = sought.exactly();
     this.system = system;
     this.storage = storage;
     this.time = time;
@@ -91,13 +99,41 @@ public final class TimestampSearch {
             begin -> {
               Instant lastDeletedAt = begin.loggedAt();
               if (begin.position() > LogRow.FIRST_POSITION && !lastDeletedAt.isBefore(time)) {
-                throw new ExpiredOffsetException(
-                    "a row that writer %s logged at %s is deleted"
-                        .formatted(writer.id(), lastDeletedAt));
+                return searchDeleted(writer.id(), LogRow.FIRST_POSITION, begin)
+                    .thenCompose(
+                        first ->
+                            requireUnneeded(writer.id(), first, begin).thenApply(none -> first));
               }
               return searchFrom(writer, begin.position());
             })
         .thenApply(from -> new Match(writer, from));
+  }
+
+  /** The first deleted row that may be late enough, by the summaries from a position on. */
+  private CompletionStage<Long> searchDeleted(UUID writer, long from, LogBegin begin) {
+    return from >= begin.position()
+        ? completedFuture(LogRow.FIRST_POSITION)
+        : NeededRows.read(LogQueries.of(storage), writer, from, SoughtKeys.ALL_ROWS)
+            .thenCompose(
+                page ->
+                    searchDeleted(writer, page.nextPage(), begin)
+                        .thenApply(later -> Math.max(later, page.endBefore(time))));
+  }
+
+  private CompletionStage<Void> requireUnneeded(UUID writer, long from, LogBegin begin) {
+    if (from >= begin.position()) {
+      return completedFuture(null);
+    }
+    return NeededRows.read(LogQueries.of(storage), writer, from, sought)
+        .thenCompose(
+            needed -> {
+              if (needed.next(from) == from) {
+                throw new ExpiredOffsetException(
+                    "a row that writer %s logged at %s is deleted"
+                        .formatted(writer, begin.loggedAt()));
+              }
+              return requireUnneeded(writer, needed.next(from), begin);
+            });
   }
 
   private CompletionStage<Long> searchFrom(RegisteredWriter writer, long begin) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.feed.selection.EntryFilter;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.LogEntry;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public record StateFilter(FeedFilter ids, @Nullable String tag) implements Entry
   @Override
   public FeedFilter.SliceRange slices() {
     return ids.sliceRange();
+  }
+
+  @Override
+  public SoughtKeys keys() {
+    return SoughtKeys.ofStates(ids, tag);
   }
 
   boolean includes(DurableStateRow state) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.offset;
 
-import org.apache.pekko.persistence.query.Offset;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -244,9 +244,20 @@ class FeedPositionTest {
     assertThatIllegalArgumentException().isThrownBy(() -> FeedOffset.merge(Map.of()));
   }
 
-@Test
-void namesTheRemedyForAnOffsetOfAnotherJournal() {
-Offset leftover = Offset.timeBasedUUID(UUID.fromString("d2177dd0-eaa2-11de-a572-001b779c76e3"));
-assertThatThrownBy(() -> FeedPosition.convert(leftover)).hasMessageContainingAll("TimeBasedUUID", "clearOffset", "SourceProviders.beginningAt");
-}
+  @Test
+  void namesTheRemedyForAnOffsetOfAnotherJournal() {
+    Offset leftover = Offset.timeBasedUUID(UUID.fromString("d2177dd0-eaa2-11de-a572-001b779c76e3"));
+    assertThatThrownBy(() -> FeedPosition.convert(leftover))
+        .hasMessageContainingAll("TimeBasedUUID", "clearOffset", "SourceProviders.beginningAt");
+  }
+
+  @Test
+  void onlyTheLastPartOfASplitEventOutlivesItsRow() {
+    FeedPosition after = FeedPosition.parse("2:1.7@1.0.05");
+    FeedPosition last = after.afterPart("a", 1, true);
+    assertThat(after.afterPart("a", 0)).hasToString("2:1.7@1.0.5@p1");
+    assertThat(last).hasToString("2:1.7@1.0.05@p2");
+    assertThat(last.logPositions().orElseThrow().isLastMatch()).isTrue();
+    assertThat(last.beforeEvent().orElseThrow()).hasToString("2:1.7@1.0.4");
+  }
 }

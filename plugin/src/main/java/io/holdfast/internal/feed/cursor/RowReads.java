@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.cursor;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.feed.ExpiredOffsetException;
+import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.UsedPart;
+import io.holdfast.internal.feed.order.LogMerge;
+import io.holdfast.internal.feed.order.ReadingPositions;
+import io.holdfast.internal.feed.selection.RowSelection;
+import io.holdfast.internal.feed.summary.BackgroundSummaries;
+import io.holdfast.internal.feed.summary.NeededRows;
+import io.holdfast.internal.feed.summary.SoughtKeys;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Gets the rows that one {@link LogCursor} lacks, from the node's cache if possible. Not
+ * thread-safe.
+ *
+ * <p>Before a selective reader reads from storage, it asks the log's summaries. If it needs only
+ * row 700 of rows 1–900, it skips to 700, reads that row and the one with its outcome, and skips to
+ * 901. Any reader asks them when it meets a deleted row, and fails only if it may need that row.
+ * Rows of adoptions are kept with the summaries, because a reader has often had their batches
+ * already.
+ */
+final class RowReads {
+  /** A read of more rows takes a whole page, which other readers can share. */
+  private static final int MAX_SHORT_READ = 50;
+
+  private static final int PAGE_ROWS = 100;
+
+  /** The answer of a log's summaries. If {@code isForDeleted}, no unneeded row may be read. */
+  private record Plan(NeededRows needed, boolean isForDeleted) {}
+
+  private final LogCache logs;
+  private final ReadingPositions positions;
+  private final SoughtKeys sought;
+  private final Lanes lanes;
+  private final Moment readerBegan; // Other readers' reads since then may be shared.
+  private final UndecidedRows.Steps steps;
+  private final Set<UUID> inFlight = new HashSet<>();
+  private final Map<UUID, Plan> plans = new HashMap<>();
+
+  RowReads(LogCursor.Node node, RowSelection selection, Lanes lanes, UndecidedRows.Steps steps) {
+    this.logs = node.logs();
+    this.positions = selection.positions();
+    this.sought = selection.filter().keys();
+    this.lanes = lanes;
+    this.readerBegan = node.clocks().now();
+    this.steps = steps;
+  }
+
+  /** The writers whose log is being read. */
+  Set<UUID> inFlight() {
+    return inFlight;
+  }
+
+  void readAll(LogMerge merge) {
+    plans.keySet().retainAll(merge.ids());
+    merge.ids().forEach(id -> read(merge, id));
+  }
+
+  void read(LogMerge merge, UUID id) {
+    if (inFlight.contains(id) || !merge.needsRows(id)) {
+      return;
+    }
+    long next = merge.nextToRead(id);
+    Optional<List<LogRow>> cached = logs.latest(id, next).filter(lanes::areIn);
+    boolean isOutdated =
+        isKnownStored(merge, id) && cached.filter(List::isEmpty).isPresent(); // "no new row"
+    Plan plan = plans.get(id);
+    if (cached.isPresent() && !isOutdated) {
+      add(merge, id, cached.get());
+    } else if (plan != null && next < plan.needed().end()) {
+      follow(plan, merge, id);
+    } else if (sought.isSelective()
+        && !isNearEnd(merge, id)
+        && (plan == null || next >= plan.needed().nextPage())) {
+      await(
+          id,
+          readSummaries(merge, id, sought),
+          needed -> plans.put(id, new Plan(needed, /* isForDeleted= */ false)));
+    } else {
+      readPage(merge, id);
+    }
+  }
+
+  private boolean isKnownStored(LogMerge merge, UUID id) {
+    return merge.nextToRead(id) < Math.max(merge.storedTo(id), logs.storedTo(id));
+  }
+
+  private static boolean isNearEnd(LogMerge merge, UUID id) {
+    long end = merge.storedTo(id); // 0 if the reader knows no end
+    return end > 0 && end - merge.nextToRead(id) < BackgroundSummaries.MIN_ROWS;
+  }
+
+  private void follow(Plan plan, LogMerge merge, UUID id) {
+    NeededRows needed = plan.needed();
+    long next = merge.nextToRead(id);
+    int rows = (int) (needed.endOfRead(next, Math.min(needed.end(), next + PAGE_ROWS)) - next);
+    boolean isDense = rows > MAX_SHORT_READ;
+    if (needed.next(next) > next && merge.areAllFinal(id) && (plan.isForDeleted() || !isDense)) {
+      if (merge.isDrained(id)) {
+        merge.skip(id, needed.endOfSkip(next), needed.takeDependencies(next));
+        steps.then(completedFuture(id), skipped -> {}); // The cursor may have to open further logs.
+      }
+    } else if (isDense) {
+      readPage(merge, id);
+    } else { // One more row has the outcome of the last.
+      await(
+          id, logs.storage().readLog(id, next, rows + 1), found -> addOrReadPage(merge, id, found));
+    }
+  }
+
+  /** Only the read of a page finds out why a row is missing. */
+  private void addOrReadPage(LogMerge merge, UUID id, List<LogRow> rows) {
+    if (rows.isEmpty() && merge.ids().contains(id)) {
+      readPage(merge, id);
+    } else {
+      add(merge, id, rows);
+    }
+  }
+
+  /** Drops the entries of unneeded rows, so that these wait for no outcome. */
+  private void add(LogMerge merge, UUID id, List<LogRow> rows) {
+    Plan plan = plans.get(id);
+    merge.add(
+        id,
+        plan == null
+            ? rows
+            : rows.stream()
+                .map(
+                    row ->
+                        plan.needed().next(row.position()) > row.position()
+                            ? row.withoutBatches()
+                            : row)
+                .toList());
+  }
+
+  private void readPage(LogMerge merge, UUID id) {
+    CompletionStage<Runnable> nextStep =
+        logs.readShared(id, merge.nextToRead(id), isKnownStored(merge, id), readerBegan, lanes)
+            .<Runnable>thenApply(rows -> () -> add(merge, id, rows))
+            .exceptionallyCompose(
+                failure ->
+                    Stages.unwrap(failure) instanceof ExpiredOffsetException expired
+                        ? completedFuture(() -> passDeleted(merge, id, expired))
+                        : failedFuture(failure));
+    await(id, nextStep, Runnable::run);
+  }
+
+  private void passDeleted(LogMerge merge, UUID id, ExpiredOffsetException expired) {
+    if (!merge.ids().contains(id)) {
+      return;
+    }
+    long next = merge.nextToRead(id);
+    UsedPart used = positions.usedPart();
+    boolean isUsedUp =
+        used != null
+            && used.isLastMatch()
+            && used.writer() == merge.numberOf(id)
+            && positions.of(used.writer()) == next;
+    await(
+        id,
+        readSummaries(merge, id, sought.exactly()),
+        needed -> {
+          if (isUsedUp) {
+            needed.excludeFirst();
+          }
+          plans.put(id, new Plan(needed, /* isForDeleted= */ true));
+          if (merge.ids().contains(id) && (needed.next(next) == next || !merge.areAllFinal(id))) {
+            await(
+                id,
+                logs.queries()
+                    .readKeptRow(id, next)
+                    .thenApply(kept -> kept.orElseThrow(() -> expired)),
+                row -> merge.add(id, List.of(row)));
+          }
+        });
+  }
+
+  /** A restored log may end before its summaries do. No skip must lead beyond that end. */
+  private CompletionStage<NeededRows> readSummaries(LogMerge merge, UUID id, SoughtKeys keys) {
+    long next = merge.nextToRead(id);
+    boolean stopsAtEnd = merge.storedTo(id) > 0;
+    return NeededRows.read(logs.queries(), id, next, keys)
+        .thenCompose(
+            needed ->
+                stopsAtEnd || needed.end() == next
+                    ? completedFuture(needed)
+                    : wasStored(id, needed.end() - 1)
+                        .thenApply(stored -> stored ? needed : NeededRows.all(next)));
+  }
+
+  private CompletionStage<Boolean> wasStored(UUID id, long position) {
+    return logs.queries()
+        .contains(id, position)
+        .thenCompose(
+            found ->
+                found
+                    ? completedFuture(true)
+                    : logs.storage()
+                        .readLogBegin(id)
+                        .thenApply(begin -> position < begin.position()));
+  }
+
+  private <T> void await(UUID id, CompletionStage<T> read, Consumer<T> next) {
+    inFlight.add(id);
+    steps.then(
+        read,
+        answer -> {
+          inFlight.remove(id);
+          next.accept(answer);
+        });
+  }
+}
