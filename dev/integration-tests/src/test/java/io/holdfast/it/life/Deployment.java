@@ -74,6 +74,7 @@ final class Deployment implements AutoCloseable {
 
   final CassandraExtension cassandra;
   final String keyspace;
+  final OrderTopic topic;
   final JdbcTemplate sql;
 
   /** The references of the debits that a wallet has refused, on any node. */
@@ -87,7 +88,8 @@ final class Deployment implements AutoCloseable {
   private final Deque<Node> nodes = new ArrayDeque<>();
   private boolean hasTables;
 
-  Deployment(CassandraExtension cassandra, String keyspace, MasterKey key) {
+  Deployment(CassandraExtension cassandra, String keyspace, MasterKey key, OrderTopic topic) {
+ this.topic = topic;
     this.cassandra = cassandra;
     this.keyspace = keyspace;
     this.key = key;
@@ -133,7 +135,7 @@ final class Deployment implements AutoCloseable {
       hasTables = true;
     }
     await().until(() -> cluster.selfMember().status().equals(MemberStatus.up()));
-    nodes.add(new Node(system, build, pool, key, new Wallets(refusals::add)));
+    nodes.add(new Node(system, build, pool, key, new Wallets(refusals::add), topic));
     return newest();
   }
 

@@ -37,10 +37,11 @@ final class Node {
   final CommandService<Wallets.Command, Long, Wallets.Event> wallets;
   final CommandService<Orders.Command, Integer, Orders.Event> orders;
   final UniqueKeys emails;
+  final DurableSubscription publisher;
   final JdbcReadModel tables;
   private @Nullable Workflows workflows;
 
-  Node(ActorSystem<?> system, Build build, DataSource database, MasterKey key, Wallets decider) {
+  Node(ActorSystem<?> system, Build build, DataSource database, MasterKey key, Wallets decider, OrderTopic topic) {
     this.system = system;
     this.build = build;
     store =
@@ -53,6 +54,7 @@ final class Node {
     wallets = CommandService.of(store.streams("Wallet", Wallets.Event.class), decider);
     orders = CommandService.of(store.streams("Order", Orders.Event.class), new Orders(build));
     tables = Tables.start(system, store, database);
+    publisher = topic.startPublisher(system, store);
     Visits.startProjection(system, database);
     emails =
         retried(
@@ -101,7 +103,7 @@ final class Node {
   List<DurableSubscription> subscriptions() {
     return Stream.concat(
             workflows().names().stream().map(workflows()::subscription),
-            Stream.of(tables.subscription()))
+            Stream.of(tables.subscription(), publisher))
         .toList();
   }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.life;
 
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
 import static io.holdfast.it.fixtures.Stages.get;
 import static io.holdfast.it.life.Node.retried;
 import static java.util.stream.Collectors.joining;
@@ -77,10 +80,38 @@ final class Oracle {
     receipts.wallets.forEach(wallet -> checkWallet(wallet, read));
     checkCustomers(read);
     checkTables(streams);
+    checkTopic(read);
     String visit = receipts.visits.get(receipts.visits.size() - 1);
     violations.awaitNone(
         "the projection runs",
         () -> Stream.of(visit).filter(page -> !rows("page", "visits").contains(page)));
+    violations.checkSame(
+        "the projection has each visit once", receipts.visits, rows("page", "visits"));
+  }
+
+  private void checkTopic(Function<String, List<Object>> read) {
+    get(shop.newest().publisher.awaitCaughtUp(Patience.LIMIT));
+    Supplier<Stream<String>> differing =
+        () -> {
+          Map<String, List<Object>> published = shop.topic.read();
+          return Stream.concat(
+                  published.keySet().stream(), receipts.orders.stream().map(it -> "Order|" + it.id()))
+              .filter(id -> !publicForms(read.apply(id)).equals(published.get(id)));
+        };
+    violations.awaitNone("the topic equals the streams", differing);
+    shop.topic.withNames.forEach(key -> violations.check(false, "no name is published", key));
+  }
+
+  /** The old build reads only orders from before the rollout, which ask for no reminder. */
+  private static List<Object> publicForms(List<Object> events) {
+    return events.stream()
+        .map(
+            event ->
+                event instanceof Orders.OldPlaced old
+                    ? new Orders.NewPlaced(old.customer(), "", old.payBy(), /* wantsReminder= */ false)
+                    : event)
+        .map(event -> event instanceof Personal personal ? personal.redacted() : event)
+        .toList();
   }
 
   void checkEncryption() {
@@ -206,10 +237,18 @@ final class Oracle {
             }
           }
         });
-    List<String> actual = new ArrayList<>(rows("stream, customer, name", "names"));
-    actual.addAll(rows("stream, status", "statuses"));
-    actual.addAll(rows("stream, reference, cents", "postings"));
-    violations.checkSame("tables equal the streams", expected, actual);
+    // A command that was stored as its node crashed is not acknowledged, and comes with a sweep.
+    String rule = "tables equal the streams";
+    violations.awaitNone(
+        rule, () -> expected.stream().filter(Predicate.not(tableRows()::contains)).map(row -> "missing " + row));
+    violations.checkSame(rule, expected, tableRows());
+  }
+
+  private List<String> tableRows() {
+    List<String> all = new ArrayList<>(rows("stream, customer, name", "names"));
+    all.addAll(rows("stream, status", "statuses"));
+    all.addAll(rows("stream, reference, cents", "postings"));
+    return all;
   }
 
   private List<String> rows(String columns, String table) {

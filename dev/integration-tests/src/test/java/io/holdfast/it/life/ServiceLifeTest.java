@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.life;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import io.holdfast.test.KafkaBroker;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
@@ -27,6 +31,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ServiceLifeTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
+  private static KafkaBroker broker;
+
+  @BeforeAll
+  static void startBroker() throws Exception {
+    String classPath = System.getProperty("java.class.path");
+    broker = new KafkaBroker(classPath, "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  }
+
+  @AfterAll
+  static void stopBroker() throws IOException {
+    broker.close();
+  }
+
   static LongStream seeds() {
     return LongStream.iterate(Seeds.next(), seed -> seed + 1)
         .limit(Integer.getInteger("holdfast.test.lives", 1));
@@ -39,8 +56,8 @@ class ServiceLifeTest {
     Path key =
         Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
     Violations violations = new Violations();
-    try (Deployment shop =
-        new Deployment(CASSANDRA, CASSANDRA.newKeyspaceName(), MasterKey.ofFile(key))) {
+    try (OrderTopic topic = new OrderTopic(broker); Deployment shop =
+        new Deployment(CASSANDRA, CASSANDRA.newKeyspaceName(), MasterKey.ofFile(key), topic)) {
       assertAll(
           "holdfast.test.seed=" + seed,
           new Life(shop, violations, seed)::run,

@@ -4,10 +4,10 @@
  *
  * <ul>
  *   <li>The service: {@code Customers}, {@code Wallets}, {@code Orders}, {@code Managers}, {@code
- *       Tables} and {@code Visits}. A {@code Node} runs one {@code Build} of it.
+ *       Tables}, {@code Visits} and {@code OrderTopic}. A {@code Node} runs one {@code Build} of it.
  *   <li>Its operators: {@code Deployment} and {@code Restore}. {@code Life} has the stages.
  *   <li>Its clients: {@code Traffic}, which keeps {@code Receipts}.
- *   <li>The {@code Oracle} compares the receipts with streams and tables.
+ *   <li>The {@code Oracle} compares the receipts with streams, tables and the topic.
  * </ul>
  *
  * <p>To add a feature, use it in the service, and give the oracle its business rule.
