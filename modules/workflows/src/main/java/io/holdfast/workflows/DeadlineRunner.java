@@ -131,10 +131,10 @@ final class DeadlineRunner {
   }
 
   private boolean checkIfNeeded() {
-    if (watermark.isChecking()) {
+    long now = wheel.nowMillis();
+    if (!watermark.mayCheck(now)) {
       return false;
     }
-    long now = wheel.nowMillis();
     boolean hasDue =
         near.values().stream()
             .filter(slot -> !hasChores(slot))

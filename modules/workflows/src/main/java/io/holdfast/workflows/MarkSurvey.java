@@ -16,7 +16,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
  * is a time, with the events that this time puts on the wrong side. Not thread-safe.
  */
 final class MarkSurvey {
-  /** With more streams after the place, no stream is named as {@link #passed}. */
+  /** Limits {@link #passed}, which also stays empty if more streams are after the place. */
   private static final int MAX_STREAMS = 100_000;
 
   /** By stream, the first version that is still to be handled, although it is not later. */
@@ -78,7 +78,8 @@ final class MarkSurvey {
   }
 
   private void recent(String stream, long version, long timestamp) {
-    if (timestamp > untilMillis && version < firstAhead.getOrDefault(stream, Long.MAX_VALUE)) {
+    boolean hasRoom = passed.size() < MAX_STREAMS || passed.containsKey(stream);
+    if (hasRoom && timestamp > untilMillis && version < firstAhead.getOrDefault(stream, Long.MAX_VALUE)) {
       passed.merge(stream, new StartMark.Passed(version, timestamp), StartMark.Passed::plus);
     }
   }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
+
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.subscription.UnhandledEvents;
@@ -26,6 +29,11 @@ import java.util.concurrent.ConcurrentHashMap;
  * is thread-safe.
  */
 final class Watermark {
+  /** Slow checks overlap. Otherwise a deadline would wait for the running one, and for its own. */
+  private static final int MAX_CHECKS = 3;
+
+  private static final long OVERLAP_AFTER_MILLIS = 100;
+
   /**
    * @param processes by process, events that it has not taken
    * @param unassigned events whose processes cannot be found out, and that hold back all
@@ -48,7 +56,8 @@ final class Watermark {
   private final Map<UnhandledEvents, Set<String>> concerned = new ConcurrentHashMap<>();
 
   private volatile Check latest = Check.at(Long.MIN_VALUE);
-  private volatile Optional<CompletableFuture<Check>> pending = Optional.empty();
+  private final Queue<CompletableFuture<Check>> pending = new ConcurrentLinkedQueue<>();
+  private long lastBeganMillis;
   private volatile Optional<String> failure = Optional.empty();
 
   /**
@@ -61,11 +70,19 @@ final class Watermark {
   }
 
   boolean isChecking() {
-    return pending.isPresent();
+    return !pending.isEmpty();
+  }
+
+  boolean mayCheck(long nowMillis) {
+    return !isChecking()
+        || (failure.isEmpty()
+            && pending.size() < MAX_CHECKS
+            && nowMillis - lastBeganMillis >= OVERLAP_AFTER_MILLIS);
   }
 
   void check(long nowMillis) {
-    assert !isChecking() : "one check runs at a time";
+    assert pending.size() < MAX_CHECKS : "few checks run at a time";
+    lastBeganMillis = nowMillis;
     Check check = Check.at(nowMillis);
     CompletableFuture<Check> ended =
         StageFailures.caught(host::awaitPassed)
@@ -74,7 +91,7 @@ final class Watermark {
                   concerned.keySet().retainAll(new HashSet<>(unhandled));
                   return Loop.each(unhandled, events -> add(check, events)).thenApply(all -> check);
                 });
-    pending = Optional.of(ended);
+    pending.add(ended);
     var unused =
         ended.whenComplete(
             (done, thrown) -> {
@@ -98,21 +115,23 @@ final class Watermark {
                     () -> check.unassigned().add(events)));
   }
 
-  /** Takes the result of a check that has ended, or repeats it. Returns whether there is one. */
+  /** Takes the results of the checks in their order. Returns whether there is a new one. */
   boolean advance(long nowMillis) {
-    Optional<CompletableFuture<Check>> ended = pending.filter(CompletableFuture::isDone);
-    if (ended.isPresent()) {
-      pending = Optional.empty();
-      if (ended.get().isCompletedExceptionally()) {
+    boolean hasResult = false;
+    while (isChecking() && pending.element().isDone()) {
+      CompletableFuture<Check> ended = pending.remove();
+      if (!ended.isCompletedExceptionally()) {
+        latest = ended.getNow(latest);
+        hasResult = true;
+      } else if (!isChecking()) {
         check(nowMillis);
-      } else {
-        latest = ended.get().getNow(latest);
+        break;
       }
     }
     if (latest.timeMillis() > nowMillis) { // The clock was set back, so that time is still to come.
       latest = Check.at(Long.MIN_VALUE);
     }
-    return ended.isPresent() && !isChecking();
+    return hasResult;
   }
 
   /** Deadlines up to this time may fire, unless they are {@linkplain #holds held}. */
