@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.Stages;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
@@ -163,11 +165,19 @@ public final class Destination {
   /**
    * Completes when the feed has all events that are stored in the stream now. It sends an empty
    * append, whose claim logs the last batch of a writer that has died. Wrappers see it only if they
-   * hide their store, or the stream's id there.
+   * hide their store, or the stream's id there. If such a wrapper refuses it, only a sweep can help.
    */
   public CompletionStage<?> bringIntoFeed() {
     if (isHidden() || reached().get(0).streamId().isEmpty()) {
-      return store.appendBatch(AppendBatchInput.of(streamId, List.of()));
+      return CompletableFuture.completedFuture(AppendBatchInput.of(streamId, List.of()))
+          .thenCompose(store::appendBatch)
+          .thenApply(done -> true)
+          .exceptionallyCompose(
+              failure ->
+                  Stages.unwrap(failure) instanceof UnavailableException
+                          || Stages.unwrap(failure) instanceof UnknownOutcomeException
+                      ? CompletableFuture.failedFuture(failure)
+                      : CompletableFuture.completedFuture(false));
     }
     return Stages.all(
         reached(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.node.LocalSubscription;
@@ -15,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class HandledPlaces {
   /** It counts only while the row is the same: not after a reset, a rescale or a rollout. */
-  private record Place(Subscription row, Delivery last) {}
+  private record Place(Subscription row, ParkedEvent last) {}
 
   private final Map<Integer, Place> byInstance = new ConcurrentHashMap<>();
 
   /** A handler's own offsets do not trail, and may fall back with its database. */
   void add(LocalSubscription local, Subscription row, Map<Integer, Delivery> handled) {
     if (!local.progress().storesOffsets()) {
-      handled.forEach((instance, last) -> byInstance.put(instance, new Place(row, last)));
+      handled.forEach((instance, last) -> byInstance.put(instance, new Place(row, placeOf(local, last))));
     }
   }
 
@@ -33,13 +34,13 @@ final class HandledPlaces {
   /** The offset from which an instance's events must be listed. */
   FeedOffset orStored(LocalSubscription local, Subscription row, int instance, FeedOffset stored) {
     Place place = byInstance.get(instance);
-    return place == null || !place.row().equals(row) || hasPassed(local, stored, place.last())
+    return place == null || !place.row().equals(row) || PassedOffsets.hasPassed(stored, place.last())
         ? stored
         : place.last().offset();
   }
 
-  static boolean hasPassed(LocalSubscription local, FeedOffset offset, Delivery event) {
-    return PassedOffsets.hasPassed(
-        offset, local.newRow(event.streamId(), event.version(), event.offset(), 0, ""));
+  /** An event's place without its payload, which may be personal. */
+  static ParkedEvent placeOf(LocalSubscription local, Delivery event) {
+    return local.newRow(event.streamId(), event.version(), event.offset(), 0, "");
   }
 }

@@ -125,7 +125,7 @@ final class PassCheck {
     RangeReads reads = local.reads(row, instance);
     Delivery target = targets.get(reads.slices());
     if (target != null
- && HandledPlaces.hasPassed(local, offset, target)) {
+ && PassedOffsets.hasPassed(offset, HandledPlaces.placeOf(local, target))) {
       return completedFuture(true);
     }
     FeedOffset from = known.orStored(local, row, instance, offset);
