@@ -13,6 +13,8 @@ public sealed interface StoredPayload {
   record OfStream(EventContent content, @Nullable Object object) implements StoredPayload {}
 
   /**
+   * The event of a persistent actor.
+   *
    * @param isAdapted whether an event adapter has replaced the object that was stored
    */
   record OfActor(SerializedObject stored, Object object, boolean isAdapted)

@@ -124,7 +124,7 @@ public final class SubjectKeys {
                   if (failure != null || key.isEmpty()) {
                     synchronized (known) {
                       known.computeIfPresent(
-                          subject, (id, now) -> now.key().equals(loading.key()) ? null : now);
+                          subject, (id, now) -> now.equals(loading) ? null : now);
                     }
                   } else if (key.get().isErased() && !key.equals(expired)) {
                     notices.add(subject);

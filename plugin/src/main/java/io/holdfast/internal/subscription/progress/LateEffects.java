@@ -83,10 +83,9 @@ final class LateEffects {
     CompletableFuture<Boolean> previous = completedFuture(true);
     for (String subject : subjects) {
       CompletionStage<Boolean> isErased = erasures.log().isErased(subject);
-      CompletableFuture<CompletableFuture<Object>> begun =
-          previous.thenApply(over -> check(subject, isErased).toCompletableFuture());
-      results.accept(begun.thenCompose(result -> result));
-      previous = begun.thenCompose(this::endOfTurn);
+      CompletableFuture<Object> checked = previous.thenCompose(over -> check(subject, isErased));
+      results.accept(checked);
+      previous = previous.thenCompose(over -> endOfTurn(checked));
     }
     return previous;
   }
