@@ -15,6 +15,7 @@ import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.handler.FailedEventException;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
 import io.holdfast.internal.subscription.handler.OffsetText;
@@ -22,6 +23,7 @@ import io.holdfast.internal.subscription.handler.OwedEvents;
 import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscription.handler.Receipt;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -359,6 +361,29 @@ final class ModelDatabase {
         : machine.request(time, () -> transaction(work));
   }
 
+  /** Keeps the effects of the events before a bad one, as the publisher for Kafka does. */
+  private CompletionStage<?> applyUntilFailure(World.Machine machine, List<FeedEvent> events) {
+    List<FailedEventException> failures = new ArrayList<>();
+    int shift = bug == PlantedBug.NAMES_LATER_EVENT ? 1 : 0;
+    Consumer<Tables> work =
+        draft -> {
+          for (int i = 0; i < events.size() && failures.isEmpty(); i++) {
+            try {
+              apply(machine, draft, events.get(i));
+            } catch (RuntimeException e) {
+              failures.add(new FailedEventException(i + shift, e));
+            }
+          }
+        };
+    return call(machine, events.size(), work)
+        .thenRun(
+            () -> {
+              if (!failures.isEmpty()) {
+                throw failures.get(0);
+              }
+            });
+  }
+
   private Contents contents() {
     if (isDown) {
       throw outage("the database is down");
@@ -377,11 +402,14 @@ final class ModelDatabase {
     long limit = hasTimeout ? TIMEOUT.toMillis() : Integer.MAX_VALUE;
     FeedBatchHandler plain =
         events -> {
+          // Batches fail in both ways: as a whole, or at an event that the handler names.
           CompletionStage<?> call =
-              call(
-                  machine,
-                  events.size(),
-                  draft -> commit(machine, draft, new FeedBatch(events, Optional.empty())));
+              events.size() % 2 == 0
+                  ? applyUntilFailure(machine, events)
+                  : call(
+                      machine,
+                      events.size(),
+                      draft -> commit(machine, draft, new FeedBatch(events, Optional.empty())));
           // Replays run beside the instance.
           return ModelConnections.areOfFirstInstance(events) && !wasParked(events.get(0))
               ? connections.use(0, limit, call)

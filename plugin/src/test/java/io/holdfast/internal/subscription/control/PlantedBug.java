@@ -14,6 +14,8 @@ enum PlantedBug {
   CONFIRMS_BLINDLY(Rule.SKIPS_NO_EVENT),
   /** The offset moves past a parked event whose row is not stored. */
   PARKS_NO_ROW(Rule.SKIPS_NO_EVENT),
+  /** A batch handler names the event after the one at which it has failed. */
+  NAMES_LATER_EVENT(Rule.SKIPS_NO_EVENT),
   /** An instance does not read the ledger's parked events, so it misses a lost replay. */
   IGNORES_LEDGER(Rule.AWAITS_CAUGHT_UP),
   /** All instances of a handover continue at the latest of the final offsets. */
