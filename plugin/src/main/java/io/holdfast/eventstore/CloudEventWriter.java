@@ -65,8 +65,7 @@ public final class CloudEventWriter {
 
   /**
    * A metadata entry with the text to write as {@code id} in place of the event's id. CloudEvents
-   * of different sources may have the same id, but two events of a stream may not. If an upcaster
-   * splits the event, only the first part gets this id.
+   * of different sources may have the same id, but two events of a stream may not.
    */
   public static final String ID = "cloudevent_id";
 
@@ -162,9 +161,6 @@ public final class CloudEventWriter {
       json.put(SOURCE, place);
     } else if (!source.equals(place) && !cameAsCloudEvent) {
       json.put("id", place + "/" + event.id());
-    }
-    if (entries.containsKey(ID) && event.part() > 0) { // All parts have the same metadata.
-      json.put("id", event.id());
     }
   }
 

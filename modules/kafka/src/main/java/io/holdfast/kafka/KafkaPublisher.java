@@ -75,7 +75,8 @@ public final class KafkaPublisher {
   /**
    * A publisher whose records have the {@code source} and {@code id} of {@link
    * io.holdfast.eventstore.CloudEventWriter}. It converts the events of persistent actors to JSON
-   * if it can.
+   * if it can. If a wrapper of the store changes a payload and drops its subject, the result does
+   * not count as personal data.
    *
    * @deprecated Different events can have the same identity, for example in two stores, and
    *     consumers then drop one. Use {@link #to(String, URI, Map)}. That changes all identities, so
@@ -195,6 +196,7 @@ public final class KafkaPublisher {
                             .formatted(store.getClass().getName())));
     boolean announces = !records.erasureTopics().isEmpty();
     boolean needsSubjects = announces && records.encrypted() == EncryptedPayloads.SEND_IN_CLEAR;
+    boolean trustsChanges = records.source() == null && !prefersRedacted && !announces;
     Optional<EventStore> view = viewWithContents(store);
     ActorContents actors = new ActorContents(system, /* prefersJson= */ records.source() == null);
     Publishing handler =
@@ -204,7 +206,13 @@ public final class KafkaPublisher {
             view.isPresent()
                 ? null
                 : new WrappedEvents(
-                    system, store, serializer, actors, prefersRedacted, needsSubjects),
+                    system,
+                    store,
+                    serializer,
+                    actors,
+                    prefersRedacted,
+                    needsSubjects,
+                    trustsChanges),
             new Sender(new Producers(system, settings), /* mayPark= */ policy.maxParked() > 0));
     return subscription
         .onFailure(policy)

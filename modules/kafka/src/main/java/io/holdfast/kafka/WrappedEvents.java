@@ -36,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  * Finds the stored contents of events that have come through a wrapper of the store. Thread-safe.
  *
  * <p>A wrapper may hide events or mask their fields, so it gets objects, as for any other reader.
- * It may also drop subjects. So each event is read again past the wrapper. The subject is always
- * the stored one. So is the content, unless the wrapper has changed the payload.
+ * It may also drop subjects. So each event is read again past the wrapper. The content is the
+ * stored one, unless the wrapper has changed the payload.
  *
  * @param needsSubjects whether the subscription must see the subjects, to call back after erasures
+ * @param trustsChanges whether a changed payload has only the subject that the wrapper shows. In
+ *     all other cases, the stored subject counts
  */
 record WrappedEvents(
     ActorSystem<?> system,
@@ -47,7 +49,8 @@ record WrappedEvents(
     EventSerializer serializer,
     ActorContents actors,
     boolean prefersRedacted,
-    boolean needsSubjects) {
+    boolean needsSubjects,
+    boolean trustsChanges) {
   private static final int READS_IN_FLIGHT = 16;
 
   /** An event, with the stream id that the wrapper shows. */
@@ -79,13 +82,15 @@ record WrappedEvents(
       @Nullable StreamDomainEvent<?> preferred) {
     boolean isShownRedacted = given.metadata().entries().containsKey(EventMetadata.REDACTED);
     if (stored == null) { // It is deleted by now, or the wrapper has made it up.
-      String subject = subjectOf(given);
+      String subject = given.subject() == null ? subjectOfPayload(given) : given.subject();
       boolean mayHaveForm = prefersRedacted && subject != null && !isShownRedacted;
       return mayHaveForm ? withoutData(given, subject) : changed(given, write(given), subject);
     }
     String subject = stored.subject() == null ? given.subject() : stored.subject();
     if (!(stored.payload() instanceof StoredPayload original)) {
-      return withoutData(given, subject); // The wrapper may have read it before its erasure.
+      return trustsChanges && !mayPredateErasure(given)
+          ? changed(given, write(given), given.subject())
+          : withoutData(given, subject);
     }
     boolean needsForm = preferred == null ? subject != null : preferred.isRedacted();
     EventContent shown = write(given);
@@ -94,6 +99,8 @@ record WrappedEvents(
       EventMetadata metadata =
           needsForm ? given.metadata().with(EventMetadata.REDACTED, subject) : given.metadata();
       return copy(given, metadata, actors.resolve(preferred).payload(), subject);
+    } else if (trustsChanges && (!needsForm || isShownRedacted || !mayPredateErasure(given))) {
+      return changed(given, shown, given.subject());
     } else if (needsForm && !isShownRedacted) {
       // The wrapper's payload is not redacted, and the redacted form lacks the wrapper's changes.
       return withoutData(given, subject);
@@ -120,10 +127,19 @@ record WrappedEvents(
         : PayloadLayers.written(serializer, event.type(), event.payload());
   }
 
-  private @Nullable String subjectOf(StreamDomainEvent<?> event) {
-    return event.subject() == null && serializer instanceof WithholdingSerializer withSubjects
+  /** The wrapper may have read an erased event while it was in clear, and changed nothing. */
+  private boolean mayPredateErasure(StreamDomainEvent<?> given) {
+    try {
+      return subjectOfPayload(given) != null;
+    } catch (RuntimeException unknown) {
+      return true;
+    }
+  }
+
+  private @Nullable String subjectOfPayload(StreamDomainEvent<?> event) {
+    return serializer instanceof WithholdingSerializer withSubjects
         ? withSubjects.subjectOf(event.type(), event.payload()).orElse(null)
-        : event.subject();
+        : null;
   }
 
   private StreamDomainEvent<?> copy(

@@ -23,11 +23,14 @@ import io.holdfast.test.KafkaBroker;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +44,12 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class PublisherFixture {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
-  static final String CLASS_PATH = System.getProperty("java.class.path");
+  /** For child JVMs. They show that a publisher needs no OpenTelemetry. */
+  static final String CLASS_PATH =
+      Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+          .filter(entry -> !entry.matches(".*opentelemetry-(api|context)-.*"))
+          .collect(Collectors.joining(File.pathSeparator));
+
   static final EventSerializer JSON = JsonEventSerializer.create(Noted.class);
   static final EventMetadata NONE = EventMetadata.empty();
   static final String LARGE = "x".repeat(20_000);

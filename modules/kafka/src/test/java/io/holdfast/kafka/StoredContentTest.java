@@ -17,12 +17,14 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.kafka.Orders.Noted;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
+import io.opentelemetry.api.OpenTelemetry;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.List;
@@ -255,11 +257,17 @@ class StoredContentTest extends PublisherFixture {
     store = InMemoryEventStore.builder().serializer(splitting).start();
     appendDiscounted("Old", NONE.with("source", "web").with(CloudEventWriter.ID, "1"));
     Topic topic = Topic.create(broker, 1);
+    Topic former = Topic.create(broker, 1);
 
-    publishAll(topic, topic.publisher());
+    publishAll(topic, topic.publisherFrom("/shop"));
+    publishAll(former, former.publisher());
 
     assertThat(dataOf(topic, "a")).containsExactly(DISCOUNTED, DISCOUNTED);
     assertThat(topic.events().get("a")).map(CloudEvent::getType).containsOnly("Noted");
+    // Consumers have stored these identities.
+    assertThat(former.records())
+        .map(record -> record.value().getSource() + " " + record.value().getId())
+        .containsExactly("web 1", "web 1");
   }
 
   @Test
@@ -291,9 +299,53 @@ class StoredContentTest extends PublisherFixture {
     Topic topic = Topic.create(broker, 1);
     Topic refusing = Topic.create(broker, 1);
 
-    publishAll(topic, topic.publisher().encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
+    publishAll(topic, topic.publisherFrom("/shop").encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
 
     assertThat(dataOf(topic, "a")).containsExactly("{\"text\":\"open!\"}", null);
-    awaitError(start(refusing, refusing.publisher()), "event 2 of stream 'a' is stored encrypted");
+    awaitError(
+        start(refusing, refusing.publisherFrom("/shop")),
+        "event 2 of stream 'a' is stored encrypted");
+  }
+
+  @Test
+  void trustsAnAnonymizingWrapperWithoutASource() throws Exception {
+    store = new Copying(withSubjects().start(), payload -> new Noted("someone"));
+    append("a", "1", SECRET);
+    Topic refusing = Topic.create(broker, 1);
+    Topic leavingOut = Topic.create(broker, 1);
+    Topic afterErasure = Topic.create(broker, 1);
+
+    publishAll(refusing, refusing.publisher());
+    publishAll(leavingOut, leavingOut.publisher().encryptedPayloads(EncryptedPayloads.LEAVE_OUT));
+    get(store.subjects().erase("ada"));
+    publishAll(afterErasure, afterErasure.publisher());
+
+    for (Topic topic : List.of(refusing, leavingOut, afterErasure)) {
+      assertThat(dataOf(topic, "a")).containsExactly("{\"text\":\"someone\"}");
+    }
+  }
+
+  @Test
+  void keepsUnchangedPersonalDataBackWithoutASource() throws Exception {
+    store = new Copying(withSubjects().start(), same -> same);
+    append("a", "1", SECRET);
+    Topic topic = Topic.create(broker, 1);
+    awaitError(start(topic, topic.publisher()), "event 1 of stream 'a' is stored encrypted");
+
+    // The publisher retries with the payload that it has read in clear.
+    get(store.subjects().erase("ada"));
+
+    assertThat(awaitData(topic, "a", 1)).containsOnlyNulls();
+  }
+
+  @Test
+  void publishesTheStoredContentOfATracedStore() throws Exception {
+    store = TracingEventStore.of(store, OpenTelemetry.noop());
+    appendDiscounted("Noted", NONE);
+    Topic topic = Topic.create(broker, 1);
+
+    publishAll(topic, topic.publisherFrom("/shop"));
+
+    assertThat(dataOf(topic, "a")).containsExactly(DISCOUNTED);
   }
 }
