@@ -191,7 +191,7 @@ public final class CommandService<C, S, E> {
         store,
         decider,
         maxAttempts,
-        snapshots == null ? states.emptyCopy() : states, // A wrapper may have dropped subjects.
+        snapshots == null ? states.emptyCopy() : states, // A new fold leads to a snapshot.
         new SnapshotKeeper<>(options, wholeStream()::modelFrom),
         queue,
         streamIds);

@@ -385,8 +385,8 @@ final class Folding<S, E> {
         && !whole.decider().stateHasPersonalData()) {
       return folded;
     }
-    return folded.holding(
-        service.snapshots == null ? events : SnapshotSubjects.restore(destination, events));
+    folded.held().addUnknown(destination, events);
+    return folded.holding(SnapshotSubjects.restore(destination, events));
   }
 
   /** Whether an appended version is a multiple of the number: true once in that many events. */

@@ -3,9 +3,11 @@ package io.holdfast.internal.eventstore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.encryption.ErasureNotices;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -39,6 +41,15 @@ public record HeldSubjects(Set<String> ids, long noticeNr, long sinceNanos) {
     Set<String> others = ConcurrentHashMap.newKeySet();
     others.addAll(subjects);
     return new HeldSubjects(others, noticeNr, sinceNanos);
+  }
+
+  /** A hidden store cannot be asked for dropped subjects, so the state must end with its age. */
+  public void addUnknown(Destination source, List<StreamDomainEvent<?>> events) {
+    if (source.isWrapped()
+        && events.stream().anyMatch(event -> event.subject() == null)
+        && source.isHidden()) {
+      ids.add(SnapshotSubjects.UNKNOWN);
+    }
   }
 
   /** Empty unless the state may be used without a request. */

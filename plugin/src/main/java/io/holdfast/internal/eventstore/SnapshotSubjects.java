@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps a command service's snapshots encrypted behind a wrapper that copies events or snapshots
- * without their subject. Thread-safe.
+ * Keeps a command service's snapshots encrypted, and its cached states erasable, behind a wrapper
+ * that copies events or snapshots without their subject. Thread-safe.
  *
  * <p>An event gets its subject again from the store's function. A snapshot's subject bypasses the
  * wrapper, in both directions: the sender leaves the original with the call in flight, where the
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class SnapshotSubjects {
   /** Not a valid id. An encrypting store saves no snapshot with this subject. */
-  private static final String UNKNOWN = "";
+  static final String UNKNOWN = "";
 
   private static final Set<Call> SAVES = ConcurrentHashMap.newKeySet();
   private static final Set<Call> READS = ConcurrentHashMap.newKeySet();
