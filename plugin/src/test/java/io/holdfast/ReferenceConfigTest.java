@@ -67,6 +67,7 @@ class ReferenceConfigTest {
         Section.of(root, "holdfast.durable-state-store"));
     read("io.holdfast.internal.query.QuerySettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.feed.common.FeedSettings", Section.of(root, "holdfast"));
+    read("io.holdfast.internal.feed.summary.SummarySettings", Section.of(root, "holdfast"));
     read("io.holdfast.internal.journal.HealthCheckSettings", root);
     read("io.holdfast.internal.journal.DeletionSettings", Section.of(root, "holdfast"));
     read(

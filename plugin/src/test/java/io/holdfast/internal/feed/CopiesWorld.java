@@ -341,6 +341,8 @@ final class CopiesWorld {
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;
+        // Notes only prevent repeats, which FeedSimulationTest checks.
+        case "keepsNotes" -> false;
         // No writer ends here.
         case "hasBids" -> false;
         case "admit", "contest" -> completedFuture(null);

@@ -77,10 +77,7 @@ public final class BackgroundSummaries {
     this.storage = storage;
     this.summarizer = summarizer;
     this.clocks = clocks;
-    this.interval =
-        store
-            .periodOrOff("advanced.feed.summary-interval")
-            .filter(time -> store.flag("journal.feed"));
+    this.interval = SummarySettings.of(store).interval();
     this.list = new WriterListReader(storage, ownLogs::remove, () -> {}, () -> {});
     this.lastRound = clocks.now();
     if (interval.isPresent()) {
