@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.holdfast.eventstore.AppendBatchInput;
-import java.util.concurrent.CompletionStage;
 import io.holdfast.eventstore.EventStore;
-import java.util.List;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
-import static java.util.concurrent.CompletableFuture.failedFuture;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** Appends that may take several batches. */
 final class Appends {

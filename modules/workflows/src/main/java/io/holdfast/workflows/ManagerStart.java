@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
-import io.holdfast.eventstore.NewEvent;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -156,14 +154,16 @@ final class ManagerStart {
       long version = Notes.number(note, VERSION).orElse(0L);
       long until = Notes.number(note, UNTIL).orElse(Long.MAX_VALUE);
       Notes.string(note, ADDED).ifPresent(type -> added.putIfAbsent(type, until));
-      Notes.string(note, STREAM)
-          .ifPresent(stream -> owed.put(stream, version));
-      Notes.string(note, PASSED).ifPresent(stream -> passed.put(stream, new StartMark.Passed(version, until)));
+      Notes.string(note, STREAM).ifPresent(stream -> owed.put(stream, version));
+      Notes.string(note, PASSED)
+          .ifPresent(stream -> passed.put(stream, new StartMark.Passed(version, until)));
       Notes.string(note, OFFSET)
           .ifPresent(
               place ->
                   marks.add(
-                      0, new StartMark(FeedOffset.parse(place), note.timestamp(), until, owed, passed)));
+                      0,
+                      new StartMark(
+                          FeedOffset.parse(place), note.timestamp(), until, owed, passed)));
     }
     return new Marks(marks, notes.get(0).timestamp(), added);
   }

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
-import java.util.concurrent.CompletionStage;
-import io.holdfast.feed.FeedFilter;
-import io.holdfast.feed.FeedOffset;
-import java.util.HashMap;
-import java.time.Instant;
-import java.util.Map;
-import java.util.TreeMap;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Describes a place in the feed without its offset, which a restore makes invalid. The description
@@ -79,7 +80,9 @@ final class MarkSurvey {
 
   private void recent(String stream, long version, long timestamp) {
     boolean hasRoom = passed.size() < MAX_STREAMS || passed.containsKey(stream);
-    if (hasRoom && timestamp > untilMillis && version < firstAhead.getOrDefault(stream, Long.MAX_VALUE)) {
+    if (hasRoom
+        && timestamp > untilMillis
+        && version < firstAhead.getOrDefault(stream, Long.MAX_VALUE)) {
       passed.merge(stream, new StartMark.Passed(version, timestamp), StartMark.Passed::plus);
     }
   }

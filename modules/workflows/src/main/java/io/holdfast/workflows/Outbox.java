@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -71,7 +70,13 @@ final class Outbox {
     return inTurn(
         processId,
         goesOn,
-        () -> load(processId).thenCompose(state -> state.commands().isEmpty() ? confirm(processId) : sendOpen(processId, state, goesOn)));
+        () ->
+            load(processId)
+                .thenCompose(
+                    state ->
+                        state.commands().isEmpty()
+                            ? confirm(processId)
+                            : sendOpen(processId, state, goesOn)));
   }
 
   /** Delivers a deadline or a timed command, unless it has its answer already. */

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
-import io.holdfast.eventstore.AppendBatchInput;
-
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
@@ -108,8 +107,7 @@ final class ProcessStreams {
               boolean takesEvents = seen.state().phase() == ProcessState.Phase.RUNNING;
               return receipts
                   .admit(event, id, takesEvents ? seen.version() : seen.version() - 1)
-                  .thenCompose(
-                      isNew -> isNew ? store(take, causedBy(event)) : confirm(id));
+                  .thenCompose(isNew -> isNew ? store(take, causedBy(event)) : confirm(id));
             })
         .exceptionallyCompose(
             failure ->

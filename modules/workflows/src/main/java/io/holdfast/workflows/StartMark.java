@@ -19,7 +19,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Offsets have no order, so an event cannot be compared with the place. If it is not younger
  * than the mark, a scan of the feed from the place decides. After a restore, or after {@code
- * feed.retention}, the feed no longer has the place, and the result of the {@link MarkSurvey} decides alone.
+ * feed.retention}, the feed no longer has the place, and the result of the {@link MarkSurvey}
+ * decides alone.
  */
 final class StartMark {
   /** With more streams in its backlog, a scan is given up. */
@@ -45,7 +46,12 @@ final class StartMark {
 
   private Optional<FeedOffset> scannedTo;
 
-  StartMark(FeedOffset place, long storedMillis, long untilMillis, Map<String, Long> owed, Map<String, Passed> passed) {
+  StartMark(
+      FeedOffset place,
+      long storedMillis,
+      long untilMillis,
+      Map<String, Long> owed,
+      Map<String, Passed> passed) {
     this.passed = passed;
     this.scannedTo = Optional.of(place);
     this.storedMillis = storedMillis;

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.workflows;
 
-import static java.util.concurrent.CompletableFuture.failedFuture;
-
-import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.TypedStreams;

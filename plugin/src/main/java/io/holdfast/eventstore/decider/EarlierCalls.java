@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
-import io.holdfast.internal.SharedRead;
-import io.holdfast.internal.eventstore.Destination;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.AppendBatchResult;
@@ -12,6 +10,8 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StreamPages;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,11 @@ import java.util.function.BiFunction;
  */
 record EarlierCalls(EventStore store, String streamId, SharedRead<?> inFeed) {
   EarlierCalls(EventStore store, String streamId) {
-    this(store, streamId, new SharedRead<>(() -> new Destination(store, streamId).bringIntoFeed().thenApply(done -> true)));
+    this(
+        store,
+        streamId,
+        new SharedRead<>(
+            () -> new Destination(store, streamId).bringIntoFeed().thenApply(done -> true)));
   }
 
   /** Completes the ids of a state that began with a snapshot, by reading the events before that. */
@@ -51,13 +55,16 @@ record EarlierCalls(EventStore store, String streamId, SharedRead<?> inFeed) {
       return completedFuture(List.of());
     }
     return this.<List<StreamDomainEvent<?>>>fold(
-        versions.getMin(),
-        versions.getMax(),
-        new ArrayList<>(),
-        (found, page) -> {
-          page.stream().filter(event -> event.tags().contains(tag)).forEach(found::add);
-          return found;
-        }).thenCompose(found -> found.isEmpty() ? completedFuture(found) : inFeed.get().thenApply(done -> found));
+            versions.getMin(),
+            versions.getMax(),
+            new ArrayList<>(),
+            (found, page) -> {
+              page.stream().filter(event -> event.tags().contains(tag)).forEach(found::add);
+              return found;
+            })
+        .thenCompose(
+            found ->
+                found.isEmpty() ? completedFuture(found) : inFeed.get().thenApply(done -> found));
   }
 
   /**

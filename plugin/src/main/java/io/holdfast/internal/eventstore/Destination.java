@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Stages;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
@@ -11,6 +8,9 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -165,7 +165,8 @@ public final class Destination {
   /**
    * Completes when the feed has all events that are stored in the stream now. It sends an empty
    * append, whose claim logs the last batch of a writer that has died. Wrappers see it only if they
-   * hide their store, or the stream's id there. If such a wrapper refuses it, only a sweep can help.
+   * hide their store, or the stream's id there. If such a wrapper refuses it, only a sweep can
+   * help.
    */
   public CompletionStage<?> bringIntoFeed() {
     if (isHidden() || reached().get(0).streamId().isEmpty()) {
@@ -181,7 +182,9 @@ public final class Destination {
     }
     return Stages.all(
         reached(),
-        one -> one.store().appendBatch(AppendBatchInput.of(one.streamId().orElse(streamId), List.of())));
+        one ->
+            one.store()
+                .appendBatch(AppendBatchInput.of(one.streamId().orElse(streamId), List.of())));
   }
 
   /** Whether the two are known to be different stores, each with its serializer and its keys. */

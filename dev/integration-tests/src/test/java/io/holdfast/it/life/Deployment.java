@@ -89,7 +89,7 @@ final class Deployment implements AutoCloseable {
   private boolean hasTables;
 
   Deployment(CassandraExtension cassandra, String keyspace, MasterKey key, OrderTopic topic) {
- this.topic = topic;
+    this.topic = topic;
     this.cassandra = cassandra;
     this.keyspace = keyspace;
     this.key = key;

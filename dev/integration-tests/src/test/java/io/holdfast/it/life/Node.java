@@ -41,7 +41,13 @@ final class Node {
   final JdbcReadModel tables;
   private @Nullable Workflows workflows;
 
-  Node(ActorSystem<?> system, Build build, DataSource database, MasterKey key, Wallets decider, OrderTopic topic) {
+  Node(
+      ActorSystem<?> system,
+      Build build,
+      DataSource database,
+      MasterKey key,
+      Wallets decider,
+      OrderTopic topic) {
     this.system = system;
     this.build = build;
     store =

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.life;
 
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-
 import static io.holdfast.it.fixtures.Stages.get;
 import static io.holdfast.it.life.Node.retried;
 import static java.util.stream.Collectors.joining;
@@ -30,6 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -95,7 +94,8 @@ final class Oracle {
         () -> {
           Map<String, List<Object>> published = shop.topic.read();
           return Stream.concat(
-                  published.keySet().stream(), receipts.orders.stream().map(it -> "Order|" + it.id()))
+                  published.keySet().stream(),
+                  receipts.orders.stream().map(it -> "Order|" + it.id()))
               .filter(id -> !publicForms(read.apply(id)).equals(published.get(id)));
         };
     violations.awaitNone("the topic equals the streams", differing);
@@ -108,7 +108,8 @@ final class Oracle {
         .map(
             event ->
                 event instanceof Orders.OldPlaced old
-                    ? new Orders.NewPlaced(old.customer(), "", old.payBy(), /* wantsReminder= */ false)
+                    ? new Orders.NewPlaced(
+                        old.customer(), "", old.payBy(), /* wantsReminder= */ false)
                     : event)
         .map(event -> event instanceof Personal personal ? personal.redacted() : event)
         .toList();
@@ -240,7 +241,11 @@ final class Oracle {
     // A command that was stored as its node crashed is not acknowledged, and comes with a sweep.
     String rule = "tables equal the streams";
     violations.awaitNone(
-        rule, () -> expected.stream().filter(Predicate.not(tableRows()::contains)).map(row -> "missing " + row));
+        rule,
+        () ->
+            expected.stream()
+                .filter(Predicate.not(tableRows()::contains))
+                .map(row -> "missing " + row));
     violations.checkSame(rule, expected, tableRows());
   }
 

@@ -1,36 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.life;
 
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.ArrayList;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import java.time.Duration;
-import io.holdfast.serialization.EventSerializer;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.feed.FeedFilter;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import io.holdfast.test.KafkaBroker;
-import java.util.List;
-import java.util.Map;
-import io.holdfast.serialization.SerializedPayload;
-import java.util.Set;
-import java.net.URI;
-import java.util.UUID;
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.pekko.util.ByteString;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.kafka.KafkaPublisher;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.test.KafkaBroker;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.util.ByteString;
 
 /** The Kafka topic with the shop's orders, and another team's consumer, which drops repeats. */
 final class OrderTopic implements AutoCloseable {

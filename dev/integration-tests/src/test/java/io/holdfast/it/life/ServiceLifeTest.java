@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.life;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import io.holdfast.test.KafkaBroker;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.holdfast.it.fixtures.Seeds;
 import io.holdfast.serialization.MasterKey;
+import io.holdfast.test.KafkaBroker;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,8 +55,9 @@ class ServiceLifeTest {
     Path key =
         Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
     Violations violations = new Violations();
-    try (OrderTopic topic = new OrderTopic(broker); Deployment shop =
-        new Deployment(CASSANDRA, CASSANDRA.newKeyspaceName(), MasterKey.ofFile(key), topic)) {
+    try (OrderTopic topic = new OrderTopic(broker);
+        Deployment shop =
+            new Deployment(CASSANDRA, CASSANDRA.newKeyspaceName(), MasterKey.ofFile(key), topic)) {
       assertAll(
           "holdfast.test.seed=" + seed,
           new Life(shop, violations, seed)::run,

@@ -4,7 +4,8 @@
  *
  * <ul>
  *   <li>The service: {@code Customers}, {@code Wallets}, {@code Orders}, {@code Managers}, {@code
- *       Tables}, {@code Visits} and {@code OrderTopic}. A {@code Node} runs one {@code Build} of it.
+ *       Tables}, {@code Visits} and {@code OrderTopic}. A {@code Node} runs one {@code Build} of
+ *       it.
  *   <li>Its operators: {@code Deployment} and {@code Restore}. {@code Life} has the stages.
  *   <li>Its clients: {@code Traffic}, which keeps {@code Receipts}.
  *   <li>The {@code Oracle} compares the receipts with streams, tables and the topic.

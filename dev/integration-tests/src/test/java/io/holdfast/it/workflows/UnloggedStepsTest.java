@@ -1,35 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.CompletionStage;
-import io.holdfast.it.fixtures.CqlGate;
-import io.holdfast.it.fixtures.CqlRequest;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import java.time.Duration;
-import io.holdfast.serialization.EventSerializer;
-import java.util.function.Function;
-import java.time.Instant;
-import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.it.fixtures.Keyspaces;
-import java.util.List;
-import io.holdfast.it.workflows.Doors.Lock;
-import io.holdfast.test.Patience;
-import io.holdfast.workflows.ProcessManager;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import io.holdfast.it.fixtures.Stages;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import io.holdfast.testkit.TestClock;
-import io.holdfast.it.fixtures.TestCluster;
-import io.holdfast.it.workflows.Doors.Visit;
-import io.holdfast.workflows.WorkflowEvent;
-import io.holdfast.workflows.Workflows;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.Stages;
+import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.workflows.Doors.Lock;
+import io.holdfast.it.workflows.Doors.Visit;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.testkit.TestClock;
+import io.holdfast.workflows.ProcessManager;
+import io.holdfast.workflows.WorkflowEvent;
+import io.holdfast.workflows.Workflows;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A node stores a batch, and dies before its log has it. Another node repeats the work, and finds
@@ -52,7 +52,10 @@ class UnloggedStepsTest {
       ProcessManager.named("Waiting")
           .sends(Visit.class)
           .on("Order", Placed.class, (step, it) -> step.schedule(MINUTE, new Timeout()))
-          .on("Door", Doors.Locked.class, (step, it) -> step.send("out", new Visit("in time")).end())
+          .on(
+              "Door",
+              Doors.Locked.class,
+              (step, it) -> step.send("out", new Visit("in time")).end())
           .onDeadline(Timeout.class, (step, it) -> step.send("out", new Visit("timeout")).end());
 
   private final TestClock clock = TestClock.at(Instant.now());

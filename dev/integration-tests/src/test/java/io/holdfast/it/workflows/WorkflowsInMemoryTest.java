@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.workflows;
 
-import java.time.Duration;
-import io.holdfast.feed.FeedOffset;
-import java.time.Instant;
-import io.holdfast.workflows.Workflows;
-
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +10,14 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.workflows.Workflows;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;

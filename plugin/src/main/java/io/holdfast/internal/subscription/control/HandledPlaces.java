@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
-import io.holdfast.feed.ParkedEvent;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.reading.Delivery;
@@ -23,7 +23,8 @@ final class HandledPlaces {
   /** A handler's own offsets do not trail, and may fall back with its database. */
   void add(LocalSubscription local, Subscription row, Map<Integer, Delivery> handled) {
     if (!local.progress().storesOffsets()) {
-      handled.forEach((instance, last) -> byInstance.put(instance, new Place(row, placeOf(local, last))));
+      handled.forEach(
+          (instance, last) -> byInstance.put(instance, new Place(row, placeOf(local, last))));
     }
   }
 
@@ -34,7 +35,9 @@ final class HandledPlaces {
   /** The offset from which an instance's events must be listed. */
   FeedOffset orStored(LocalSubscription local, Subscription row, int instance, FeedOffset stored) {
     Place place = byInstance.get(instance);
-    return place == null || !place.row().equals(row) || PassedOffsets.hasPassed(stored, place.last())
+    return place == null
+            || !place.row().equals(row)
+            || PassedOffsets.hasPassed(stored, place.last())
         ? stored
         : place.last().offset();
   }

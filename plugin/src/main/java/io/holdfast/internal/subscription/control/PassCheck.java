@@ -124,8 +124,7 @@ final class PassCheck {
   private CompletionStage<Boolean> listAhead(Subscription row, int instance, FeedOffset offset) {
     RangeReads reads = local.reads(row, instance);
     Delivery target = targets.get(reads.slices());
-    if (target != null
- && PassedOffsets.hasPassed(offset, HandledPlaces.placeOf(local, target))) {
+    if (target != null && PassedOffsets.hasPassed(offset, HandledPlaces.placeOf(local, target))) {
       return completedFuture(true);
     }
     FeedOffset from = known.orStored(local, row, instance, offset);
@@ -166,7 +165,8 @@ final class PassCheck {
               if (!local.definition().generation().equals(row.generation())) {
                 run(beginLater());
               } else if (ahead.isEmpty()) {
-                if (found.isEmpty()) { // Otherwise, an event may still be ahead, behind a parked one.
+                if (found
+                    .isEmpty()) { // Otherwise, an event may still be ahead, behind a parked one.
                   known.add(local, row, lastListed);
                 }
                 result.complete(found);
