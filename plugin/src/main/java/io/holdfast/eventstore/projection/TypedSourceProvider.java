@@ -111,7 +111,7 @@ public final class TypedSourceProvider<E>
       // or a restart would skip parts.
       if (item.last()) { // The last part, or an event that is not split.
         int part = item.event().part();
-        offset = part == 0 ? after : after.afterPart(streamId, part, /* isLast= */ true);
+        offset = part == 0 ? after : after.afterPart(streamId, part);
       } else if (after.usedParts(streamId) > 0) { // An earlier part that has its own offset.
         offset = after;
       }

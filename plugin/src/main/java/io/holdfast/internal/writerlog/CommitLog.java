@@ -407,7 +407,8 @@ public final class CommitLog {
     sendCopies();
     registration
         .number() // The first call puts the writer on the list, where readers find its log.
-        .thenCompose(registered -> insertUnlessExpired(row))
+        .thenCompose(registered -> noteVoided(row.row))
+        .thenCompose(noted -> insertUnlessExpired(row))
         .whenComplete(
             (stored, failure) -> {
               if (failure == null) {
@@ -421,6 +422,13 @@ public final class CommitLog {
                 failWaitingAndRetry(row, StorageException.ofUnknownEffect(failure));
               }
             });
+  }
+
+  /** If a voiding row is lost, only its notes show that a reader may have skipped the entries. */
+  private CompletionStage<Void> noteVoided(LogRow row) {
+    return row.voided().isEmpty() || registration.isExpired()
+        ? completedFuture(null)
+        : storage.insertNotes(BatchNote.ofVoided(writer, row));
   }
 
   private CompletionStage<Void> insertUnlessExpired(OpenRow row) {

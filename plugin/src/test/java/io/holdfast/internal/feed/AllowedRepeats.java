@@ -9,7 +9,6 @@ import io.holdfast.internal.writerlog.LogRow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -76,8 +75,7 @@ final class AllowedRepeats {
   }
 
   private boolean isVoid(UUID log, LogRow row, int index) {
-    return keyspace.allRows(log).stream()
-        .anyMatch(later -> later.voided().getOrDefault(row.position(), Set.of()).contains(index));
+    return keyspace.isNotedVoid(log, row.position(), index);
   }
 
   private boolean wasLate(UUID log, LogEntry batch) {

@@ -54,6 +54,7 @@ final class FeedWorld {
     NOBODY_COMPLETES_A_CLAIM,
     ARRIVALS_ARE_NOT_NOTED,
     ADOPTIONS_ARE_NOT_NOTED,
+    VOID_ENTRIES_ARE_NOT_NOTED,
     A_LATE_EVENT_COUNTS_AS_ARRIVED,
     AN_ORIGINAL_IGNORES_ITS_ADOPTION,
     SUMMARIES_LACK_DEPENDENCIES,
@@ -354,10 +355,11 @@ final class FeedWorld {
       List<BatchNote> stored = new ArrayList<>(notes);
       stored.removeIf(
           note ->
-              bug
-                  == (note.kind() == BatchNote.Kind.ARRIVED
-                      ? Bug.ARRIVALS_ARE_NOT_NOTED
-                      : Bug.ADOPTIONS_ARE_NOT_NOTED));
+              switch (note.kind()) {
+                case ARRIVED -> bug == Bug.ARRIVALS_ARE_NOT_NOTED;
+                case ADOPTING, ADOPTED -> bug == Bug.ADOPTIONS_ARE_NOT_NOTED;
+                case VOIDING -> bug == Bug.VOID_ENTRIES_ARE_NOT_NOTED;
+              });
       if (bug == Bug.A_LATE_EVENT_COUNTS_AS_ARRIVED) {
         for (BatchNote note : notes) {
           stored.add(
@@ -396,6 +398,11 @@ final class FeedWorld {
 
     @Override
     public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
+      for (Map.Entry<Long, Set<Integer>> voided : row.voided().entrySet()) {
+        if (!voided.getValue().stream().allMatch(i -> isNotedVoid(writer, voided.getKey(), i))) {
+          violate("a voiding row before its note: " + row);
+        }
+      }
       SimulatedReader.Node notified = nodes.get(0);
       notified.process().after(1, () -> notified.shared().logs().hinted(writer, end(writer)));
       return super.insertLogRow(

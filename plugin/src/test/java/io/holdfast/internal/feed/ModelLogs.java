@@ -68,6 +68,12 @@ abstract class ModelLogs implements LogStorage, LogQueries {
     return log(writer).begin;
   }
 
+  boolean isNotedVoid(UUID writer, long position, int index) {
+    return notes.stream()
+        .filter(note -> note.writer().equals(writer) && note.logPosition() == position)
+        .anyMatch(note -> note.mayVoid(index));
+  }
+
   long limit(UUID writer) {
     return log(writer).limit;
   }

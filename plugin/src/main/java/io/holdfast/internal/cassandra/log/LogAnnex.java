@@ -42,7 +42,11 @@ public final class LogAnnex {
 
   /** A kind is stored as its index here. */
   private static final List<BatchNote.Kind> KINDS =
-      List.of(BatchNote.Kind.ARRIVED, BatchNote.Kind.ADOPTING, BatchNote.Kind.ADOPTED);
+      List.of(
+          BatchNote.Kind.ARRIVED,
+          BatchNote.Kind.ADOPTING,
+          BatchNote.Kind.ADOPTED,
+          BatchNote.Kind.VOIDING);
 
   /** The statements, which must be added to the table's definition before that is used. */
   record Cql(

@@ -49,6 +49,7 @@ final class RowReads {
   private final LogCache logs;
   private final ReadingPositions positions;
   private final SoughtKeys sought;
+  private final boolean isOneTag;
   private final Lanes lanes;
   private final Moment readerBegan; // Other readers' reads since then may be shared.
   private final UndecidedRows.Steps steps;
@@ -59,6 +60,7 @@ final class RowReads {
     this.logs = node.logs();
     this.positions = selection.positions();
     this.sought = selection.filter().keys();
+    this.isOneTag = selection.filter().isOneTag();
     this.lanes = lanes;
     this.readerBegan = node.clocks().now();
     this.steps = steps;
@@ -172,6 +174,7 @@ final class RowReads {
     boolean isUsedUp =
         used != null
             && used.isLastMatch()
+            && isOneTag
             && used.writer() == merge.numberOf(id)
             && positions.of(used.writer()) == next;
     await(

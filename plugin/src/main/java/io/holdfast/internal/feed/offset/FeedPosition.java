@@ -153,7 +153,7 @@ public final class FeedPosition extends FeedOffset {
     return afterPart(streamId, part, /* isLast= */ false);
   }
 
-  /** The same. The position after the last part outlives its row if this one does. */
+  /** The same. Only the last part of a {@linkplain #asLastMatch last match} outlives its row. */
   public FeedPosition afterPart(String streamId, int part, boolean isLast) {
     if (merged != null) {
       return merged.with(streamId, merged.ofStream(streamId).afterPart(streamId, part, isLast));
@@ -162,14 +162,18 @@ public final class FeedPosition extends FeedOffset {
     if (atEvent == null) {
       return this;
     }
-    boolean endsRow = isLast && (lastEvent != null || atEvent.isLastMatch());
+    boolean endsRow = isLast && atEvent.isLastMatch();
     // Positions cannot name an awaited entry's event. A reader from here gets all its parts again.
     return inLogs(
         store, atEvent.withLastMatch(endsRow), atEvent.namesEvent() ? part + 1 : BETWEEN_EVENTS);
   }
 
-  /** The same position, for a reader whose filter excludes the rest of the row. */
+  /** The same position, for a reader of one tag that the rest of the row does not have. */
   public FeedPosition asLastMatch() {
+    if (lastEvent != null) {
+      LogPositions marked = lastEvent.withLastMatch(true);
+      return new FeedPosition(store, logPositions, null, false, usedEventParts, marked, null);
+    }
     return logPositions == null
         ? this
         : inLogs(store, logPositions.withLastMatch(true), usedEventParts);

@@ -7,6 +7,7 @@ import io.holdfast.internal.cassandra.events.EventRanges.StreamRange;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.fetch.WantedBatch;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.feed.selection.EntryPart;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,6 +91,7 @@ final class Window {
     List<FeedRow> events = new ArrayList<>();
     long bytes = 0;
     long deleted = 0;
+    boolean isOneTag = UsedPart.isOneTag(filter);
     int lastMatched = -1; // the batch of the last event
     int[] nextRowOfRange = new int[ranges.size()]; // A range's batches take its rows in turn.
     for (int i = 0; i < batches.size(); i++) {
@@ -117,23 +119,16 @@ final class Window {
       } else if (isInRange) {
         nextRowOfRange[rangeOf[i]] = next;
       }
-      if (lastMatched == i && batch.row().isLast(batch.part())) {
-        markLastMatch(events, last);
+      if (isOneTag && lastMatched == i && batch.row().isLast(batch.part())) {
+        markLastMatch(events);
       }
     }
     return new Page(events, bytes, List.of(), deleted);
   }
 
-  /**
-   * The offset of an event before the end of its batch is within the row, although no match
-   * follows.
-   */
-  private static void markLastMatch(List<FeedRow> events, long lastOfBatch) {
-    FeedRow event = events.get(events.size() - 1);
-    if (event.row().sequenceNr() < lastOfBatch) {
-      events.set(
-          events.size() - 1,
-          new FeedRow(event.row(), FeedPosition.of(event.offset()).asLastMatch()));
-    }
+  /** The offset of the event, or of its last part, may be within the row. But no match follows. */
+  private static void markLastMatch(List<FeedRow> events) {
+    FeedRow event = events.remove(events.size() - 1);
+    events.add(new FeedRow(event.row(), FeedPosition.of(event.offset()).asLastMatch()));
   }
 }

@@ -28,6 +28,11 @@ public interface EntryFilter {
     return SoughtKeys.ALL_ROWS;
   }
 
+  /** Whether it wants the events of one tag, without a further condition. */
+  default boolean isOneTag() {
+    return false;
+  }
+
   /** The slices of all entries that it may want. */
   FeedFilter.SliceRange slices();
 }

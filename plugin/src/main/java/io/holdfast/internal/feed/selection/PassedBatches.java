@@ -86,11 +86,13 @@ final class PassedBatches {
 
   private CompletionStage<List<BatchNote>> notesOn(StoredBatch batch) {
     long key = BatchNote.keyOf(batch.entry());
-    return notes
-        .computeIfAbsent(
-            new Place(batch.writer(), batch.logPosition()),
-            at -> logs.queries().readNotes(at.log(), at.position(), at.position() + 1))
+    return notesAt(batch.writer(), batch.logPosition())
         .thenApply(all -> all.stream().filter(note -> note.batch() == key).toList());
+  }
+
+  private CompletionStage<List<BatchNote>> notesAt(UUID log, long position) {
+    return notes.computeIfAbsent(
+        new Place(log, position), absent -> logs.queries().readNotes(log, position, position + 1));
   }
 
   private CompletionStage<Boolean> isInPassedRow(
@@ -125,9 +127,17 @@ final class PassedBatches {
                         found ->
                             found.isEmpty()
                                 ? wasPassedAndDeleted(search, batch, end)
-                                : completedFuture(
-                                    counts(found.get(), end, hasArrived)
-                                        && !isAwaited(batch.writer(), found.get()))));
+                                : wasDelivered(batch.writer(), found.get(), end, hasArrived)));
+  }
+
+  /** The loss of a log's last row leaves no gap. Only the notes show what that row has voided. */
+  private CompletionStage<Boolean> wasDelivered(
+      UUID log, LogSearch.Found entry, long passedTo, boolean hasArrived) {
+    if (!counts(entry, passedTo, hasArrived) || isAwaited(log, entry)) {
+      return completedFuture(false);
+    }
+    return notesAt(log, entry.position())
+        .thenApply(noted -> noted.stream().noneMatch(note -> note.mayVoid(entry.index())));
   }
 
   /**

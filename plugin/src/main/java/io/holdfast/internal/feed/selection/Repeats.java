@@ -89,6 +89,7 @@ public final class Repeats {
     logsWithReadNotes.add(taken.writer());
     return logs.queries()
         .readNotes(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
+        .thenApply(notes -> notes.stream().filter(note -> note.kind() != BatchNote.Kind.VOIDING))
         .thenAccept(notes -> notes.forEach(note -> adopted.add(note.batch())));
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.internal.feed.selection;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
@@ -42,6 +43,11 @@ public final class SeenStreams {
     @Override
     public FeedFilter.SliceRange slices() {
       return filter.sliceRange();
+    }
+
+    @Override
+    public boolean isOneTag() {
+      return UsedPart.isOneTag(filter);
     }
 
     @Override

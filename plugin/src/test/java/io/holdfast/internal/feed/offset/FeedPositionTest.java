@@ -252,6 +252,15 @@ class FeedPositionTest {
   }
 
   @Test
+  void theLastPartOfARowOutlivesItOnlyAsALastMatch() {
+    FeedPosition after = FeedPosition.afterEventInSingleLog("0123456789abcdef", 7, 5);
+    assertThat(after.asLastMatch()).isEqualTo(after);
+    assertThat(after.afterPart("a", 1, true).toString()).endsWith("@1.0.5@p2");
+    assertThat(after.asLastMatch().afterPart("a", 0).toString()).endsWith("@1.0.5@p1");
+    assertThat(after.asLastMatch().afterPart("a", 1, true).toString()).endsWith("@1.0.05@p2");
+  }
+
+  @Test
   void onlyTheLastPartOfASplitEventOutlivesItsRow() {
     FeedPosition after = FeedPosition.parse("2:1.7@1.0.05");
     FeedPosition last = after.afterPart("a", 1, true);
