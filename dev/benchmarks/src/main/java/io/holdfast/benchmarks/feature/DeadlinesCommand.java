@@ -34,7 +34,7 @@ public final class DeadlinesCommand implements Callable<Integer> {
   @Option(
       names = "--midnight",
       paramLabel = "N",
-      defaultValue = "10000",
+      defaultValue = "100000",
       description = "Deadlines that are due at one moment (default: ${DEFAULT-VALUE}).")
   private int midnight;
 
