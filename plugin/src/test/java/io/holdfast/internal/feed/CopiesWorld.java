@@ -341,8 +341,9 @@ final class CopiesWorld {
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;
-        // Notes only prevent repeats, which FeedSimulationTest checks.
+        // FeedSimulationTest checks the notes.
         case "keepsNotes" -> false;
+        case "insertNotes" -> completedFuture(null);
         // No writer ends here.
         case "hasBids" -> false;
         case "admit", "contest" -> completedFuture(null);
