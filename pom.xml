@@ -43,6 +43,7 @@
     <module>modules/testkit</module>
     <module>modules/jdbc</module>
     <module>modules/kafka</module>
+    <module>modules/console</module>
     <module>modules/spring-boot-starter</module>
     <module>modules/cli</module>
     <module>modules/testkit-in-memory</module>
@@ -216,6 +217,11 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1055,7 +1061,7 @@
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>
               <quiet>true</quiet>
-              <excludePackageNames>io.holdfast.internal,io.holdfast.internal.*,io.holdfast.embedded.child,io.holdfast.spring.metadata</excludePackageNames>
+              <excludePackageNames>io.holdfast.internal,io.holdfast.internal.*,io.holdfast.console.internal.*,io.holdfast.embedded.child,io.holdfast.spring.metadata</excludePackageNames>
             </configuration>
             <executions>
               <execution>

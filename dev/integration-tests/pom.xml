@@ -108,6 +108,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- It brings the broker. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-runtime</artifactId>

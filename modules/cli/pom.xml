@@ -30,6 +30,10 @@
       <artifactId>holdfast-plugin</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-console</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -57,11 +61,6 @@
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-workflows</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

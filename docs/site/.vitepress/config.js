@@ -6,7 +6,7 @@ import { defineConfig } from 'vitepress'
 
 const read = file => readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8')
 const repository = read('pom.xml').match(/<repository.url>(.+)</)[1]
-const icon = read('sample-app/src/main/resources/page/icon.svg')
+const icon = read('modules/console/src/main/resources/io/holdfast/console/page/icon.svg')
 const asIndex = path => path.replace(/README\.md\b/, 'index.md')
 
 // Each row of the README's table of documentation is a group.

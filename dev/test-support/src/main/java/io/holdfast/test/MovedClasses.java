@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.test;
 
+import java.util.List;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -17,9 +18,10 @@ import org.objectweb.asm.commons.Remapper;
  * Such tests would otherwise have to be listed as differences, and would check nothing any more.
  */
 final class MovedClasses extends Remapper {
-  private static final String INTERNAL = "io/holdfast/internal/";
+  private static final String ROOT = "io/holdfast";
+  private static final String INTERNAL = ROOT + "/internal/";
 
-  /** Today's name for each former one, both below {@link #INTERNAL}. */
+  /** Today's name for each former one: below {@link #ROOT} if it begins with a slash, and otherwise below {@link #INTERNAL}. */
   private final Properties names = new Properties();
 
   private MovedClasses() {}
@@ -27,7 +29,7 @@ final class MovedClasses extends Remapper {
   /**
    * Writes the classes of a folder to another one, with today's names.
    *
-   * @param list has a line {@code former = today} for each class
+   * @param list has a line {@code former = today} for each class. A line for a package moves its other classes, with their tests
    */
   static void follow(Path list, Path classes, Path target) throws IOException {
     MovedClasses moves = new MovedClasses();
@@ -35,8 +37,9 @@ final class MovedClasses extends Remapper {
     try (Stream<Path> files = Files.walk(classes)) {
       for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
         ClassWriter renamed = new ClassWriter(0);
-        new ClassReader(Files.readAllBytes(file)).accept(new ClassRemapper(renamed, moves), 0);
-        Path copy = target.resolve(classes.relativize(file));
+        ClassReader reader = new ClassReader(Files.readAllBytes(file));
+reader.accept(new ClassRemapper(renamed, moves), 0);
+        Path copy = target.resolve(moves.map(reader.getClassName()) + ".class");
         Files.createDirectories(copy.resolveSibling(""));
         Files.write(copy, renamed.toByteArray());
       }
@@ -46,8 +49,12 @@ final class MovedClasses extends Remapper {
   @Override
   public String map(String name) {
     String outer = name.split("\\$", 2)[0];
-    String moved =
-        outer.startsWith(INTERNAL) ? names.getProperty(outer.substring(INTERNAL.length())) : null;
-    return moved == null ? name : INTERNAL + moved + name.substring(outer.length());
+    String folder = outer.substring(0, Math.max(0, outer.lastIndexOf('/')));
+for (String former : List.of(outer, folder)) {
+String base = former.startsWith(INTERNAL) ? INTERNAL : ROOT;
+String moved = former.startsWith(base) ? names.getProperty(former.substring(base.length())) : null;
+if (moved != null) { return base + moved + name.substring(former.length()); }
+}
+return name;
   }
 }

@@ -78,7 +78,8 @@ public record ReleasedSuite(
       for (int i = 0; i < classes.size(); i++) {
         List<String> command = new ArrayList<>(java);
         command.add(output.resolve(i + ".properties").toString());
-        command.add(release.testClassesOf(module).toString());
+        Path renamed = output.resolve("renamed");
+command.add((Files.exists(renamed) ? renamed : release.testClassesOf(module)).toString());
         command.addAll(List.of(classes.get(i), ONLY_TESTS, slowClasses, list.toString()));
         jvms.add(start(command, output.resolve(i + ".log")));
       }

@@ -3,7 +3,7 @@ package io.holdfast.sample.demo;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.sample.cloudevents.EventLimits;
+import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.sample.common.CassandraAccess;
 import io.holdfast.sample.common.Console;
 import java.util.Map;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.demo;
 
-import io.holdfast.sample.cloudevents.CloudEventReader;
-import io.holdfast.sample.cloudevents.EventLimits;
-import io.holdfast.sample.cloudevents.LogEntry;
-import io.holdfast.sample.cloudevents.Place;
-import io.holdfast.sample.cloudevents.Tally;
-import io.holdfast.sample.cloudevents.UnreadableLogException;
+import io.holdfast.console.internal.cloudevents.CloudEventReader;
+import io.holdfast.console.internal.cloudevents.EventLimits;
+import io.holdfast.console.internal.cloudevents.LogEntry;
+import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.console.internal.cloudevents.Tally;
+import io.holdfast.console.internal.cloudevents.UnreadableLogException;
 import io.holdfast.sample.common.Console;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.sample.cloudevents.StreamImporter;
+import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.sample.common.Stages;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ package io.holdfast.sample.demo;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.sample.cloudevents.Reimport;
+import io.holdfast.console.internal.cloudevents.Reimport;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.EventStreams;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.Responder;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.Preconditions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -55,7 +64,7 @@ final class ClusterRoutes extends Responder {
     this.bodies = bodies;
     this.plot = plot;
     this.eventStreams = eventStreams;
-    this.demoMode = settings.demoMode();
+    this.demoMode = system.settings().config().getBoolean("holdfast.sample.demo-mode");
   }
 
   /** The routes below {@code /api/cluster}. */

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.Responder;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.Parameters;
+import io.holdfast.console.internal.http.EventJson;
+import io.holdfast.console.internal.http.Preconditions;
+import io.holdfast.console.internal.http.Failures;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;

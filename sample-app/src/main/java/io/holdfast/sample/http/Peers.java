@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.TokenCheck;
 import io.holdfast.sample.common.Stages;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.Failures;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.StreamRoutes;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.sample.common.Stages;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs the HTTP tests of the releases against this build; see {@link ReleasedSuite}. */
 class FormerHttpSuitesTest {
   private static final Path FIXTURE =
-      Path.of("src/test/java/io/holdfast/sample/http/InMemoryNode.java");
+      Path.of("src/test/java/io/holdfast/console/internal/http/InMemoryNode.java");
   private static final String CLASSES = ".*\\.http\\.\\w+Test";
 
   /** These tests are slow only because their nodes are processes. */

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.sample.common.Json;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.test.Patience;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Server;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;

@@ -4,7 +4,7 @@ package io.holdfast.sample.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.sample.http.ApiCluster;
+import io.holdfast.console.internal.http.ApiCluster;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

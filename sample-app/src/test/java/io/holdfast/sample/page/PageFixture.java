@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.holdfast.sample.http.ApiCluster;
+import io.holdfast.console.internal.http.ApiCluster;
 import io.holdfast.test.Programs;
 import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;

@@ -4,7 +4,7 @@ package io.holdfast.sample.page;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.holdfast.sample.http.ApiCluster;
+import io.holdfast.console.internal.http.ApiCluster;
 import io.holdfast.test.FreePort;
 import io.holdfast.test.TcpRelay;
 import java.io.IOException;

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.cloudevents;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.console.internal.cloudevents.CloudEventParser.Parsed;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a log of CloudEvents in JSON, in bounded memory: JSON lines, arrays, or objects over
+ * several lines; plain or gzip; in UTF-8, UTF-16 or UTF-32. Blocks. Not thread-safe.
+ *
+ * <p>An event is a duplicate if an earlier one of its stream has the same {@code source} and {@code
+ * id}. If only the {@code id} is the same, the event gets a derived id, because the store tells the
+ * events of a stream apart by their ids alone.
+ */
+public final class CloudEventReader implements AutoCloseable {
+  /** Escapes, as in an export of the command-line tool, make a text up to three times as long. */
+  private static final int TEXT_BYTES_PER_EVENT_BYTE = 3;
+
+  private static final long MIN_TEXT_BYTES = 2 << 20;
+
+  private final LogText text;
+  private final JsonSplitter splitter;
+  private final CloudEventParser parser;
+  private final SeenIds ids = new SeenIds();
+  private final Tally tally = new Tally();
+
+  /**
+   * The limits of a log, and the stream of its events without a subject.
+   *
+   * @param maxBytes the maximum size of the log, uncompressed
+   * @param defaultStream {@code null} to refuse events without a subject
+   * @param defaultStreamOption how users name that stream, for messages
+   */
+  public record Options(
+      EventLimits limits,
+      long maxBytes,
+      @Nullable String defaultStream,
+      String defaultStreamOption) {}
+
+  /**
+   * @param in is not closed by this reader
+   * @throws UnreadableLogException if the log has another format
+   */
+  public CloudEventReader(InputStream in, Options options) throws IOException {
+    long maxTextBytes = TEXT_BYTES_PER_EVENT_BYTE * options.limits().maxEventBytes();
+    this.text = new LogText(in);
+    this.splitter =
+        new JsonSplitter(text.utf8(), options.maxBytes(), Math.max(MIN_TEXT_BYTES, maxTextBytes));
+    this.parser = new CloudEventParser(options);
+  }
+
+  /**
+   * The next entry; {@code null} at the end of the log.
+   *
+   * @throws UnreadableLogException if the log is empty, too long or damaged, or has another format.
+   *     An empty array is a log without events
+   */
+  public @Nullable LogEntry next() throws IOException {
+    JsonSplitter.Piece piece;
+    try {
+      piece = splitter.next();
+    } catch (UnreadableLogException e) {
+      refuseOtherFormat();
+      throw e;
+    }
+    if (piece == null) {
+      if (tally.events() + tally.broken() == 0 && !splitter.hadArray()) {
+        throw new UnreadableLogException.Empty();
+      }
+      refuseOtherFormat();
+      return null;
+    }
+    LogEntry entry = entry(piece);
+    tally.add(entry);
+    if (tally.isHopeless()) {
+      refuseOtherFormat();
+    }
+    return entry;
+  }
+
+  private void refuseOtherFormat() throws UnreadableLogException {
+    if (tally.events() == 0) {
+      text.refuseOtherFormat();
+    }
+  }
+
+  private LogEntry entry(JsonSplitter.Piece piece) throws IOException {
+    Place place = piece.place();
+    String problem = piece.problem();
+    if (problem != null) {
+      return new LogEntry.Broken(place, piece.bytes(), problem, null);
+    }
+    Parsed parsed;
+    try {
+      parsed = parser.parse(piece.text());
+    } catch (BrokenLineException e) {
+      return new LogEntry.Broken(
+          place, piece.bytes(), String.valueOf(e.getMessage()), e.streamId().orElse(null));
+    }
+    String identity = parsed.source() + " " + parsed.id();
+    SeenIds.Earlier earlier = ids.add(parsed.streamId(), identity, parsed.eventId(), place);
+    if (earlier.duplicateOf() != null) {
+      String reason =
+          "a duplicate: %s has the same 'source' and 'id' in the same stream"
+              .formatted(earlier.duplicateOf());
+      return new LogEntry.Broken(place, piece.bytes(), reason, parsed.streamId());
+    }
+    return new LogEntry.Event(
+        place,
+        piece.bytes(),
+        parsed.streamId(),
+        event(parsed, earlier),
+        () -> parseAgain(piece.text(), earlier));
+  }
+
+  private static NewEvent<JsonNode> event(Parsed parsed, SeenIds.Earlier earlier) {
+    return earlier.hasId() ? parsed.withDerivedId() : parsed.event();
+  }
+
+  private NewEvent<JsonNode> parseAgain(byte[] json, SeenIds.Earlier earlier) {
+    try {
+      return event(parser.parse(json), earlier);
+    } catch (BrokenLineException e) {
+      throw new IllegalStateException("an event cannot be parsed a second time", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    text.close();
+    ids.close();
+  }
+}

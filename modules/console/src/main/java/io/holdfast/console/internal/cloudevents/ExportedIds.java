@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.cloudevents;
+
+import io.holdfast.eventstore.CloudEventWriter;
+import java.util.regex.Pattern;
+
+/** The sources and ids in which {@link CloudEventWriter} names an event's stream and version. */
+final class ExportedIds {
+  private static final String PLACE = "holdfast:[^/]+/\\d+";
+  private static final Pattern SOURCE = Pattern.compile("holdfast|" + PLACE);
+  private static final Pattern BEFORE_ID = Pattern.compile("(?s)^" + PLACE + "/(?=.)");
+
+  private ExportedIds() {}
+
+  /** Whether an export of this build, or of an earlier one, has made the source up. */
+  static boolean isOwnSource(String source) {
+    return SOURCE.matcher(source).matches();
+  }
+
+  /** The event's id in the attribute {@code id}. */
+  static String eventId(String attribute) {
+    return BEFORE_ID.matcher(attribute).replaceFirst("");
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.StreamDomainEvent;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the events that belong to one event: its cause, the events that it caused directly or
+ * indirectly, and all events with its {@code correlationId}. As in {@link EventMetadata#causedBy},
+ * an event without a {@code correlationId} begins a conversation, whose id is the event's own id.
+ * Not thread-safe.
+ */
+final class Conversation {
+  private static final int MAX_EVENTS = 200;
+
+  /** The highest possible {@code max-id-length}. */
+  private static final int MAX_ID_LENGTH = 10_000;
+
+  private final @Nullable String causeId;
+  private final String correlationId;
+  private final Set<String> ids = new HashSet<>();
+  private final Map<EventPosition, Link> links = new LinkedHashMap<>();
+  private boolean isFull;
+
+  /** An event without its payload. */
+  record Link(
+      EventPosition position,
+      String id,
+      String type,
+      long timestamp,
+      @Nullable Instant time,
+      @Nullable String causationId,
+      @Nullable String correlationId) {
+    static Link of(StreamDomainEvent<?> event) {
+      return new Link(
+          new EventPosition(event.streamId(), event.version()),
+          event.id(),
+          event.type(),
+          event.timestamp(),
+          EventJson.ownTime(event),
+          shortened(event.metadata().causationId()),
+          shortened(event.metadata().correlationId()));
+    }
+
+    /** Longer than any event's id. Many long ones would take much memory. */
+    private static @Nullable String shortened(@Nullable String id) {
+      return id == null || id.length() <= MAX_ID_LENGTH ? id : id.substring(0, MAX_ID_LENGTH);
+    }
+  }
+
+  /**
+   * Selects the event with an id, and all events that have this id as their cause, as their {@code
+   * correlationId}, or as that of their transaction.
+   */
+  Conversation(String id) {
+    this.causeId = null;
+    this.correlationId = id;
+    ids.add(id);
+  }
+
+  Conversation(StreamDomainEvent<?> event) {
+    Link first = Link.of(event);
+    this.causeId = first.causationId();
+    this.correlationId = first.correlationId() == null ? first.id() : first.correlationId();
+    add(first);
+  }
+
+  /**
+   * Takes the event if it belongs here. Effects are found if they come after their causes, as in
+   * the feed.
+   */
+  void offer(StreamDomainEvent<?> event) {
+    Link link = Link.of(event);
+    boolean isOfTransaction = correlationId.equals(Objects.toString(event.transactionId(), ""));
+    if (!(isOfTransaction || includes(link)) || links.containsKey(link.position())) {
+      return;
+    }
+    if (links.size() < MAX_EVENTS) {
+      add(link);
+    } else {
+      isFull = true;
+    }
+  }
+
+  private boolean includes(Link link) {
+    return correlationId.equals(link.correlationId())
+        || correlationId.equals(link.id())
+        || link.id().equals(causeId)
+        || (link.causationId() != null && ids.contains(link.causationId()));
+  }
+
+  private void add(Link link) {
+    links.put(link.position(), link);
+    ids.add(link.id());
+  }
+
+  /** Whether there are more events than this class takes. */
+  boolean isFull() {
+    return isFull;
+  }
+
+  /** The events found, the oldest first. */
+  List<Link> links() {
+    return links.values().stream().sorted(Comparator.comparingLong(Link::timestamp)).toList();
+  }
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.console.internal.cloudevents.Place;
+
+/** An event of a log that is imported, with its place in the log. */
+record LogEvent(Place place, NewEvent<JsonNode> event) {}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.console.internal.http.Conversation.Link;
+import io.holdfast.console.internal.http.FeedParts.Part;
+import io.holdfast.console.internal.http.FeedParts.Range;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * The causes and effects of an event, and the events that an id belongs to. The store has no index
+ * of them, so this class looks through a limited part of the feed. By default, this part begins
+ * some time before the event, or has the latest events.
+ */
+final class RelatedEvents extends Responder {
+  private static final int MAX_SEARCHED = 20_000;
+  private static final int LATEST = 2_000;
+  private static final Duration BEFORE = Duration.ofMinutes(10);
+
+  private final EventStore store;
+  private final FeedParts feed;
+
+  RelatedEvents(EventStore store, FeedParts feed) {
+    this.store = store;
+    this.feed = feed;
+  }
+
+  /** The routes below {@code /api}. */
+  Route route() {
+    return concat(
+        path("related-events", () -> get(() -> answer(this::findId, "id", "from"))),
+        path(
+            PathMatchers.segment("streams").slash(PathMatchers.segment()).slash("related"),
+            id -> get(() -> answer(request -> find(id, request), "version", "from"))));
+  }
+
+  private CompletionStage<HttpResponse> findId(HttpRequest request) {
+    Parameters parameters = new Parameters(request);
+    String id = parameters.text("id");
+    if (id.isEmpty()) {
+      throw Problem.badRequest(
+          "id is missing; it is that of an event, a correlation or a transaction");
+    }
+    CompletionStage<FeedOffset> from =
+        parameters.has("from")
+            ? CompletableFuture.completedFuture(LiveRoutes.offset(parameters.text("from")))
+            : feed.findLast(Range.all(), LATEST).thenApply(FeedParts::offset);
+    return from.thenCompose(begin -> search(new Conversation(id), begin));
+  }
+
+  private CompletionStage<HttpResponse> find(String id, HttpRequest request) {
+    Parameters parameters = new Parameters(request);
+    long version = parameters.number("version", 1, Long.MAX_VALUE).orElse(1);
+    ReadStreamOptions itself = ReadStreamOptions.all().fromVersion(version).toVersion(version);
+    return store
+        .readStream(id, itself)
+        .thenCompose(
+            read -> {
+              StreamDomainEvent<?> event =
+                  read.events().stream()
+                      .findFirst()
+                      .orElseThrow(
+                          () ->
+                              Problem.notFound("the stream has no event with this version")
+                                  .with("value", version));
+              FeedOffset from =
+                  parameters.has("from")
+                      ? LiveRoutes.offset(parameters.text("from"))
+                      : FeedOffset.since(Instant.ofEpochMilli(event.timestamp()).minus(BEFORE));
+              return search(new Conversation(event), from);
+            });
+  }
+
+  private CompletionStage<HttpResponse> search(Conversation conversation, FeedOffset from) {
+    long[] searchedTo = new long[1];
+    UnreadableEvents unreadable = new UnreadableEvents();
+    return feed.read(
+            Range.all(),
+            from,
+            MAX_SEARCHED,
+            event -> {
+              conversation.offer(event);
+              searchedTo[0] = event.timestamp();
+            },
+            unreadable)
+        .thenApply(
+            part -> {
+              ObjectNode json = json(conversation, part, searchedTo[0]);
+              json.set("unreadable", unreadable.json());
+              return Answers.ok(json);
+            });
+  }
+
+  private static ObjectNode json(Conversation conversation, Part part, long searchedTo) {
+    ObjectNode json = ApiJson.MAPPER.createObjectNode();
+    ArrayNode events = json.putArray("events");
+    for (Link link : conversation.links()) {
+      events
+          .addObject()
+          .put("streamId", link.position().streamId())
+          .put("version", link.position().version())
+          .put("id", link.id())
+          .put("type", link.type())
+          .put("timestamp", Instant.ofEpochMilli(link.timestamp()).toString())
+          .put("time", Objects.toString(link.time(), null))
+          .put("causationId", link.causationId())
+          .put("correlationId", link.correlationId());
+    }
+    return json.put("searched", part.events())
+        .put("searchedTo", part.isEnd() ? null : Instant.ofEpochMilli(searchedTo).toString())
+        .put("more", conversation.isFull());
+  }
+}

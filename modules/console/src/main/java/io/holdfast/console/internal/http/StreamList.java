@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import java.util.function.Predicate;
+import io.holdfast.internal.settings.Section;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.query.HoldfastReadJournal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** The ids of all streams, page by page, in the order of storage. */
+final class StreamList extends Responder {
+  private static final int DEFAULT_LIMIT = 100;
+  private static final int MAX_LIMIT = 1_000;
+
+  /**
+   * After this many ids, a page ends even if it is not full. Otherwise a request with a rare prefix
+   * could read for minutes.
+   */
+  private static final int MAX_SCANNED = 20_000;
+
+  private final ActorSystem<?> system;
+  private final HoldfastReadJournal journal;
+
+private final Predicate<String> isInternal;
+
+StreamList(ActorSystem<?> system) { this(system, Section.DEFAULT_STORE, id -> false); }
+
+/** @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out */
+StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
+this.isInternal = isInternal;
+    this.system = system;
+    this.journal =
+        PersistenceQuery.get(system)
+            .getReadJournalFor(HoldfastReadJournal.class, store + ".query");
+  }
+
+  /** The routes of lists below {@code /api/streams}. */
+  Route route() {
+    return concat(
+        pathEnd(() -> get(() -> answer(this::page, "prefix", "after", "limit"))),
+        path(
+            PathMatchers.segment().slash("last-change"),
+            id -> get(() -> answer(request -> lastChange(id)))));
+  }
+
+  /** Reads storage only, so that a list does not start or move the actors of its streams. */
+  private CompletionStage<HttpResponse> lastChange(String id) {
+    return version(id)
+        .thenCompose(
+            version ->
+                (version == 0
+                        ? CompletableFuture.completedFuture(Optional.<Instant>empty())
+                        : journal.timestampOf(id, version))
+                    .thenApply(
+                        at ->
+                            Answers.ok(
+                                ApiJson.MAPPER
+                                    .createObjectNode()
+                                    .put("streamId", id)
+                                    .put("version", version)
+                                    .put("lastAt", at.map(Instant::toString).orElse(null)))));
+  }
+
+  private CompletionStage<Long> version(String id) {
+    try {
+      return journal
+          .currentLastSequenceNumberByPersistenceId(id)
+          .thenApply(last -> last.orElse(0L));
+    } catch (IllegalArgumentException e) {
+      throw Problem.badRequest(String.valueOf(e.getMessage())).with("value", id);
+    }
+  }
+
+  /**
+   * All streams whose ids begin with the prefix. Internal ones count only if the
+   * prefix names their type, because an import of them would repeat their effects.
+   */
+  Source<String, NotUsed> all(String prefix) {
+    return journal
+        .currentPersistenceIds()
+        .filter(id -> id.startsWith(prefix) && (isInternal.test(prefix) || !isInternal.test(id)));
+  }
+
+  private CompletionStage<HttpResponse> page(HttpRequest request) {
+    Parameters parameters = new Parameters(request);
+    int limit = (int) parameters.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT);
+    String after = parameters.text("after");
+    // The source calls the page's methods one after the other.
+    Page page = new Page(parameters.text("prefix"), limit);
+    return journal
+        .currentPersistenceIds(
+            after.isEmpty() ? Optional.empty() : Optional.of(after), MAX_SCANNED + 1L)
+        .takeWhile(page::add)
+        .runWith(Sink.ignore(), system)
+        .thenApply(done -> Answers.ok(page.json()));
+  }
+
+  private static final class Page {
+    private final String prefix;
+    private final int limit;
+    private final List<String> found = new ArrayList<>();
+    private int scanned;
+    private String last = "";
+    private boolean more;
+
+    Page(String prefix, int limit) {
+      this.prefix = prefix;
+      this.limit = limit;
+    }
+
+    /** Adds an id. Returns whether there is room for another one. */
+    synchronized boolean add(String id) {
+      if (found.size() == limit || scanned == MAX_SCANNED) {
+        more = true;
+        return false;
+      }
+      scanned++;
+      last = id;
+      if (id.startsWith(prefix)) {
+        found.add(id);
+      }
+      return true;
+    }
+
+    synchronized ObjectNode json() {
+      ObjectNode json = ApiJson.MAPPER.createObjectNode();
+      ArrayNode streams = json.putArray("streams");
+      found.forEach(id -> streams.addObject().put("streamId", id));
+      return more ? json.put("next", last) : json.putNull("next");
+    }
+  }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The events that a list leaves out: the first one of each stream, with its cause. Thread-safe. */
+final class UnreadableEvents {
+  private static final int MAX_STREAMS = 100;
+
+  private final Map<String, Unreadable> byStream = new LinkedHashMap<>();
+
+  record Unreadable(String streamId, long version, Problem problem) {}
+
+  synchronized void add(Unreadable event) {
+    if (byStream.size() < MAX_STREAMS) {
+      byStream.putIfAbsent(event.streamId(), event);
+    }
+  }
+
+  synchronized void clear() {
+    byStream.clear();
+  }
+
+  synchronized ArrayNode json() {
+    ArrayNode json = ApiJson.MAPPER.createArrayNode();
+    for (Unreadable event : byStream.values()) {
+      json.addObject()
+          .put("streamId", event.streamId())
+          .put("version", event.version())
+          .set("problem", event.problem().json());
+    }
+    return json;
+  }
+}

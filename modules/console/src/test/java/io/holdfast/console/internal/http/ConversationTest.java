@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.console.internal.http.Conversation.Link;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ConversationTest {
+  private long time;
+
+  private StreamDomainEvent<?> event(
+      String id, @Nullable String causationId, @Nullable String correlationId) {
+    time++;
+    return new StreamDomainEvent<>(
+        id,
+        "stream-" + id,
+        "T",
+        1,
+        time,
+        "",
+        EventMetadata.empty().withCausationId(causationId).withCorrelationId(correlationId));
+  }
+
+  @Test
+  void findsTheWholeConversation() {
+    StreamDomainEvent<?> root = event("root", null, null);
+    StreamDomainEvent<?> cause = event("cause", "root", "root");
+    StreamDomainEvent<?> itself = event("itself", "cause", "root");
+    StreamDomainEvent<?> effect = event("effect", "itself", "root");
+    Conversation conversation = new Conversation(itself);
+    for (StreamDomainEvent<?> each :
+        new StreamDomainEvent<?>[] {root, event("other", null, null), cause, itself, effect}) {
+      conversation.offer(each);
+    }
+    assertThat(conversation.links())
+        .extracting(Link::id)
+        .containsExactly("root", "cause", "itself", "effect");
+  }
+
+  @Test
+  void followsCausesAloneIfThereIsNoCorrelation() {
+    StreamDomainEvent<?> cause = event("cause", null, null);
+    StreamDomainEvent<?> itself = event("itself", "cause", null);
+    Conversation conversation = new Conversation(itself);
+    conversation.offer(cause);
+    conversation.offer(event("effect", "itself", null));
+    conversation.offer(event("further", "effect", null));
+    conversation.offer(event("sibling", "nobody", null));
+    assertThat(conversation.links())
+        .extracting(Link::id)
+        .containsExactly("cause", "itself", "effect", "further");
+  }
+
+  @Test
+  void keepsNoLongIds() {
+    Conversation conversation = new Conversation("id");
+    conversation.offer(event("correlated", "x".repeat(1_000_000), "id"));
+    assertThat(conversation.links())
+        .singleElement()
+        .satisfies(link -> assertThat(link.causationId()).hasSize(10_000));
+  }
+
+  @Test
+  void findsWhatAnIdBelongsTo() {
+    Conversation conversation = new Conversation("id");
+    conversation.offer(event("other", null, null));
+    conversation.offer(event("effect", "id", null));
+    conversation.offer(event("further", "effect", null));
+    conversation.offer(event("correlated", null, "id"));
+    conversation.offer(event("id", null, null));
+    assertThat(conversation.links())
+        .extracting(Link::id)
+        .containsExactly("effect", "further", "correlated", "id");
+  }
+
+  @Test
+  void takesALimitedNumberOfEvents() {
+    Conversation conversation = new Conversation(event("root", null, null));
+    for (int i = 1; i < 200; i++) {
+      conversation.offer(event("effect-" + i, "root", "root"));
+    }
+    assertThat(conversation.isFull()).isFalse();
+    conversation.offer(event("one more", "root", "root"));
+    assertThat(conversation.isFull()).isTrue();
+    assertThat(conversation.links()).hasSize(200);
+  }
+}

@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.http;
-
-/** The place of an event in the store. */
-record EventPosition(String streamId, long version) {}

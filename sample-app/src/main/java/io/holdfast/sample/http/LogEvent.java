@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.http;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.eventstore.NewEvent;
-import io.holdfast.sample.cloudevents.Place;
-
-/** An event of a log that is imported, with its place in the log. */
-record LogEvent(Place place, NewEvent<JsonNode> event) {}
