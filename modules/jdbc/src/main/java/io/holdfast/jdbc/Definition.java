@@ -20,4 +20,5 @@ record Definition(
     EventStore store,
     Class<?> payloadType,
     JdbcHandler<List<StreamDomainEvent<?>>> handler,
-    Optional<JdbcHandler<String>> onErased) {}
+    Optional<JdbcHandler<String>> onErased,
+    Optional<JdbcWork> onRebuild) {}

@@ -180,7 +180,8 @@ public final class JdbcReadModel {
     // Tells a new database from one that has lost its offsets, where events must not apply twice.
     OffsetMemory memory = new OffsetMemory();
     Database database = new Database(definition, runner, binding, memory);
-    LedgerTransactions transactions = new LedgerTransactions(definition, database, memory);
+    LedgerTransactions transactions =
+        new LedgerTransactions(definition, database, memory, this::beginAgain);
     ExecutionContextExecutor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     DurableSubscription subscription = startSubscription(system, transactions);
     started = new Started(subscription, transactions, blocking);

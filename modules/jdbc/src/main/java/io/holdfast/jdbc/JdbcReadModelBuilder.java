@@ -28,6 +28,7 @@ public final class JdbcReadModelBuilder {
   private Optional<Duration> handlerTimeout = Optional.empty();
   private boolean createsTables = true;
   private Optional<JdbcHandler<String>> onErased = Optional.empty();
+  private Optional<JdbcWork> onRebuild = Optional.empty();
 
   JdbcReadModelBuilder(DataSource dataSource, String name) {
     this.dataSource = dataSource;
@@ -122,6 +123,17 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
+   * Sets how the tables are emptied when an operator rebuilds the read model with the tool or the
+   * console. Without it, the operator must pause the read model and empty them.
+   *
+   * @param clear as for {@link JdbcReadModel#rebuild(FeedOffset, JdbcWork)}
+   */
+  public JdbcReadModelBuilder onRebuild(JdbcWork clear) {
+    this.onRebuild = Optional.of(requireNonNull(clear, "clear"));
+    return this;
+  }
+
+  /**
    * Declares that the tables have no personal data before the very first start; see {@link
    * DurableSubscriptionBuilder#skipEarlierErasures}.
    */
@@ -192,7 +204,8 @@ public final class JdbcReadModelBuilder {
             requireNonNull(store, "store"),
             payloadType,
             requireNonNull(handler, "handler"),
-            onErased);
+            onErased,
+            onRebuild);
     subscription = null;
     return new JdbcReadModel(definition);
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,9 @@ final class LedgerTransactions implements LedgerStore {
   private final Database database;
   private final OffsetMemory offsetMemory;
 
+  /** Runs {@link #rebuild} as the Java API does. */
+  private final BiFunction<Optional<FeedOffset>, JdbcWork, CompletionStage<Void>> rebuilds;
+
   /** By instance. A transaction takes its entry out, because it may run on after a timeout. */
   private final Map<Integer, Versions> cachedVersions = new ConcurrentHashMap<>();
 
@@ -73,7 +77,12 @@ final class LedgerTransactions implements LedgerStore {
 
   private volatile @Nullable Host attached;
 
-  LedgerTransactions(Definition definition, Database database, OffsetMemory offsetMemory) {
+  LedgerTransactions(
+      Definition definition,
+      Database database,
+      OffsetMemory offsetMemory,
+      BiFunction<Optional<FeedOffset>, JdbcWork, CompletionStage<Void>> rebuilds) {
+    this.rebuilds = rebuilds;
     this.definition = definition;
     this.database = database;
     this.offsetMemory = offsetMemory;
@@ -322,6 +331,16 @@ final class LedgerTransactions implements LedgerStore {
           }
         });
     return DONE;
+  }
+
+  @Override
+  public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied) {
+    if (definition.onRebuild().isEmpty() && !isEmptied) {
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException(
+              "it has no onRebuild, so its nodes do not know which tables to empty. Pause it, empty its tables, run holdfast subscriptions rebuild with --emptied, and resume it"));
+    }
+    return rebuilds.apply(from, definition.onRebuild().orElse(connection -> {}));
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -196,6 +197,32 @@ public final class MemorySubscriptions implements SubscriptionStore {
     Map<String, Subscription> found = new HashMap<>();
     names.forEach(name -> stored(name).ifPresent(row -> found.put(name, row)));
     return completedFuture(found);
+  }
+
+  @Override
+  public synchronized CompletionStage<SortedMap<String, Subscription>> findAll() {
+    return readEach(List.copyOf(subscriptions.keySet())).thenApply(TreeMap::new);
+  }
+
+  @Override
+  public synchronized CompletionStage<Optional<RequestRow>> request(String name, int number) {
+    return completedFuture(
+        Optional.ofNullable(progress.get(new InstanceKey(name, number)))
+            .map(row -> new RequestRow(row.generation(), row.state())));
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> replaceRequest(
+      String name, int number, @Nullable UUID before, RequestRow next) {
+    InstanceKey key = new InstanceKey(name, number);
+    boolean isUnchanged = Objects.equals(before, owners.get(key));
+    if (isUnchanged) {
+      owners.put(key, next.token());
+      progress.put(
+          key,
+          new Progress(next.token(), FeedOffset.beginning(), next.text(), 0, null, Instant.EPOCH));
+    }
+    return completedFuture(isUnchanged);
   }
 
   @Override

@@ -24,6 +24,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -138,6 +140,35 @@ public final class CassandraSubscriptions implements SubscriptionStore {
                 rows.entrySet().stream()
                     .collect(
                         Collectors.toMap(Map.Entry::getKey, row -> subscription(row.getValue()))));
+  }
+
+  @Override
+  public CompletionStage<SortedMap<String, Subscription>> findAll() {
+    return definitions(SubscriptionsTable::readAll)
+        .thenApply(
+            rows -> {
+              SortedMap<String, Subscription> all = new TreeMap<>();
+              rows.forEach((name, row) -> all.put(name, subscription(row)));
+              return all;
+            });
+  }
+
+  @Override
+  public CompletionStage<Optional<RequestRow>> request(String name, int number) {
+    return instances(table -> table.read(name, number))
+        .thenApply(
+            found ->
+                found.flatMap(
+                    row ->
+                        reported(row).map(stored -> new RequestRow(row.owner(), stored.state()))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> replaceRequest(
+      String name, int number, @Nullable UUID before, RequestRow next) {
+    Progress row =
+        new Progress(next.token(), FeedOffset.beginning(), next.text(), 0, null, Instant.now());
+    return write(name, number, before, next.token(), row, row.offset());
   }
 
   @Override

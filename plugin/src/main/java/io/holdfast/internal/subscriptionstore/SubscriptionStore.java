@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +167,9 @@ public interface SubscriptionStore {
     }
   }
 
+  /** The row of an operator's request. Each write gives it a new {@code token}, as its owner. */
+  record RequestRow(UUID token, String text) {}
+
   /** An id for a new owner of an instance. */
   static UUID newOwner() {
     return CassandraStorage.newWriterId();
@@ -210,6 +214,16 @@ public interface SubscriptionStore {
 
   /** The definitions of some subscriptions, with one request. */
   CompletionStage<Map<String, Subscription>> readEach(List<String> names);
+
+  /** All definitions by name, also those that are marked as deleted or renamed. */
+  CompletionStage<SortedMap<String, Subscription>> findAll();
+
+  /** A request, which has the row of an instance that cannot exist. */
+  CompletionStage<Optional<RequestRow>> request(String name, int number);
+
+  /** Stores a request, if its row has the token {@code before} (null: there is no row). */
+  CompletionStage<Boolean> replaceRequest(
+      String name, int number, @Nullable UUID before, RequestRow next);
 
   /** Replaces the build. Returns false if another one than {@code before} is stored. */
   CompletionStage<Boolean> setBuild(String name, @Nullable String before, @Nullable String next);

@@ -16,6 +16,7 @@ import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Duration;
@@ -157,6 +158,10 @@ public final class LocalNode implements AutoCloseable {
   /** The events of all streams. */
   public StreamReader feed() {
     return new StreamReader(system, store);
+  }
+
+  public SubscriptionOperations operations() {
+    return SubscriptionOperations.of(system, store);
   }
 
   public SubscriptionStore subscriptions() {

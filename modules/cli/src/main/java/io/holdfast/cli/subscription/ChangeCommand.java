@@ -1,35 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Mixin;
 
-/**
- * Changes what the instances of a subscription are to do. The change is one conditional statement,
- * so an interrupted command has made it or not. The instances notice it by themselves.
- */
+/** Changes a subscription, and waits until its instances have followed. */
 abstract class ChangeCommand extends SubscriptionCommand {
-  /** The result, for other programs. */
-  record Changed(String subscription, String change) {}
+  /**
+   * The result, for other programs. If the effect was not {@code seen}, the change is only stored.
+   */
+  record Changed(String subscription, String change, boolean seen) {}
 
   @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private WaitOption wait = new WaitOption();
 
   @Override
   final int run(LocalNode node) {
+    SubscriptionOperations operations = wait.applyTo(node.operations());
     confirmation.require(question(), this::tell);
-    Answers.get(change(node.subscriptions()));
+    Outcome outcome = Operations.get(change(operations));
     print(
-        new Changed(name(), change()),
-        out ->
-            out.printf(
-                "Subscription '%s' is %s. Its instances follow within seconds: see holdfast subscriptions list.%n",
-                Printable.of(name()), change()));
+        new Changed(name(), change(), outcome.isSeen()),
+        out -> out.println(Printable.of(outcome.text())));
     return ExitCode.FINE;
   }
 
@@ -37,7 +35,7 @@ abstract class ChangeCommand extends SubscriptionCommand {
   abstract String question();
 
   /** Makes the change. */
-  abstract CompletionStage<Void> change(SubscriptionStore subscriptions);
+  abstract CompletionStage<Outcome> change(SubscriptionOperations operations);
 
   /** The change in the command's output, as a participle such as "paused". */
   abstract String change();

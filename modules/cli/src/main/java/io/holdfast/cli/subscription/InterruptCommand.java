@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
@@ -17,8 +18,8 @@ final class InterruptCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return subscriptions.interrupt(name());
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.interrupt(name());
   }
 
   @Override

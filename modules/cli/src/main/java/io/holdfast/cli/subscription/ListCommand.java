@@ -8,14 +8,14 @@ import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.subscriptionstore.Retirement;
+import io.holdfast.internal.subscription.operations.InstanceReport;
+import io.holdfast.internal.subscription.operations.Overview;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -29,32 +29,20 @@ final class ListCommand extends KeyspaceCommand {
 
   @Override
   protected int run(KeyspaceReader keyspace) {
-    List<String> names = namesInService(keyspace);
+
     List<InstanceReport> instances = new ArrayList<>();
-    if (!names.isEmpty()) {
+    if (!new Reads(keyspace).get(KeyspaceReader::readSubscriptions).isEmpty()) {
       try (LocalNode node = LocalNode.start(keyspace)) {
-        InstanceReports reports = new InstanceReports(node);
-        names.forEach(name -> instances.addAll(reports.read(name)));
+        for (Overview subscription : Operations.get(node.operations().list())) {
+          subscription
+              .retired()
+              .ifPresent(why -> tell("Subscription '%s': %s.".formatted(subscription.name(), why)));
+          instances.addAll(subscription.instances());
+        }
       }
     }
     print(instances, out -> printAsText(instances, out)); // or as JSON, if that is asked for
     return ExitCode.FINE;
-  }
-
-  /** Leaves out the names that a deletion or renaming has marked, and tells the user of each. */
-  private List<String> namesInService(KeyspaceReader keyspace) {
-    List<String> names = new ArrayList<>();
-    var rowsByName = new Reads(keyspace).get(KeyspaceReader::readSubscriptions);
-    rowsByName.forEach(
-        (name, row) -> {
-          Optional<Retirement> mark = Retirement.in(row.build()); // It replaces the stored build.
-          if (mark.isPresent()) {
-            tell("Subscription '%s': %s.".formatted(name, mark.get().explanation()));
-          } else {
-            names.add(name);
-          }
-        });
-    return names;
   }
 
   private static void printAsText(List<InstanceReport> instances, PrintWriter out) {

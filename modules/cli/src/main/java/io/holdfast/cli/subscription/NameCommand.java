@@ -53,7 +53,7 @@ abstract class NameCommand extends SubscriptionCommand {
     }
     String outcome = change();
     print(
-        new ChangeCommand.Changed(name(), outcome),
+        new ChangeCommand.Changed(name(), outcome, /* seen= */ true),
         out -> out.printf("Subscription '%s' is %s.%n", Printable.of(name()), outcome));
     return ExitCode.FINE;
   }

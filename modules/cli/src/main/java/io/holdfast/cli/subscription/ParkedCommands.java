@@ -6,8 +6,14 @@ import picocli.CommandLine.Command;
 /** The commands about parked events. */
 @Command(
     name = "parked",
-    description = "Shows the events that durable subscriptions have parked, and drops them.",
+    description =
+        "Shows the events that durable subscriptions have parked, and replays or drops them.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ParkedListCommand.class, ParkedShowCommand.class, ParkedDropCommand.class})
+    subcommands = {
+      ParkedListCommand.class,
+      ParkedShowCommand.class,
+      ParkedReplayCommand.class,
+      ParkedDropCommand.class
+    })
 public final class ParkedCommands {}

@@ -16,7 +16,7 @@ final class ParkedListCommand extends SubscriptionCommand {
   @Override
   int run(LocalNode node) {
     List<ParkedReport> events =
-        ParkedReport.read(node.subscriptions(), name()).stream()
+        ParkedReport.read(node, name()).stream()
             .map(event -> ParkedReport.of(name(), event))
             .toList();
     Table table = Table.of("PARKED", "ATTEMPTS", "VERSION", "STREAM", "ERROR");

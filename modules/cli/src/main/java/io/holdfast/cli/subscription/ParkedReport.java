@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.LocalNode;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscriptionstore.ParkedRows;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.ParkedChoice;
 import java.time.Instant;
 import java.util.List;
 
@@ -29,7 +28,7 @@ record ParkedReport(
   }
 
   /** All events that a subscription has parked. */
-  static List<ParkedEvent> read(SubscriptionStore store, String subscription) {
-    return Answers.get(ParkedRows.of(store, subscription).thenCompose(ParkedRows::all));
+  static List<ParkedEvent> read(LocalNode node, String subscription) {
+    return Operations.get(node.operations().parked(subscription, ParkedChoice.ALL));
   }
 }

@@ -29,7 +29,7 @@ final class ParkedShowCommand extends SubscriptionCommand {
   @Override
   int run(LocalNode node) {
     Optional<ParkedEvent> found =
-        ParkedReport.read(node.subscriptions(), name()).stream()
+        ParkedReport.read(node, name()).stream()
             .filter(event -> event.streamId().equals(stream) && event.version() == version)
             .findFirst();
     if (found.isEmpty()) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
@@ -16,8 +17,8 @@ final class PauseCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return subscriptions.setPaused(name(), true);
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.pause(name());
   }
 
   @Override

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,18 +21,14 @@ final class RescaleCommand extends ChangeCommand {
 
   @Override
   String question() {
-    if (instances < 1 || FeedFilter.NUMBER_OF_SLICES % instances != 0) {
-      throw new IllegalArgumentException(
-          "--instances %s: must be positive and a divisor of %s."
-              .formatted(instances, FeedFilter.NUMBER_OF_SLICES));
-    }
+
     return "Rescaling '%s' stops its instances, and lets %s continue where they were."
         .formatted(name(), instances);
   }
 
   @Override
-  CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return subscriptions.requestInstances(name(), instances);
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.rescale(name(), instances);
   }
 
   @Override

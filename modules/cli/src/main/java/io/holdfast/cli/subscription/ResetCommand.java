@@ -2,8 +2,8 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.builds.ResetGuard;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletionStage;
@@ -67,11 +67,8 @@ final class ResetCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return isForced
-        ? subscriptions.reset(name(), to.offset())
-        : ResetGuard.check(subscriptions, name(), to.offset())
-            .thenCompose(allowed -> subscriptions.reset(name(), to.offset()));
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.reset(name(), to.offset(), isForced);
   }
 
   @Override

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
 
@@ -14,8 +15,8 @@ final class ResumeCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Void> change(SubscriptionStore subscriptions) {
-    return subscriptions.setPaused(name(), false);
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.resume(name());
   }
 
   @Override

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "subscriptions",
     description =
-        "Lists durable subscriptions, and pauses, resets, rescales, renames or deletes them.",
+        "Lists durable subscriptions, and pauses, resets, rebuilds, rescales, renames or deletes them.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -17,7 +17,9 @@ import picocli.CommandLine.Command;
       ResumeCommand.class,
       InterruptCommand.class,
       AcceptRollbackCommand.class,
+      SkipCommand.class,
       ResetCommand.class,
+      RebuildCommand.class,
       RescaleCommand.class,
       RenameCommand.class,
       DeleteCommand.class

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One version of the application, as far as a subscription is concerned: the events that it selects
@@ -62,7 +63,10 @@ public record Build(
    * @param token new with each write, so that a conditional write fails after any other one
    * @param lineage the order in which builds have run the subscription
    * @param hasLedger whether the handler is a {@code LedgerStore}
-   * @param refusesSkipping see {@link ResetGuard}
+   * @param refusesSkipping whether a reset that might skip events must be forced
+   * @param storesOffsets whether the handler stores them; null if an earlier release has written
+   *     this
+   * @param request the row of the request that nodes should look at; 0 if there is none
    */
   public record Stored(
       Build build,
@@ -71,7 +75,24 @@ public record Build(
       UUID token,
       BuildHistory lineage,
       boolean hasLedger,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesSkipping) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesSkipping,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storesOffsets,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int request) {
+
+    /** The same build after an operator's change. */
+    public Stored with(UUID newToken, BuildHistory newLineage, int newRequest) {
+      return new Stored(
+          build,
+          node,
+          phase,
+          newToken,
+          newLineage,
+          hasLedger,
+          refusesSkipping,
+          storesOffsets,
+          newRequest);
+    }
+
     /** Whether the other build is a step back, and so must wait until this one has no nodes. */
     public boolean outranks(Build other) {
       boolean otherLacksSomething = !other.covers(build);

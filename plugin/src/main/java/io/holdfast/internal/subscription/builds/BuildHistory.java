@@ -122,13 +122,6 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     }
     UUID token = SubscriptionStore.newOwner(); // Makes concurrent conditional writes fail.
     BuildHistory history = stored.lineage().accepting(stored.build());
-    return new Build.Stored(
-        stored.build(),
-        stored.node(),
-        stored.phase(),
-        token,
-        history,
-        stored.hasLedger(),
-        stored.refusesSkipping());
+    return stored.with(token, history, stored.request());
   }
 }

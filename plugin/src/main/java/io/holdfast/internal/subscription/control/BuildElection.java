@@ -221,7 +221,9 @@ public final class BuildElection {
             token,
             history,
             local.progress().listsParked(),
-            local.refusesSkipping());
+            local.refusesSkipping(),
+            local.progress().storesOffsets(),
+            /* request= */ 0); // A waiting operator announces the request again.
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

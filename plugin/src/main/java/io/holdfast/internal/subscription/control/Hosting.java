@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.operations.RequestReceiver;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.HashSet;
 import java.util.List;
@@ -13,11 +14,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a node's share of a subscription's instances, as the {@link HostingRule} decides. Its polls
- * also drive the {@link BuildElection} and an operator's interrupts. Use it on its event loop only.
+ * also drive the {@link BuildElection} and an operator's interrupts and requests. Use it on its
+ * event loop only.
  *
  * <p>Nodes may disagree for a moment. So an instance begins only when all reachable members have
  * answered that they have none with its number, and no lost node may still run it. This only avoids
@@ -50,6 +53,10 @@ public final class Hosting {
   private final Members members;
   private final BuildElection election;
   private final Instances instances;
+  private final RequestReceiver requests;
+
+  /** The last interrupt that has taken effect here. */
+  private volatile @Nullable UUID interrupted;
 
   /** Each instance until it ends. Its token keeps late answers from deciding a new reservation. */
   private final Map<Integer, Object> reserved = new TreeMap<>();
@@ -78,6 +85,11 @@ public final class Hosting {
     this.election = election;
     this.instances = instances;
     this.definition = local.definition();
+    this.interrupted = definition.interruption();
+    this.requests =
+        new RequestReceiver(
+            local,
+            new RequestedWork(local, row -> Objects.equals(row.interruption(), interrupted)));
     instances.counted(definition.instances());
     forgetBegunPeriodically();
     pollLater();
@@ -107,6 +119,7 @@ public final class Hosting {
     applyChanges(latest);
     local.meters().unattended(election.unattended()); // how overdue another build's reports are
     place();
+    completedStage(latest).thenAccept(requests::polled); // A damaged row must not end the polls.
     // The election may store this node's build. The next poll follows even if it throws.
     loop.whenComplete(
         completedStage(latest).thenCompose(election::follow), (isStored, failure) -> pollLater());
@@ -121,7 +134,12 @@ public final class Hosting {
     if (!Objects.equals(latest.interruption(), definition.interruption())) {
       Runnable giveUpPresentCalls =
           local.handling().calls().interruption("an operator has interrupted the handler");
-      loop.after(local.settings().pollInterval(), giveUpPresentCalls);
+      loop.after(
+          local.settings().pollInterval(),
+          () -> {
+            giveUpPresentCalls.run();
+            interrupted = latest.interruption();
+          });
     }
     definition = latest;
   }

@@ -139,10 +139,15 @@ record HostingRule(Build own, boolean namesService, Members.View members) {
     return evidence.life().get() == Life.NONE ? storeIfGone(Build.Phase.UP, evidence) : new Keep();
   }
 
-  /** A member corrects an outdated phase. For a joining node, writes are its only sign of life. */
+  /**
+   * A member corrects an outdated phase, and adds what an earlier release has left out. For a
+   * joining node, writes are its only sign of life.
+   */
   private boolean needsRenewal(Stored row, boolean isHeartbeatDue) {
     boolean saysJoining = row.phase() == Build.Phase.JOINING && row.node().equals(members.self());
-    return members.isUp() ? saysJoining || row.phase() == Build.Phase.STOPPED : isHeartbeatDue;
+    return members.isUp()
+        ? saysJoining || row.phase() == Build.Phase.STOPPED || row.storesOffsets() == null
+        : isHeartbeatDue;
   }
 
   /** The last node of a build says so when it stops, which spares other builds the wait. */

@@ -17,6 +17,7 @@ import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore.Position;
 import io.holdfast.internal.subscription.node.RangeReads;
+import io.holdfast.internal.subscription.operations.ReportedState;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -141,12 +142,6 @@ public record StatusReader(LocalSubscription local) {
 
   /** The state that an instance has reported, if that is recent enough. */
   State state(Progress reported) {
-    State state =
-        reported.state().equals(Progress.HANDED_OVER)
-            ? State.STOPPED
-            : State.valueOf(reported.state());
-    Duration silence = Duration.between(reported.at(), local.clocks().wall().instant());
-    boolean isRecent = silence.compareTo(local.settings().heartbeatInterval().multipliedBy(3)) < 0;
-    return isRecent || state == State.STOPPED ? state : State.UNKNOWN;
+    return ReportedState.of(reported, local.settings(), local.clocks());
   }
 }

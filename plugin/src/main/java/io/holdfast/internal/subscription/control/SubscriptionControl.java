@@ -4,28 +4,20 @@ package io.holdfast.internal.subscription.control;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Backoff;
 import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Polling;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
-import io.holdfast.internal.subscription.builds.BuildHistory;
-import io.holdfast.internal.subscription.builds.ResetGuard;
 import io.holdfast.internal.subscription.control.SubscriptionStart.Started;
 import io.holdfast.internal.subscription.handler.EventConsumer;
-import io.holdfast.internal.subscription.node.Discards;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
-import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscription.operations.SubscriptionChanges;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -47,10 +39,8 @@ public final class SubscriptionControl {
   /** How long an operation waits for the start: longer than a request to Cassandra may take. */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How long {@link #rescale} waits for the instances, and how often it looks. */
+  /** How long {@link #rescale} waits for the instances. */
   private static final Duration RESCALE_TIMEOUT = Duration.ofMinutes(1);
-
-  private static final Backoff RESCALE_PAUSES = Backoff.ofMillis(100, 100);
 
   private static final boolean WRITES = true; // A failure may then have an unknown outcome.
   private static final boolean ONLY_READS = false;
@@ -133,32 +123,17 @@ public final class SubscriptionControl {
     if (obstacle.isPresent()) {
       throw new IllegalArgumentException(obstacle.get());
     }
-    Moment began = Clocks.system().now();
-    return local
-        .store()
-        .requestInstances(name, instances)
-        .thenCompose(stored -> awaitRescaled(local, instances, began));
+    SubscriptionChanges changes = changes(local);
+    return changes
+        .requestInstances(row, instances)
+        .thenCompose(
+            stored ->
+                changes.awaitInstances(row, instances, RESCALE_TIMEOUT, local::isNodeStopping))
+        .thenCompose(done -> local.read().handle((refreshed, failure) -> null));
   }
 
-  private CompletionStage<Void> awaitRescaled(
-      LocalSubscription local, int instances, Moment began) {
-    return new Polling(local.clocks(), RESCALE_PAUSES, RESCALE_TIMEOUT, Runnable::run)
-        .until(began, () -> isRescaled(local, instances), done -> done || local.isNodeStopping())
-        .thenAccept(
-            isDone -> {
-              if (!isDone) {
-                throw new UnknownOutcomeException(
-                    SubscriptionFailures.ALL_STREAMS,
-                    "subscription '%s' has not changed to %s instances yet. It does so when each instance has finished its current event; see status()"
-                        .formatted(name, instances),
-                    new TimeoutException());
-              }
-            });
-  }
-
-  /** The end of the handover removes the requested number from the subscription's row. */
-  private static CompletionStage<Boolean> isRescaled(LocalSubscription local, int wanted) {
-    return local.read().handle((row, failure) -> failure == null && row.nextInstances() != wanted);
+  private SubscriptionChanges changes(LocalSubscription local) {
+    return new SubscriptionChanges(local.store(), local.clocks(), name);
   }
 
   public CompletionStage<Void> setPaused(boolean paused) {
@@ -166,46 +141,36 @@ public final class SubscriptionControl {
         local ->
             // A resume accepts a restore of the handler's database only if it was seen before.
             (paused ? completedFuture(true) : local.progress().beforeResume())
-                .thenCompose(seen -> local.store().setPaused(name, paused))
-                // A renaming may have begun meanwhile and missed the change. Then this read fails.
-                .thenCompose(done -> local.read())
+                .thenCompose(seen -> changes(local).setPaused(paused))
+                .thenCompose(done -> local.read()) // Retries on this node stop at once.
                 .thenAccept(inService -> {}),
         WRITES);
   }
 
   public CompletionStage<Void> acceptRollback() {
-    return afterStart(local -> BuildHistory.acceptRollback(local.store(), name), WRITES);
+    return afterStart(local -> changes(local).acceptRollback(), WRITES);
   }
 
   public CompletionStage<Void> interrupt() {
-    return afterStart(local -> local.store().interrupt(name), WRITES);
+    return afterStart(local -> changes(local).interrupt(), WRITES);
   }
 
   public CompletionStage<Void> reset(FeedOffset to) {
-    return Stages.unwrapped(
-        afterStart(local -> ResetGuard.check(local.store(), name, to), ONLY_READS)
-            .thenCompose(allowed -> forceReset(to)));
+    return afterStart(local -> reset(local, to, /* isForced= */ false), WRITES);
   }
 
   public CompletionStage<Void> forceReset(FeedOffset to) {
-    return afterStart(
-        local ->
-            local.progress().storesOffsets() ? failedFuture(noReset()) : reset(local.store(), to),
-        WRITES);
+    return afterStart(local -> reset(local, to, /* isForced= */ true), WRITES);
   }
 
-  private CompletionStage<Void> reset(SubscriptionStore store, FeedOffset to) {
-    return store
-        .reset(name, to)
-        .thenCompose(done -> store.read(name))
+  private CompletionStage<Void> reset(LocalSubscription local, FeedOffset to, boolean isForced) {
+    if (local.progress().storesOffsets()) { // The stored build may be another one.
+      throw SubscriptionChanges.noReset();
+    }
+    return local
+        .read()
+        .thenCompose(before -> changes(local).reset(before, to, isForced))
         .thenAccept(row -> calls.reset(row.generation())); // So awaitHandled waits anew.
-  }
-
-  private RejectedException noReset() {
-    return new RejectedException(
-        SubscriptionFailures.ALL_STREAMS,
-        "subscription '%s': its handler stores the offset, so it cannot be reset here. Call rebuild if it is a JdbcReadModel. Otherwise pause it, change the offset together with the data of the handler, and resume it"
-            .formatted(name));
   }
 
   public CompletionStage<List<ParkedEvent>> parked() {
@@ -222,7 +187,10 @@ public final class SubscriptionControl {
 
   public CompletionStage<Void> discardParked(ParkedEvent event) {
     return afterStart(
-        local -> local.read().thenCompose(row -> new Discards(local.parked(row)).discard(event)),
+        local ->
+            local
+                .read()
+                .thenCompose(row -> SubscriptionChanges.discard(local.parked(row), List.of(event))),
         WRITES);
   }
 

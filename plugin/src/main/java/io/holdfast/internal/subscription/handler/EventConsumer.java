@@ -28,6 +28,11 @@ public record EventConsumer(
    * @throws IllegalArgumentException if the filter leaves an instance without slices
    */
   public void requireSlices(int among) {
+    requireSlices(name, filter, among);
+  }
+
+  /** The same check without a node's configuration. */
+  public static void requireSlices(String name, FeedFilter filter, int among) {
     for (SliceRange slices : FeedFilter.sliceRanges(among)) {
       try {
         filter.slices(slices.min(), slices.max());

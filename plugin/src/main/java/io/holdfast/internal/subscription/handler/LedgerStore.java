@@ -148,6 +148,14 @@ public interface LedgerStore extends TransactionalFeedHandler {
     return Optional.empty();
   }
 
+  /**
+   * Rebuilds for an operator, with the application's callback that empties its tables. Does not
+   * block.
+   *
+   * @param isEmptied whether the operator has emptied them, so that no callback is needed
+   */
+  CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied);
+
   /** Takes no lock, creates nothing, and runs none of the application's code. */
   CompletionStage<Contents> read() throws Exception;
 

@@ -73,6 +73,9 @@ final class EventSteps {
   /** An event that has a row, but that the store refuses to pass. A replay would wait for it. */
   private Optional<Delivery> unpassed = Optional.empty();
 
+  /** During an offer of an event that an operator skips: its last failure. */
+  private Optional<InstanceInput.Refused> skipped = Optional.empty();
+
   EventSteps(
       LocalSubscription local,
       Subscription definition,
@@ -213,7 +216,8 @@ final class EventSteps {
   }
 
   /** Handles the leading events that need no detour. If there are none, the first one takes it. */
-  CompletionStage<InstanceInput> offer(Effect.Offer offer) {
+  CompletionStage<InstanceInput> offer(Effect.Offer offer, Optional<InstanceInput.Refused> toSkip) {
+    skipped = toSkip;
     List<Delivery> all = offer.events();
     if (erasures.isPresent() && erasures.get().hasOvertaken(all)) {
       return completedFuture(DISPLACED); // An event was decrypted before its subject was erased.
@@ -224,7 +228,7 @@ final class EventSteps {
         && !queues.concern(all.get(unhindered))) { // neither parked nor behind a parked event
       unhindered++;
     }
-    if (unhindered > 0) {
+    if (unhindered > 0 && skipped.isEmpty()) {
       return handle(all.subList(0, unhindered), offer, /* receipt= */ Optional.empty());
     }
     List<Delivery> event = Backlog.firstEvents(all, 1);
@@ -291,7 +295,9 @@ final class EventSteps {
   }
 
   private WaitRule rule(List<Delivery> event) {
-    OptionalInt othersParked = queues.countBeside(event.get(0));
+    // An operator may exceed the limit of parked events.
+    OptionalInt othersParked =
+        skipped.isPresent() ? OptionalInt.of(0) : queues.countBeside(event.get(0));
     return new WaitRule(local.handling().policy(), local.settings(), othersParked);
   }
 
@@ -309,7 +315,19 @@ final class EventSteps {
           () -> rows.ofStream(due.first().streamId(), due.first().version(), Long.MAX_VALUE));
       return completedFuture(refused(event, "the parked events of its stream are replayed first"));
     }
-    return handle(event, offer, receipt);
+    return skipped.isPresent()
+        ? completedFuture(skip(event, skipped.get(), offer.failures()))
+        : handle(event, offer, receipt);
+  }
+
+  /** A transaction that was given up may still commit, and a replay would then repeat its event. */
+  private InstanceInput skip(List<Delivery> event, InstanceInput.Refused failure, int attempts) {
+    if (local.progress().mayPassParkedLate() && !failure.isTheirFault()) {
+      return refused(
+          event,
+          "its last transaction may still commit, so it can be skipped only after the handler has failed by itself. End the statement that hangs");
+    }
+    return mustPark(event, new WaitReason.Failed(Math.max(1, attempts), failure.error()));
   }
 
   private static InstanceInput refused(List<Delivery> events, String error) {

@@ -94,6 +94,15 @@ record InstanceMachine(
         Optional.empty());
   }
 
+  /** The events of a call that the status shows as hanging; none if there is no such call. */
+  static List<Delivery> hangingEvents(InstanceState state) {
+    return state.phase() instanceof Busy busy
+            && busy.overdueAt().equals(ALREADY_OVERDUE)
+            && busy.step() instanceof Effect.Offer offer
+        ? offer.events()
+        : List.of();
+  }
+
   Transition on(InstanceState state, InstanceInput input, Instant now) {
     return state.phase() instanceof Ended
         ? new Transition(state, List.of())

@@ -86,14 +86,15 @@ record InstanceProgress(
    * The report. Its row has no column for "idle", so a special number of attempts says that.
    *
    * @param pulse the node's sign of life, which then stands in for this instance's heartbeats
+   * @param warning is stored if there is no error
    */
-  Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse) {
+  Progress toStored(Instant now, boolean isIdle, Optional<UUID> pulse, Optional<String> warning) {
     return new Progress(
         generation,
         offset,
         state.name(),
         isIdle && state == State.RUNNING ? Progress.IDLE : attempts,
-        error,
+        error != null ? error : warning.orElse(null),
         now,
         pulse.orElse(null));
   }

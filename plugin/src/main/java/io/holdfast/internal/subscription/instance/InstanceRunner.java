@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -15,8 +16,10 @@ import io.holdfast.internal.subscription.EventsAhead;
 import io.holdfast.internal.subscription.HandledAnswer;
 import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
+import io.holdfast.internal.subscription.node.InstanceControl;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.RangeReads;
+import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscription.reading.FeedReader;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -41,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An idle instance puts the id of the node's pulse into its row. Each beat of that pulse then
  * renews the report, without a write of the row.
  */
-public final class InstanceRunner {
+public final class InstanceRunner implements InstanceControl {
   private final LocalSubscription local;
   private final EventLoop loop;
   private final int number;
@@ -50,10 +53,14 @@ public final class InstanceRunner {
   private final InstanceMachine machine;
   private final EventSteps steps;
   private final Handover handover;
+  private final OperatorSkips skips;
   private final HandledQuestions questions; // The waiting calls of awaitHandled.
   private final InstanceWatch watch; // Only for meters, health problems and the log.
   private final Map<Signal, EventLoop.Timer> timers = new EnumMap<>(Signal.class);
-  private InstanceState state;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  private volatile InstanceState state;
+  private Optional<String> warning = Optional.empty(); // For the reports, where the tool reads it.
   private @Nullable FeedRun feed;
   private boolean isClosed;
   private volatile @Nullable UUID pulseInRow; // The id that the instance's row may have.
@@ -122,6 +129,7 @@ public final class InstanceRunner {
             local.progress().storesOffsets());
     this.state = machine.initial(definition, loop.now());
     this.steps = new EventSteps(local, definition, number, owner, replay);
+    this.skips = new OperatorSkips(local, loop, number);
     this.handover = new Handover(local, number, owner);
     this.watch = new InstanceWatch(local, number, loop.now());
     this.questions =
@@ -132,7 +140,42 @@ public final class InstanceRunner {
             local.parked(definition),
             () -> state.progress(),
             this::eventsAfter);
+    local.controls().put(number, this);
     loop.execute(this::pollUntilClosed);
+  }
+
+  @Override
+  public CompletionStage<Delivery> skip() {
+    CompletableFuture<Delivery> result = new CompletableFuture<>();
+    // The loop of an instance that has ended runs nothing.
+    var unused =
+        closed.thenRun(
+            () ->
+                result.completeExceptionally(
+                    new UnavailableException(
+                        SubscriptionFailures.ALL_STREAMS,
+                        "subscription '%s': instance %s has stopped on its node; try again"
+                            .formatted(local.name(), number))));
+    loop.execute(
+        () -> {
+          if (!isClosed) {
+            skips.begin(state, result);
+            endBackoffForSkip();
+          }
+        });
+    return result;
+  }
+
+  private void endBackoffForSkip() {
+    if (skips.awaitsOffer() && state.phase() instanceof InstanceState.Resting) {
+      accept(Signal.RESTED);
+    }
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    Orders followed = state.followed();
+    return followed != null && followed.areLike(Orders.of(local));
   }
 
   /** Stops when the step in flight has completed and the offset is stored. */
@@ -144,6 +187,9 @@ public final class InstanceRunner {
   public void close() {
     if (!isClosed) {
       isClosed = true;
+      local.controls().remove(number, this);
+      skips.close();
+      closed.complete(null);
       unfollow();
       timers.values().forEach(EventLoop.Timer::cancel);
       questions.doubt(); // Withholds all answers.
@@ -198,7 +244,16 @@ public final class InstanceRunner {
       accept(new InstanceInput.Defined(orders()));
       accept(new InstanceInput.Retrying(steps.retrying()));
       accept(Signal.POLLED);
+      reportNewWarning();
       loop.whenComplete(local.nextPoll(), (polled, failure) -> pollUntilClosed());
+    }
+  }
+
+  private void reportNewWarning() {
+    Optional<String> latest = local.progress().warning();
+    if (!latest.equals(warning)) {
+      warning = latest;
+      endPulse(); // An idle instance then reports again.
     }
   }
 
@@ -207,7 +262,9 @@ public final class InstanceRunner {
       InstanceMachine.Transition next = machine.on(state, input, loop.now());
       watch.saw(input, state, loop.now());
       state = next.state();
+      skips.saw(input, state);
       next.effects().forEach(this::carryOut);
+      endBackoffForSkip();
     }
   }
 
@@ -257,7 +314,7 @@ public final class InstanceRunner {
   private CompletionStage<InstanceInput> runStep(Effect.Step step) {
     if (step instanceof Effect.Offer offer) {
       watch.offered(offer.events().get(0));
-      return steps.offer(offer);
+      return steps.offer(offer, skips.atOffer());
     } else if (step instanceof Effect.Park park) {
       return steps.park(park);
     } else if (step instanceof Effect.Inspect inspect) {
@@ -309,7 +366,7 @@ public final class InstanceRunner {
   private CompletionStage<InstanceInput> storeReport(
       Effect.Report report, Instant now, Optional<UUID> pulseId) {
     pulseId.ifPresent(id -> pulseInRow = id); // Even a write that fails may store it.
-    var stored = report.progress().toStored(now, report.isIdle(), pulseId);
+    var stored = report.progress().toStored(now, report.isIdle(), pulseId, warning);
     return local
         .store()
         .checkpoint(local.name(), number, owner, stored)

@@ -51,7 +51,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
       return new ReplayFirst(first);
     } else if (whyFirstWaits instanceof WaitReason.NewerBuild) {
       return defer(behindFirst, whyFirstWaits.text());
-    } else if (hasRoomUnder(policy)) {
+    } else if (hasRoomToWait()) {
       return new Park(behindFirst);
     }
     String noRoom =
@@ -61,10 +61,8 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
     return new Hold(noRoom.formatted(first.version(), first.streamId(), policy));
   }
 
-  /** An event that waits for a newer build has not failed, so it is parked under every policy. */
   private Decision defer(WaitReason reason, String cause) {
-    boolean retriesForever = policy.maxParked() == 0; // It has no room, so borrows parkStream's.
-    return hasRoomUnder(retriesForever ? FailurePolicy.parkStream() : policy)
+    return hasRoomToWait()
         ? new Park(reason)
         : new Hold("the parked events leave no room, and its stream " + cause);
   }
@@ -87,6 +85,12 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
     return policy.keepsOrder() && totalBackoff.compareTo(MAX_HOLD) > 0
         ? new Park(new WaitReason.Retried(attempts, error))
         : new Hold(error);
+  }
+
+  /** An event that only waits has not failed, so it is parked under every policy. */
+  private boolean hasRoomToWait() {
+    boolean retriesForever = policy.maxParked() == 0; // It has no room, so borrows parkStream's.
+    return hasRoomUnder(retriesForever ? FailurePolicy.parkStream() : policy);
   }
 
   private boolean hasRoomUnder(FailurePolicy limit) {

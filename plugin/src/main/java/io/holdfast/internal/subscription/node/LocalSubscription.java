@@ -24,6 +24,7 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,7 @@ public final class LocalSubscription {
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<String> retired = new CompletableFuture<>();
   private final Set<Integer> instancesHere = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, InstanceControl> controls = new ConcurrentHashMap<>();
 
   /** For each piece of work, the action that asks it to stop. */
   @GuardedBy("this")
@@ -136,6 +138,11 @@ public final class LocalSubscription {
   /** The numbers of the instances that run on this node. Each adds and removes its own. */
   public Set<Integer> instancesHere() {
     return instancesHere;
+  }
+
+  /** The present run of each of these instances. Each adds and removes its own. */
+  public Map<Integer, InstanceControl> controls() {
+    return controls;
   }
 
   FeedReader feed() {

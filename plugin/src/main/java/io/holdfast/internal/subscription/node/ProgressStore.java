@@ -146,6 +146,12 @@ public interface ProgressStore {
     return CompletableFuture.completedFuture(null);
   }
 
+  /** Rebuilds a read model in SQL for an operator; see {@code LedgerStore.rebuildOnRequest}. */
+  default CompletionStage<Void> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
+    return CompletableFuture.failedFuture(
+        new IllegalArgumentException("it is not a read model in SQL on this node"));
+  }
+
   /** A fault that the last read has found, and that does not stop the instances. */
   default Optional<String> warning() {
     return Optional.empty();

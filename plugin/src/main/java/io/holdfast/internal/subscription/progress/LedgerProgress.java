@@ -89,6 +89,11 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
+  public CompletionStage<Void> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
+    return ledger.rebuildOnRequest(from, isEmptied);
+  }
+
+  @Override
   public Optional<String> warning() {
     return ledger.warning();
   }

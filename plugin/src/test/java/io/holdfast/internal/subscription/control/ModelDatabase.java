@@ -9,6 +9,7 @@ import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
@@ -578,6 +579,12 @@ final class ModelDatabase {
     }
 
     /** The database ends the transaction if it takes too long. */
+    @Override
+    public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied) {
+      rebuild();
+      return CompletableFuture.completedFuture(null);
+    }
+
     void rebuild() {
       Host subscription = requireNonNull(host);
       Object lock = new Object();

@@ -42,6 +42,7 @@ final class ModelRows {
   private final ModelLog log;
   private final PlantedBug bug;
   final SubscriptionStore rows;
+  final SimulatedRequests requests;
 
   /** The process that owns each instance. */
   private final Map<Integer, World.Machine> owners = new HashMap<>();
@@ -68,6 +69,7 @@ final class ModelRows {
     this.log = log;
     this.bug = bug;
     this.rows = new MemorySubscriptions(log.store(world.outside, false));
+    this.requests = new SimulatedRequests(world, this);
     rows.register(name, instances, FeedOffset.beginning());
   }
 
@@ -207,6 +209,8 @@ final class ModelRows {
     }
     if (!this.name.equals(values == null ? null : values[0])) {
       return;
+    } else if (name.equals("replaceRequest")) {
+      requests.note((Integer) values[1], (SubscriptionStore.RequestRow) values[3]);
     } else if (name.equals("take")) {
       owners.put((Integer) values[1], machine);
       runningSince.remove((Integer) values[1]);
@@ -248,6 +252,11 @@ final class ModelRows {
       String name, Object[] values, @Nullable Object result, @Nullable String ownBuild) {
     if (bug == PlantedBug.IGNORES_QUEUE && name.equals("parked") && values.length > 2) {
       return List.of();
+    } else if (bug == PlantedBug.NEEDS_NO_ACCEPTANCE
+        && result instanceof Optional<?> found
+        && found.orElse(null) instanceof SubscriptionStore.RequestRow row) {
+      return Optional.of(
+          new SubscriptionStore.RequestRow(row.token(), row.text().replace("OFFERED", "ACCEPTED")));
     } else if (bug == PlantedBug.HANDS_OVER_EARLY
         && name.equals("progress")
         && definition().isRescaling()) {

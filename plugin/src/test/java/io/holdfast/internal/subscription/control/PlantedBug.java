@@ -69,7 +69,10 @@ enum PlantedBug {
   /** A node keeps its keys when an instance begins at a mark that it has not reached itself. */
   KEEPS_KEYS_AT_START(Rule.LEAVES_NO_ERASED_DATA),
   /** Two erasures get the same number. */
-  OVERWRITES_ERASURES(Rule.LEAVES_NO_ERASED_DATA);
+  OVERWRITES_ERASURES(Rule.LEAVES_NO_ERASED_DATA),
+
+  /** A node takes its own offer for accepted, so it carries out any request that it finds. */
+  NEEDS_NO_ACCEPTANCE(Rule.RUNS_ONLY_ACCEPTED_REQUESTS);
 
   final @Nullable Rule breaks;
 

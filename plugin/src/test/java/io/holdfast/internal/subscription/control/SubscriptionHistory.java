@@ -77,6 +77,9 @@ final class SubscriptionHistory {
   /** Whether the subscription is renamed among the faults, and deleted at the end. */
   private final boolean retires;
 
+  /** Whether an operator stores requests to skip, replay and rebuild. */
+  private final boolean hasRequests;
+
   private final List<String> streams;
   private final SubscriptionStore tool;
   private boolean rollsOut;
@@ -88,6 +91,7 @@ final class SubscriptionHistory {
     this.bug = bug;
     this.maxAttempts = seed % 2 == 0 ? 2 : 6;
     this.retires = seed % 7 == 1;
+    this.hasRequests = seed % 17 == 2 || seed % 17 == 4;
     this.erases = seed % 11 >= 3 && seed % 11 <= 5;
     this.skipsEarlierErasures = seed % 11 == 5;
     this.stuckFrom = Math.floorMod(seed * 37, 10 * STEPS);
@@ -142,6 +146,9 @@ final class SubscriptionHistory {
     for (int i = 0; i < STEPS; i++) {
       log.isStuck = i >= stuckFrom;
       step();
+      if (hasRequests && world.oneIn(3)) {
+        rows.requests.send(latest[0].local.settings());
+      }
       world.run(world.random.nextInt(world.oneIn(3) ? 2_000 : 100));
     }
     SimulatedOperator operator = new SimulatedOperator(this);

@@ -39,7 +39,8 @@ final class World {
     REPLAYS_ONCE,
     RETIRES_ITS_NAME,
     SPARES_THE_NEXT_SUBSCRIPTION,
-    LEAVES_NO_ERASED_DATA
+    LEAVES_NO_ERASED_DATA,
+    RUNS_ONLY_ACCEPTED_REQUESTS
   }
 
   record Violation(Rule rule, String details) {}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.subscription;
+
+import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "rebuild",
+    description =
+        "Lets a running node empty a read model in SQL, and fill it again from the events.")
+final class RebuildCommand extends ChangeCommand {
+  @Option(
+      names = "--from",
+      paramLabel = "PLACE",
+      converter = ResetCommand.PlaceConverter.class,
+      description = "A place as for reset --to (default: where the read model first began).")
+  private ResetCommand.@Nullable Place from;
+
+  @Option(
+      names = "--emptied",
+      description =
+          "You have paused the read model, and then emptied its tables. Needed if it has no onRebuild.")
+  private boolean isEmptied;
+
+  @Override
+  String question() {
+    return "Rebuilding '%s' %s. Queries see incomplete tables until it has caught up."
+        .formatted(
+            name(),
+            isEmptied
+                ? "applies its events again, also to any rows that you have left"
+                : "empties its tables");
+  }
+
+  @Override
+  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+    return operations.rebuild(
+        name(), Optional.ofNullable(from).map(ResetCommand.Place::offset), isEmptied);
+  }
+
+  @Override
+  String change() {
+    return "rebuilding";
+  }
+}

@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.subscription.operations;
+
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.ReplayedEvents;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.query.StreamReader;
+import io.holdfast.internal.settings.Section;
+import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.node.SubscriptionFailures;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import io.holdfast.internal.subscriptionstore.Retirement;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Shows and changes the subscriptions of a store by their names, for the tool and the console. It
+ * needs neither the application's code nor its cluster. A change completes when its effect was
+ * seen. Thread-safe.
+ *
+ * <p>Stages fail, unwrapped, with a {@code RejectedException}, an {@code UnavailableException} if
+ * nothing was done, or an {@code UnknownOutcomeException}.
+ */
+public final class SubscriptionOperations {
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+
+  private final SubscriptionStore store;
+  private final SubscriptionSettings settings;
+  private final OperatorFeed feed;
+  private final Duration timeout;
+
+  private SubscriptionOperations(
+      SubscriptionStore store, SubscriptionSettings settings, OperatorFeed feed, Duration timeout) {
+    this.store = store;
+    this.settings = settings;
+    this.feed = feed;
+    this.timeout = timeout;
+  }
+
+  /** Opens the store whose sections have this path in the system's configuration. */
+  public static SubscriptionOperations of(ClassicActorSystemProvider system, String path) {
+    StreamReader reader = new StreamReader(system, path);
+    return new SubscriptionOperations(
+        new CassandraSubscriptions(system, path),
+        SubscriptionSettings.of(
+            Section.ofStore(system.classicSystem().settings().config(), path)
+                .section("subscription")),
+        new OperatorFeed(
+            system,
+            reader::find,
+            (filter, from) ->
+                reader.readAll(filter, from).map(item -> item.event().event().timestampMillis())),
+        DEFAULT_TIMEOUT);
+  }
+
+  /** Also for a store in memory. */
+  public static SubscriptionOperations of(ActorSystem<?> system, EventStore events) {
+    if (!events.config().isEmpty()) {
+      return of(system, events.config());
+    }
+    SubscriptionRegistry registry = SubscriptionRegistry.get(system, events);
+    return new SubscriptionOperations(
+        registry.store(),
+        registry.settings(),
+        new OperatorFeed(
+            system,
+            events::findOffset,
+            (filter, from) -> events.readAll(filter, from).map(item -> item.event().timestamp())),
+        DEFAULT_TIMEOUT);
+  }
+
+  /** Sets how long a change waits for its effect. */
+  public SubscriptionOperations withTimeout(Duration time) {
+    return new SubscriptionOperations(store, settings, feed, time);
+  }
+
+  /** All subscriptions, ordered by name. */
+  public CompletionStage<List<Overview>> list() {
+    List<Overview> all = new ArrayList<>();
+    return translated(
+        SubscriptionFailures.ALL_STREAMS,
+        /* isChange= */ false,
+        store
+            .findAll()
+            .thenCompose(
+                rows ->
+                    Stages.oneByOne(
+                        rows.entrySet(),
+                        row ->
+                            new InstanceReports(nodes(row.getKey()), feed, row.getValue())
+                                .read()
+                                .thenAccept(all::add)))
+            .thenApply(done -> all));
+  }
+
+  public CompletionStage<Overview> show(String name) {
+    return with(
+        name, /* isChange= */ false, row -> new InstanceReports(nodes(name), feed, row).read());
+  }
+
+  public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
+    return with(
+        name,
+        /* isChange= */ false,
+        row -> new ParkedRows(store, name, row).all().thenApply(which::among));
+  }
+
+  public CompletionStage<Outcome> pause(String name) {
+    return change(name, OperatorChanges::pause);
+  }
+
+  public CompletionStage<Outcome> resume(String name) {
+    return change(name, OperatorChanges::resume);
+  }
+
+  public CompletionStage<Outcome> interrupt(String name) {
+    return change(name, OperatorChanges::interrupt);
+  }
+
+  public CompletionStage<Outcome> acceptRollback(String name) {
+    return change(name, OperatorChanges::acceptRollback);
+  }
+
+  public CompletionStage<Outcome> rescale(String name, int instances) {
+    return change(name, changes -> changes.rescale(instances));
+  }
+
+  public CompletionStage<Outcome> reset(String name, FeedOffset to, boolean isForced) {
+    return change(name, changes -> changes.reset(to, isForced));
+  }
+
+  /**
+   * Rebuilds a read model in SQL, and completes when that transaction is committed.
+   *
+   * @param isEmptied whether the operator has paused it, and then emptied its tables
+   */
+  public CompletionStage<Outcome> rebuild(
+      String name, Optional<FeedOffset> from, boolean isEmptied) {
+    return change(name, changes -> changes.rebuild(from, isEmptied));
+  }
+
+  /**
+   * Parks the event that holds an instance up; by default that of the only one that is retrying.
+   */
+  public CompletionStage<Skipped> skip(String name, OptionalInt instance) {
+    return change(name, changes -> changes.skip(instance));
+  }
+
+  public CompletionStage<ReplayedEvents> replay(String name, ParkedChoice which) {
+    return with(
+        name,
+        /* isChange= */ true,
+        row -> nodes(name).ask(new Request.Replay(which), ReplayedEvents.class));
+  }
+
+  /** Discards events of {@link #parked}, and completes with their number. */
+  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
+    return with(
+        name,
+        /* isChange= */ true,
+        row ->
+            SubscriptionChanges.discard(
+                    new ParkedRows(store, name, row, () -> store.read(name)), events)
+                .thenApply(done -> events.size()));
+  }
+
+  private SubscriptionNodes nodes(String name) {
+    return new SubscriptionNodes(
+        store, settings, Clocks.system(), SubscriptionStore::newOwner, name, timeout);
+  }
+
+  private <T> CompletionStage<T> change(
+      String name, Function<OperatorChanges, CompletionStage<T>> change) {
+    SubscriptionNodes nodes = nodes(name);
+    return with(
+        name,
+        /* isChange= */ true,
+        row ->
+            nodes
+                .running(row)
+                .thenCompose(
+                    running -> change.apply(new OperatorChanges(nodes, feed, row, running))));
+  }
+
+  private <T> CompletionStage<T> with(
+      String name, boolean isChange, Function<Subscription, CompletionStage<T>> operation) {
+    return translated(
+        name,
+        isChange,
+        store
+            .find(name)
+            .thenCompose(
+                found -> {
+                  if (found.isEmpty()) {
+                    throw new IllegalArgumentException("it does not exist");
+                  }
+                  return operation.apply(Retirement.requireInService(found));
+                }));
+  }
+
+  private static <T> CompletionStage<T> translated(
+      String name, boolean isChange, CompletionStage<T> stage) {
+    return Stages.translated(stage, failure -> SubscriptionFailures.of(name, failure, isChange));
+  }
+}
