@@ -8,11 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -183,5 +185,24 @@ public final class Stages {
                       return null;
                     });
     return atATime(BACKGROUND_CHAINS, items, stepThatNeverFails).thenCompose(done -> outcome.get());
+  }
+
+  /** The result of a call on an executor. Also fails if the executor has ended. */
+  public static <T> CompletableFuture<T> call(Executor executor, Callable<T> call) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    Runnable task =
+        () -> {
+          try {
+            result.complete(call.call());
+          } catch (Throwable e) { // the caller gets it
+            result.completeExceptionally(e);
+          }
+        };
+    try {
+      executor.execute(task);
+    } catch (RejectedExecutionException ended) {
+      result.completeExceptionally(ended);
+    }
+    return result;
   }
 }

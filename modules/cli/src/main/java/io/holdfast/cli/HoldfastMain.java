@@ -13,6 +13,7 @@ import io.holdfast.cli.store.SettingsCommands;
 import io.holdfast.cli.store.SwitchDatacenterCommand;
 import io.holdfast.cli.store.UnlockCommand;
 import io.holdfast.cli.store.WritersCommands;
+import io.holdfast.cli.stream.SearchCommand;
 import io.holdfast.cli.stream.StreamCommands;
 import io.holdfast.cli.stream.StreamsCommands;
 import io.holdfast.cli.subject.EraseCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Mixin;
       UnlockCommand.class,
       StreamCommands.class,
       StreamsCommands.class,
+      SearchCommand.class,
       SubscriptionsCommands.class,
       ParkedCommands.class,
       WritersCommands.class,

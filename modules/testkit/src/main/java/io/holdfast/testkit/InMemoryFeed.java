@@ -10,12 +10,15 @@ import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.SliceOffsets;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -178,6 +181,21 @@ final class InMemoryFeed {
       }
     }
     return Optional.empty();
+  }
+
+  /** Everything is in memory, so a search has a single page. */
+  SearchPage<Map.Entry<String, VersionedEvent>> search(
+      SearchQuery query, Predicate<FeedItem> isWanted) {
+    if (query.cursor() != null) {
+      throw query.foreignCursor();
+    }
+    List<Map.Entry<String, VersionedEvent>> found =
+        all(FIRST).stream()
+            .filter(item -> query.includesTime(item.event().event().timestampMillis()))
+            .filter(isWanted)
+            .map(item -> Map.entry(item.streamId(), item.event()))
+            .toList();
+    return new SearchPage<>(found, found.size(), 1, query.to(), Optional.empty(), Optional.empty());
   }
 
   private static Instant timeOf(FeedItem item) {

@@ -21,6 +21,8 @@ import io.holdfast.internal.entity.Retention;
 import io.holdfast.internal.entity.StreamState;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
 import io.holdfast.internal.query.PageBuilder;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.query.StreamReader;
@@ -230,6 +232,11 @@ final class InMemoryStreams implements Streams, StoredStreams {
   public CompletionStage<Optional<Instant>> findLatest(
       FeedFilter filter, Instant before, int events) {
     return completedFuture(feed.findLatest(item -> isWanted(item, filter), before, events));
+  }
+
+  @Override
+  public CompletionStage<SearchPage<Map.Entry<String, VersionedEvent>>> search(SearchQuery query) {
+    return completedFuture(feed.search(query, item -> isWanted(item, query.filter())));
   }
 
   @Override

@@ -10,8 +10,10 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.internal.eventstore.StoreView;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -275,6 +277,28 @@ public final class CommandService<C, S, E> {
     // Loading ignores its command, so any object will do as one.
     return new CommandService<>(store, loading, maxAttempts, states, snapshots, queue, streamIds)
         .handle(streamId, loading);
+  }
+
+  /**
+   * Loads the state after the events up to a version. It folds them with the present decider and
+   * upcasters, and neither uses nor changes remembered states and snapshots. Deleted and erased
+   * events count as they do for {@link #load}.
+   *
+   * @param version 0 for the initial state
+   * @return fails like {@link #load}, and with a {@link io.holdfast.eventstore.RejectedException}
+   *     if the stream has no such version, or no longer has any event up to it
+   * @throws IllegalStateException if the service has a {@link ModelDecider}
+   */
+  public CompletionStage<Decided<S, E>> loadAt(String streamId, long version) {
+    return PastState.load(this, streamId, OptionalLong.of(version), Instant.MAX);
+  }
+
+  /**
+   * Like {@link #loadAt(String, long)}, but ends before the first event that was {@linkplain
+   * StreamDomainEvent#recordedAt recorded} after a time. The result has the version of that state.
+   */
+  public CompletionStage<Decided<S, E>> loadAt(String streamId, Instant time) {
+    return PastState.load(this, streamId, OptionalLong.empty(), requireNonNull(time, "time"));
   }
 
   /** Handles a command whose events have no metadata; see the other {@code handle}. */

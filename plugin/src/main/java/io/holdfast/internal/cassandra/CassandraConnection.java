@@ -209,7 +209,8 @@ final class CassandraConnection {
 
   /** Completes when this node is connected; fails like {@link #tables}. */
   CompletionStage<NodeAdmission> admission() {
-    return tables().thenApply(ready -> requireNonNull(presence, "presence").admission());
+    return tables()
+        .thenApply(ready -> requireNonNull(presence, "this actor system only reads").admission());
   }
 
   /** Makes a conditional write, see {@link NodeAdmission#guard}. */
@@ -480,7 +481,9 @@ final class CassandraConnection {
     runningSetup = setup;
     return commitLogSync
         .atStart(opened)
-        .thenCompose(allowed -> setup.run(heldLock()))
+        .thenCompose(
+            allowed ->
+                ReadOnlyUse.isOf(system) ? setup.runReadOnly(heldLock()) : setup.run(heldLock()))
         .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
         .thenCompose(
             found ->
@@ -548,6 +551,9 @@ final class CassandraConnection {
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
     Tables ready = Tables.of(requests, statements, settings, reads, stored, address());
     settingsTable = ready.settings();
+    if (ReadOnlyUse.isOf(system)) {
+      return CompletableFuture.completedFuture(ready);
+    }
     Presence entering =
         new Presence(
             system, opened, settings, requests, statements, found.lock(), replication::refuse);

@@ -38,7 +38,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -335,21 +334,7 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public <T> CompletionStage<T> blocking(Callable<T> call) {
-    CompletableFuture<T> result = new CompletableFuture<>();
-    Runnable task =
-        () -> {
-          try {
-            result.complete(call.call());
-          } catch (Throwable e) { // the caller gets it
-            result.completeExceptionally(e);
-          }
-        };
-    try {
-      host.blocking().execute(task);
-    } catch (RejectedExecutionException ended) {
-      result.completeExceptionally(ended);
-    }
-    return access.untilEnd(result); // Fails when the actor system ends.
+    return access.untilEnd(Stages.call(host.blocking(), call));
   }
 
   /** Completes when requests need not wait for the cluster any more: they are sent, or refused. */

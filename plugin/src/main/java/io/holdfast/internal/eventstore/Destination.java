@@ -80,6 +80,13 @@ public final class Destination {
     return reachedBy(store::config).stream().findFirst().map(one -> one.store().backend());
   }
 
+  /** The store behind any wrappers; empty unless exactly one is found. */
+  static Optional<StreamEventStore> ownStore(EventStore store) {
+    List<StreamEventStore> found =
+        reachedBy(store::config).stream().map(Reached::store).distinct().toList();
+    return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+  }
+
   /** The subjects of the store behind any wrappers; empty unless exactly one store is found. */
   public static Optional<StoreSubjects> ownSubjects(EventStore store) {
     if (store.subjects() instanceof StoreSubjects own) {

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.ReadOnlyStreams;
 import io.holdfast.internal.entity.ShardedStreams;
 import io.holdfast.internal.entity.StreamHost;
 import io.holdfast.internal.entity.Streams;
@@ -77,6 +78,18 @@ public final class StoreBuilder implements EventStoreBuilder {
     return new Hosted(
         new ShardedStreams(sharding, settings, InstantSource.system()),
         Clocks.of(sharding.clock(), system.executionContext()));
+  }
+
+  /** Builds an event store that only reads. The actor system needs no cluster. */
+  public static StoreBuilder readOnly(ActorSystem<?> system) {
+    return new StoreBuilder(
+        path -> EventStoreSettings.ofActors(system.settings().config(), path),
+        (parsed, clock) ->
+            new Hosted(
+                new ReadOnlyStreams(system, parsed.store()),
+                Clocks.of(
+                    clock == null ? InstantSource.system() : clock, system.executionContext())),
+        system);
   }
 
   /** Builds an event store over a test kit's streams, which get the builder's clock. */

@@ -177,6 +177,14 @@ final class StreamEventStore implements EventStore {
         config, streams, codec.with(contents), clocks, measurements, settings, callTimeout);
   }
 
+  DecodedSearch search() {
+    return new DecodedSearch(streams, codec, clocks.wall(), time);
+  }
+
+  EventCodec codec() {
+    return codec;
+  }
+
   Streams backend() {
     return streams;
   }

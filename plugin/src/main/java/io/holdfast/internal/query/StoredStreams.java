@@ -3,9 +3,12 @@ package io.holdfast.internal.query;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
 import io.holdfast.internal.query.StreamReader.FeedItem;
 import io.holdfast.internal.query.StreamReader.VersionedEvent;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,6 +47,9 @@ public interface StoredStreams {
   default CompletionStage<Optional<String>> blindSpot(FeedFilter filter) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
+
+  /** One page of a search: events with the ids of their streams. */
+  CompletionStage<SearchPage<Map.Entry<String, VersionedEvent>>> search(SearchQuery query);
 
   /** Resolves an offset of the feed: "now" and a time become positions. */
   CompletionStage<FeedOffset> find(FeedOffset from);

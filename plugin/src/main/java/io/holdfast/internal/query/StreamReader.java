@@ -9,6 +9,7 @@ import io.holdfast.internal.QueryItem;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.cassandra.events.EventOutlines;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -17,8 +18,12 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PageSize;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.paging.FeedRow;
+import io.holdfast.internal.feed.search.RowSearch;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
 import io.holdfast.internal.serialization.GzipPayloads;
 import io.holdfast.internal.serialization.SerializedObject;
+import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.internal.settings.FormerSettings;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.serialization.EventData;
@@ -26,6 +31,7 @@ import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.TypedPayload;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -121,6 +127,9 @@ public final class StreamReader implements StoredStreams {
    */
   public record Page(List<VersionedEvent> events, OptionalLong continueFrom, long goneTo) {}
 
+  /** The versions of a stream, and the properties that its actor has stored. */
+  public record Extent(long deletedTo, long version, @Nullable String properties) {}
+
   /** An event of the feed, with the offset after it. */
   public record FeedItem(String streamId, VersionedEvent event, FeedOffset offset) {}
 
@@ -132,6 +141,8 @@ public final class StreamReader implements StoredStreams {
   private final CassandraStorage storage;
   private final End end;
   private final Feed feed;
+  private final SubjectKeyStore subjectKeys;
+  private final RowSearch search;
   private final SettledEvents settled;
   private final RowEvents decoder; // Takes one kind of rows: an event store's, or actors'.
   private final BlindSpots blindSpots; // Notices filters that match only the other kind of rows.
@@ -157,6 +168,8 @@ public final class StreamReader implements StoredStreams {
     this.pageSize =
         FormerSettings.advanced(sections, "event-store").integer("page-size", 1, 10_000);
     this.end = end;
+    this.subjectKeys = new SubjectKeyStorage(system, store);
+    this.search = new RowSearch(system.classicSystem(), storage);
     this.executor = system.classicSystem().dispatcher();
     this.decoder = events;
     this.blindSpots = new BlindSpots(system.classicSystem(), feed, events);
@@ -176,11 +189,15 @@ public final class StreamReader implements StoredStreams {
   }
 
   /** The versions of a stream that the feed has now. It asks no owner. */
-  public CompletionStage<Range> storedRange(String streamId) {
+  public CompletionStage<Extent> extent(String streamId) {
     return end.guard(
         Stages.on(executor, settled.whole(streamId))
-            .thenApply(all -> Range.of(all.deletedTo() + 1, all.sequenceNr(), /* reverse= */ false))
+            .thenApply(all -> new Extent(all.deletedTo(), all.sequenceNr(), all.properties()))
             .toCompletableFuture());
+  }
+
+  public SubjectKeyStore subjectKeys() {
+    return subjectKeys;
   }
 
   /** The most rows in a page of events. */
@@ -282,6 +299,20 @@ public final class StreamReader implements StoredStreams {
       FeedFilter filter, Instant before, int events) {
     return end.guard(
         Stages.on(executor, feed.findLatest(filter, before, events)).toCompletableFuture());
+  }
+
+  @Override
+  public CompletionStage<SearchPage<Map.Entry<String, VersionedEvent>>> search(SearchQuery query) {
+    return end.guard(
+        Stages.on(executor, search.read(query))
+            .thenApply(
+                page ->
+                    page.with(
+                        page.found().stream()
+                            .filter(decoder::takes)
+                            .map(row -> Map.entry(row.persistenceId(), decoder.of(row)))
+                            .toList()))
+            .toCompletableFuture());
   }
 
   @Override

@@ -21,6 +21,8 @@ import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.SeveralStreams;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,31 @@ interface DecidersContract extends StoreUnderTest {
 
   private CommandService<String, String, String> letters(EventStore store) {
     return CommandService.of(store, new Letters(), String.class);
+  }
+
+  @Test
+  default void loadsAPastState() {
+    CommandService<String, String, String> service = letters(store());
+    Instant begin = clock().instant();
+    for (String letter : List.of("a", "b", "c")) {
+      clock().advance(Duration.ofSeconds(10));
+      get(service.handle(streamId(), letter));
+    }
+
+    assertThat(get(service.loadAt(streamId(), 0)).state()).isEmpty();
+    assertThat(get(service.loadAt(streamId(), 2))).isEqualTo(new Decided<>(List.of(), "ab", 2));
+    assertThat(get(service.loadAt(streamId(), begin))).isEqualTo(new Decided<>(List.of(), "", 0));
+    assertThat(get(service.loadAt(streamId(), begin.plusSeconds(20))))
+        .isEqualTo(new Decided<>(List.of(), "ab", 2));
+    assertThat(get(service.loadAt(streamId(), Instant.MAX)))
+        .isEqualTo(get(service.load(streamId())));
+    assertThat(failure(service.loadAt(streamId(), 4), RejectedException.class))
+        .hasMessageContaining("0–3");
+
+    get(store().truncateStream(streamId(), 3));
+    assertThat(get(service.loadAt(streamId(), 3))).isEqualTo(get(service.load(streamId())));
+    failure(service.loadAt(streamId(), 2), RejectedException.class);
+    failure(service.loadAt(streamId(), begin.plusSeconds(20)), RejectedException.class);
   }
 
   private void assertState(CommandService<String, String, String> service, String state) {

@@ -6,10 +6,13 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.DecidedAll;
@@ -20,7 +23,10 @@ import io.holdfast.it.eventstore.Account.Deposited;
 import io.holdfast.it.eventstore.Account.Post;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
+import io.holdfast.testkit.TestClock;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,6 +73,32 @@ class DecidersInMemoryTest {
 
   private void post(String account, long amount) {
     get(rival.handle(account, new Post(amount)));
+  }
+
+  @Test
+  void aPastStateSpansPagesAndEndsBeforeAnUnreadableEvent() {
+    TestClock time = TestClock.at(Instant.EPOCH);
+    var json =
+        JsonEventSerializer.builder()
+            .register(Account.Event.class)
+            .upcaster(
+                "Broken",
+                1,
+                old -> {
+                  throw new IllegalStateException("no way");
+                })
+            .build();
+    EventStore events = InMemoryEventStore.builder().serializer(json).clock(time).start();
+    for (int i = 0; i < 1_500; i++) {
+      time.advance(Duration.ofSeconds(1));
+      get(events.append(AppendEventInput.of("a", NewEvent.of(new Account.Deposited(1)))));
+    }
+    get(events.append(AppendEventInput.of("a", "Broken", "")));
+    var service = CommandService.of(events, new Account(), Account.Event.class);
+
+    assertThat(get(service.loadAt("a", 1_001)).state()).isEqualTo(1_001);
+    assertThat(get(service.loadAt("a", Instant.ofEpochSecond(1_200))).state()).isEqualTo(1_200);
+    failure(service.loadAt("a", Instant.MAX), UnreadableEventException.class);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.query.StreamReader;
+import io.holdfast.internal.query.ToolSystems;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
@@ -24,8 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.BootstrapSetup;
-import org.apache.pekko.actor.setup.ActorSystemSetup;
 
 /**
  * An actor system with the parts of a node that read settled events and change subscriptions, for
@@ -69,6 +68,11 @@ public final class LocalNode implements AutoCloseable {
         new Reads(keyspace));
   }
 
+  /** Starts one whose connection writes nothing, not even its row in {@code nodes}. */
+  public static LocalNode startReadOnly(KeyspaceReader keyspace) {
+    return new LocalNode(ToolSystems.startReadOnly(keyspace.config()), new Reads(keyspace));
+  }
+
   /** Creates the keyspace and its tables, and stores its settings, as the first node does. */
   public static void setUp(Config config, String store) {
     ActorSystem system = startSystem(config, Optional.empty());
@@ -80,23 +84,7 @@ public final class LocalNode implements AutoCloseable {
   }
 
   private static ActorSystem startSystem(Config given, Optional<UUID> heldLock) {
-    Config own =
-        ConfigFactory.parseMap(
-            Map.of(
-                "pekko.loglevel",
-                "OFF",
-                "pekko.stdout-loglevel",
-                "OFF",
-                "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook",
-                "off"));
-    // An application's settings of Pekko may name classes that are not here.
-    Config config =
-        own.withFallback(given.withoutPath("pekko"))
-            .withFallback(ConfigFactory.defaultReference())
-            .resolve();
-    ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
-    return ActorSystem.create(
-        "holdfast-cli", heldLock.map(LockHolder::new).map(setup::and).orElse(setup));
+    return ToolSystems.start(given, heldLock.map(LockHolder::new));
   }
 
   /** Waits, so that the next command does not take this node for a running one. */

@@ -9,5 +9,10 @@ import picocli.CommandLine.Command;
     description = "Shows or exports one stream.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ShowCommand.class, HistoryCommand.class, ExportCommand.class})
+    subcommands = {
+      ShowCommand.class,
+      HistoryCommand.class,
+      StateCommand.class,
+      ExportCommand.class
+    })
 public final class StreamCommands {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -13,4 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param endedAt when it was noted that the writer has ended; null if this is not noted
  */
 public record WriterRow(
-    RegisteredWriter entry, String address, Instant startedAt, @Nullable Instant endedAt) {}
+    RegisteredWriter entry, String address, Instant startedAt, @Nullable Instant endedAt) {
+  /** When the writer got its id. It may join the list much later. */
+  public Instant createdAt() {
+    return Instant.ofEpochMilli(Uuids.unixTimestamp(entry.id()));
+  }
+}

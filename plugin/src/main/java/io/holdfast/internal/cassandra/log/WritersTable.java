@@ -367,6 +367,23 @@ public final class WritersTable {
             });
   }
 
+  /** All entries, also those after a missing number. */
+  public CompletionStage<List<WriterRow>> readAll() {
+    return readBuckets(0, new ArrayList<>());
+  }
+
+  private CompletionStage<List<WriterRow>> readBuckets(long bucket, List<WriterRow> found) {
+    return requests
+        .readAll(
+            statements.get(SELECT_FROM).bind(bucket, RegisteredWriter.FIRST_NUMBER),
+            () -> "read the list of writers")
+        .thenCompose(
+            rows -> {
+              rows.forEach(row -> listed(row).ifPresent(found::add));
+              return rows.isEmpty() ? completedFuture(found) : readBuckets(bucket + 1, found);
+            });
+  }
+
   public CompletionStage<Optional<RegisteredWriter>> readOne(long number) {
     String operation = "read entry " + number + " of the list of writers";
     return send(operation, SELECT_ONE, bucketOf(number), number)

@@ -68,6 +68,7 @@ public final class SchemaSetup {
   private final SetupRequests requests;
   private final StoredSettings storedSettings;
   private volatile InLimits inLimits = InLimits.USUAL;
+  private volatile boolean isReadOnly;
 
   public SchemaSetup(
       CqlSession session,
@@ -94,6 +95,12 @@ public final class SchemaSetup {
         .thenCompose(datacenter -> setUp(datacenter, heldLock));
   }
 
+  /** Like {@link #run}, but fails where that would write. */
+  public CompletionStage<Found> runReadOnly(@Nullable UUID heldLock) {
+    isReadOnly = true;
+    return run(heldLock);
+  }
+
   private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
     // The watch begins before the check, so that it notices each change that the check misses.
     watch.countReplicasIn(datacenter);
@@ -108,7 +115,7 @@ public final class SchemaSetup {
         .thenCompose(
             lock ->
                 storedSettings
-                    .agree(datacenter) // Stores missing settings, and fails if others differ.
+                    .agree(datacenter, /* storesMissing= */ !isReadOnly)
                     .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
   }
 
@@ -163,6 +170,14 @@ public final class SchemaSetup {
     List<Addition> missing = Addition.missing(settings, existing, stored, keyspace.unrecorded());
     if (missing.isEmpty()) {
       return completedFuture(null);
+    }
+    if (isReadOnly) {
+      throw new IllegalStateException(
+          keyspace.exists()
+              ? "keyspace '%s' lacks %s; run `holdfast schema migrate`"
+                  .formatted(settings.keyspace(), missing.stream().map(Addition::text).toList())
+              : "keyspace '%s' does not exist; check %s"
+                  .formatted(settings.keyspace(), settings.path("cassandra.keyspace")));
     }
     if (!settings.createSchema()) {
       throw lacks(missing);

@@ -40,6 +40,9 @@ public final class SettingsTable {
   private static final TableStatement SELECT =
       DEFINITION.statement("SELECT value, now() AS server_time FROM %s.settings WHERE name = ?");
 
+  private static final TableStatement SELECT_WITH_TIME =
+      DEFINITION.statement("SELECT value, writetime(value) FROM %s.settings WHERE name = ?");
+
   private static final TableStatement REPLACE =
       DEFINITION.statement("UPDATE %s.settings SET value = ? WHERE name = ? IF value = ?");
 
@@ -80,6 +83,17 @@ public final class SettingsTable {
 
   private static SchemaVersion versionOf(Row row) {
     return new SchemaVersion(Integer.parseInt(String.valueOf(row.getString(0))));
+  }
+
+  /** When the feed was last turned on, by Cassandra's clock; empty if it is off. */
+  public CompletionStage<Optional<Instant>> feedSince() {
+    return requests
+        .send(statements.get(SELECT_WITH_TIME).bind(Schema.FEED), "read a setting")
+        .thenApply(
+            read ->
+                Optional.ofNullable(read.one())
+                    .filter(row -> "on".equals(row.getString(0)))
+                    .map(row -> Instant.ofEpochMilli(row.getLong(1) / 1_000)));
   }
 
   /** Whether the caller is the one node that scans for expired deletions in this interval. */

@@ -55,7 +55,7 @@ public final class StoredSettings {
    * @param datacenter the data centre whose replicas make a quorum, which the first node finds and
    *     records; empty if the replicas of all data centres do
    */
-  CompletionStage<Map<String, String>> agree(Optional<String> datacenter) {
+  CompletionStage<Map<String, String>> agree(Optional<String> datacenter, boolean storesMissing) {
     Map<String, String> proposed = new LinkedHashMap<>();
     datacenter.ifPresent(name -> proposed.put(Schema.LOCAL_DATACENTER, name));
     proposed.put(
@@ -65,7 +65,7 @@ public final class StoredSettings {
         .thenCompose(
             stored -> {
               List<String> inserts = insertsOfMissing(stored, proposed);
-              return inserts.isEmpty()
+              return inserts.isEmpty() || !storesMissing
                   ? completedFuture(stored)
                   : requests.runAll(inserts).thenCompose(done -> read());
             })

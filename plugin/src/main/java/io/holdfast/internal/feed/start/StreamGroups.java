@@ -84,7 +84,7 @@ public final class StreamGroups {
   }
 
   /** The streams from a place on that the filter includes. Run it once. */
-  Source<List<Stream>, NotUsed> read(StreamPlace begin) {
+  public Source<List<Stream>, NotUsed> read(StreamPlace begin) {
     TableScan<StoredStream> scan =
         begin.equals(StreamPlace.BEGINNING)
             ? tables.streams().scan(TokenRange.part(/* index= */ 0, /* parts= */ 1))

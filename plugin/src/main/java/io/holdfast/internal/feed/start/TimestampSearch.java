@@ -83,7 +83,7 @@ public final class TimestampSearch {
   }
 
   /** No row of the writer's log is later than this. */
-  static Instant latestRowTime(RegisteredWriter writer) {
+  public static Instant latestRowTime(RegisteredWriter writer) {
     return writer.end().isPresent()
         ? writer.lastHeartbeat().plus(LATEST_AFTER_HEARTBEAT)
         : Instant.MAX;

@@ -37,6 +37,10 @@ public final class Jackson3Trees {
         Jackson3Mappers.plain().disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS).build();
   }
 
+  public static boolean isTree(Object payload) {
+    return payload instanceof JsonNode;
+  }
+
   public static Module module() {
     return new SimpleModule("holdfast-trees")
         .addSerializer(JsonNode.class, new Writing())

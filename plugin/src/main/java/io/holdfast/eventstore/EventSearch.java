@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.eventstore;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.DecodedSearch;
+import io.holdfast.internal.feed.search.SearchQuery;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A search for the events of all streams that were {@linkplain StreamDomainEvent#recordedAt
+ * recorded} between two times. Immutable.
+ *
+ * <pre>{@code
+ * EventSearch.between(nine, ten).correlationId("checkout-17").pages(store)
+ *     .runForeach(page -> show(page.events(), page.progress()), system);
+ * }</pre>
+ *
+ * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
+ * reads the writer logs of these times, so its cost does not grow with the store. It also reads
+ * those of later imports. If the logs do not cover the times, it reads all streams, and {@linkplain
+ * Page#scanReason says so}. It writes nothing. Rarely, an event whose write was slow or interrupted
+ * comes twice.
+ *
+ * <p>A search reads the store behind any wrappers, so a wrapper cannot hide or change its results.
+ * For the events of persistent actors, pass {@link ActorEvents}.
+ */
+public final class EventSearch {
+  /**
+   * The result of a limited amount of work: it reads about 4 MB of events at most. A page without
+   * events need not be the last one.
+   *
+   * @param events the matches, roughly in the order of time. In a scan, they come stream by stream
+   * @param unreadable the events that may match, but that the store's serializer cannot read
+   * @param examined how many stored events were read for this page
+   * @param progress the estimated part of the search that is done, 0–1
+   * @param searchedTo the time up to which the logs are searched; only events that were logged late
+   *     may still follow with an earlier time. A scan stays at the search's beginning. On the last
+   *     page, it is the search's end
+   * @param scanReason why all streams are read; empty if only the logs of the times are
+   * @param continueFrom for {@link EventSearch#continueFrom}; empty if the search is complete. It
+   *     fits into a URL, and is valid on all nodes with this version of Holdfast
+   */
+  public record Page(
+      List<StreamDomainEvent<?>> events,
+      List<UnreadableEventException> unreadable,
+      int examined,
+      double progress,
+      Instant searchedTo,
+      Optional<String> scanReason,
+      Optional<String> continueFrom) {
+    public Page {
+      events = List.copyOf(events);
+      unreadable = List.copyOf(unreadable);
+    }
+  }
+
+  private final SearchQuery query;
+  private final @Nullable String correlationId;
+
+  private EventSearch(SearchQuery query, @Nullable String correlationId) {
+    this.query = query;
+    this.correlationId = correlationId;
+  }
+
+  /**
+   * All events from one time to before another. Each further condition narrows the search.
+   *
+   * @throws IllegalArgumentException if {@code from} is after {@code to}
+   */
+  public static EventSearch between(Instant from, Instant to) {
+    return new EventSearch(
+        new SearchQuery(from, to, FeedFilter.all(), /* scans= */ false, /* cursor= */ null), null);
+  }
+
+  /** Only events of one of these types, before or after upcasting. */
+  public EventSearch type(String... anyOf) {
+    return new EventSearch(query.with(query.filter().eventType(anyOf)), correlationId);
+  }
+
+  /** Only events with one of these tags. */
+  public EventSearch tag(String... anyOf) {
+    return new EventSearch(query.with(query.filter().tag(anyOf)), correlationId);
+  }
+
+  /** Only events with this correlation id. Unlike a type or a tag, it saves no reads. */
+  public EventSearch correlationId(String id) {
+    return new EventSearch(query, requireNonNull(id, "id"));
+  }
+
+  /**
+   * Reads all streams. Use it if a node has written events with other times than those of its
+   * system clock, or if that clock was set back by more than a minute.
+   */
+  public EventSearch inAllStreams() {
+    return new EventSearch(query.scanning(), correlationId);
+  }
+
+  /** The rest of this search, after the page with this {@link Page#continueFrom}. */
+  public EventSearch continueFrom(String cursor) {
+    return new EventSearch(query.continueFrom(requireNonNull(cursor, "cursor")), correlationId);
+  }
+
+  /**
+   * Reads one page.
+   *
+   * @return fails with an {@link EventStoreException}. After an {@link UnavailableException}, read
+   *     the same page again. A {@link RejectedException} says that the cursor belongs to other
+   *     times or another store, or that log rows for it are gone
+   */
+  public CompletionStage<Page> readPage(EventStore store) {
+    return DecodedSearch.read(requireNonNull(store, "store"), query, correlationId);
+  }
+
+  /** Reads all pages, on demand. The source fails like {@link #readPage}. */
+  public Source<Page, NotUsed> pages(EventStore store) {
+    requireNonNull(store, "store");
+    return Source.<Optional<EventSearch>, Page>unfoldAsync(
+        Optional.of(this),
+        rest ->
+            rest.isEmpty()
+                ? completedFuture(Optional.empty())
+                : Stages.unwrapped(
+                    rest.get()
+                        .readPage(store)
+                        .thenApply(
+                            page ->
+                                Optional.of(
+                                    Pair.create(
+                                        page.continueFrom().map(this::continueFrom), page)))));
+  }
+}

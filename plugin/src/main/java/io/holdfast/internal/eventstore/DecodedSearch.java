@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.eventstore.EventSearch;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.SerializationException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link EventSearch}: selects stored events by their metadata, and decodes them. */
+public final class DecodedSearch {
+  /** A store's clock that is further from the system's gives events other times than their logs. */
+  private static final Duration SAME_CLOCK = Duration.ofSeconds(1);
+
+  private final Streams streams;
+  private final EventCodec codec;
+  private final InstantSource clock;
+  private final TimeLimit time;
+
+  DecodedSearch(Streams streams, EventCodec codec, InstantSource clock, TimeLimit time) {
+    this.streams = streams;
+    this.codec = codec;
+    this.clock = clock;
+    this.time = time;
+  }
+
+  public static CompletionStage<EventSearch.Page> read(
+      EventStore store, SearchQuery query, @Nullable String correlationId) {
+    return Destination.ownStore(store)
+        .map(own -> own.search().read(query, correlationId))
+        .orElseGet(
+            () ->
+                failedFuture(
+                    new RejectedException(
+                        Refusals.ALL_STREAMS,
+                        "%s does not pass config() on to one store; search the store of EventStore.start"
+                            .formatted(store.getClass().getName()))));
+  }
+
+  private CompletionStage<EventSearch.Page> read(
+      SearchQuery query, @Nullable String correlationId) {
+    TypeSelection types = TypeSelection.of(codec.serializer().typeChanges(), query.filter());
+    SearchQuery stored = query.with(types.stored(query.filter()));
+    boolean hasOwnClock =
+        Duration.between(clock.instant(), Instant.now()).abs().compareTo(SAME_CLOCK) > 0;
+    CompletionStage<EventSearch.Page> read =
+        completedFuture(hasOwnClock ? stored.scanning() : stored)
+            .thenCompose(streams.stored()::search)
+            .thenApply(
+                page ->
+                    page.with(
+                        page.found().stream()
+                            .filter(
+                                one ->
+                                    correlationId == null
+                                        || mayHave(one.getValue().event().data(), correlationId))
+                            .toList()))
+            .thenCompose(
+                page ->
+                    codec
+                        .toDecode(page.found().stream().map(Map.Entry::getValue).toList())
+                        .thenApply(ready -> decode(page, types, ready)));
+    return time.answered(
+        Refusals.ALL_STREAMS,
+        () ->
+            Stages.translated(
+                read, failure -> Refusals.readFailure(Refusals.ALL_STREAMS, failure)));
+  }
+
+  /** Whether an event has a correlation id, or metadata that cannot be read to find out. */
+  public static boolean mayHave(EventData event, String correlationId) {
+    try {
+      return correlationId.equals(MetadataJson.read(event.metadata()).correlationId());
+    } catch (SerializationException unreadable) {
+      return true;
+    }
+  }
+
+  private static EventSearch.Page decode(
+      SearchPage<Map.Entry<String, VersionedEvent>> page, TypeSelection types, EventCodec ready) {
+    List<StreamDomainEvent<?>> events = new ArrayList<>();
+    List<UnreadableEventException> unreadable = new ArrayList<>();
+    for (Map.Entry<String, VersionedEvent> stored : page.found()) {
+      try {
+        events.addAll(types.decode(ready, stored.getKey(), stored.getValue(), /* offset= */ null));
+      } catch (UnreadableEventException e) {
+        unreadable.add(e);
+      }
+    }
+    return new EventSearch.Page(
+        events,
+        unreadable,
+        page.examined(),
+        page.progress(),
+        page.searchedTo(),
+        page.scanReason(),
+        page.continueFrom());
+  }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.typesafe.config.Config;
+import io.holdfast.eventstore.EventStoreBuilder;
+import io.holdfast.eventstore.SerializerCheck;
+import io.holdfast.eventstore.SerializerCheck.Finding;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.search.SearchPage;
+import io.holdfast.internal.feed.search.SearchQuery;
+import io.holdfast.internal.query.StreamReader.VersionedEvent;
+import io.holdfast.internal.query.ToolSystems;
+import io.holdfast.internal.serialization.EncryptedForms;
+import io.holdfast.internal.serialization.jackson3.Jackson3Trees;
+import io.holdfast.internal.serialization.json.Jackson;
+import io.holdfast.serialization.EventData;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of a {@link SerializerCheck}. It takes one page of all streams after the other. */
+public final class SerializerScan {
+  private static final Logger LOG = LoggerFactory.getLogger(SerializerCheck.class);
+
+  private static final SearchQuery ALL =
+      new SearchQuery(
+          Instant.MIN, Instant.MAX, FeedFilter.all(), /* scans= */ true, /* cursor= */ null);
+
+  private final StreamEventStore store;
+  private final Set<String> knownTypes;
+
+  /** By the first example of each kind. */
+  private final Map<Finding, Long> counts =
+      new TreeMap<>(
+          Comparator.comparing(Finding::type)
+              .thenComparingInt(Finding::schemaVersion)
+              .thenComparing(Finding::lacksClass));
+
+  private long events;
+  private int percent;
+
+  private SerializerScan(StreamEventStore store) {
+    this.store = store;
+    this.knownTypes = store.knownTypes().keySet();
+  }
+
+  public static CompletionStage<SerializerCheck> run(
+      Config config, Consumer<EventStoreBuilder> setup) {
+    ActorSystem system = ToolSystems.startReadOnly(config);
+    CompletionStage<SerializerCheck> check =
+        completedFuture(StoreBuilder.readOnly(Adapter.toTyped(system)))
+            .thenCompose(
+                builder -> {
+                  setup.accept(builder);
+                  return new SerializerScan((StreamEventStore) builder.start()).checkFrom(ALL);
+                });
+    return Stages.translated(
+        check
+            .handle((done, failure) -> system.terminate())
+            .thenCompose(ending -> system.getWhenTerminated())
+            .thenCompose(ended -> check),
+        failure -> Refusals.readFailure(Refusals.ALL_STREAMS, failure));
+  }
+
+  private CompletionStage<SerializerCheck> checkFrom(SearchQuery query) {
+    return store
+        .backend()
+        .stored()
+        .search(query)
+        .thenCompose(this::checkPage)
+        .thenCompose(
+            next ->
+                next.isPresent()
+                    ? checkFrom(ALL.continueFrom(next.get()))
+                    : completedFuture(result()));
+  }
+
+  private CompletionStage<Optional<String>> checkPage(
+      SearchPage<Map.Entry<String, VersionedEvent>> page) {
+    return store
+        .codec()
+        .toDecode(page.found().stream().map(Map.Entry::getValue).toList())
+        .thenApply(
+            ready -> {
+              page.found().forEach(one -> check(ready, one.getKey(), one.getValue()));
+              if (page.progress() * 100 >= percent + 1) {
+                percent = (int) (page.progress() * 100);
+                LOG.info("Checked {} events, about {}% of the streams", events, percent);
+              }
+              return page.continueFrom();
+            });
+  }
+
+  private void check(EventCodec ready, String streamId, VersionedEvent event) {
+    events++;
+    try {
+      ready.decode(streamId, event, /* offset= */ null).stream()
+          .filter(this::lacksClass)
+          .findFirst()
+          .map(
+              part ->
+                  "no class is registered as '%s'; register one under that name, or add an upcaster"
+                      .formatted(part.type()))
+          .ifPresent(reason -> count(streamId, event, /* lacksClass= */ true, reason));
+    } catch (UnreadableEventException e) {
+      count(
+          streamId,
+          event,
+          /* lacksClass= */ false,
+          String.valueOf(requireNonNull(e.getCause()).getMessage()));
+    }
+  }
+
+  /** An application's own serializer need not name its types, so its objects count as classes. */
+  private boolean lacksClass(StreamDomainEvent<?> event) {
+    Object payload = event.payload();
+    return !knownTypes.contains(event.type())
+        && (payload instanceof JsonNode
+            || (Jackson.THREE.isPresent() && Jackson3Trees.isTree(payload)));
+  }
+
+  private void count(String streamId, VersionedEvent event, boolean lacksClass, String reason) {
+    EventData data = event.event().data();
+    int schemaVersion = EncryptedForms.jsonVersion(data.payload());
+    counts.merge(
+        new Finding(data.type(), schemaVersion, lacksClass, 1, streamId, event.version(), reason),
+        1L,
+        Long::sum);
+  }
+
+  private SerializerCheck result() {
+    List<Finding> findings = new ArrayList<>();
+    counts.forEach(
+        (one, count) ->
+            findings.add(
+                new Finding(
+                    one.type(),
+                    one.schemaVersion(),
+                    one.lacksClass(),
+                    count,
+                    one.streamId(),
+                    one.version(),
+                    one.reason())));
+    return new SerializerCheck(events, findings);
+  }
+}
