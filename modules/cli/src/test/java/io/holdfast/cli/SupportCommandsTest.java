@@ -219,6 +219,7 @@ class SupportCommandsTest {
     run(ExitCode.FINE, "subscriptions interrupt");
     run(ExitCode.FINE, "subscriptions resume");
     awaitError(mail, "has not completed");
+    run(ExitCode.FINE, "subscriptions interrupt"); // The next attempt hangs, too.
     run(ExitCode.FINE, "subscriptions skip");
 
     assertThat(get(mail.parked())).extracting("version").containsExactly(2L);
@@ -264,5 +265,23 @@ class SupportCommandsTest {
     await().until(() -> tool.run("subscriptions", "list").out().contains("is down"));
     assertThat(run(ExitCode.FINE, "subscriptions pause")).contains("is paused");
     get(own.stop());
+  }
+
+  @Test
+  void givesAReadModelANewBeginningAfterARestore() throws Exception {
+    DurableSubscription model = start(model());
+    assertComplete(model);
+    get(model.stop());
+    CASSANDRA
+        .session()
+        .execute(
+            "UPDATE %s.subscription_instances SET feed_offset = '0123456789abcdef:2:1.5' WHERE name = '%s' AND instance = 0 IF EXISTS"
+                .formatted(tool.keyspace(), name));
+
+    for (int repeats = 0; repeats < 2; repeats++) {
+      assertThat(run(ExitCode.FINE, "subscriptions reset --to beginning"))
+          .contains("subscriptions rebuild")
+          .doesNotContain("is reset");
+    }
   }
 }

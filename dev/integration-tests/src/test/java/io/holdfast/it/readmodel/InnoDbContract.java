@@ -6,8 +6,10 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.test.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -189,9 +191,12 @@ abstract class InnoDbContract extends InMemoryStoreContract {
 
     String warning = status(model).error().orElse("");
     assertThat(warning).contains("0_holdfast", "twice", "CREATE TABLE");
+    SubscriptionOperations tool = SubscriptionOperations.of(system(), store());
+    await().until(() -> warning.equals(Patience.get(tool.show(name)).instances().get(0).error()));
     log.execute(warning.substring(warning.indexOf("CREATE TABLE")));
 
     await().until(() -> status(model).error().isEmpty() && log.count("0_holdfast") == 1);
+    await().until(() -> Patience.get(tool.show(name)).instances().get(0).error() == null);
     append("a", new Booked(2));
     assertComplete(model);
   }

@@ -2,6 +2,7 @@
 package io.holdfast.it.subscription;
 
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.jdbc.JdbcReadModel;
@@ -17,6 +19,7 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +36,7 @@ class AcceptedRollbackTest {
 
   private final String keyspace = KEYSPACES.empty();
   private final SqlEffects sql = SqlEffects.create();
+  private @Nullable SubscriptionOperations tool;
 
   private void run(BiConsumer<EventStore, DurableSubscription> work, Class<?>... types) {
     try (TestCluster cluster =
@@ -48,6 +52,7 @@ class AcceptedRollbackTest {
               "payments",
               cluster.store(0).streams("Order", OrderPaid.class),
               SqlEffects::add);
+      tool = SubscriptionOperations.of(cluster.node(0).system(), cluster.store(0));
       work.accept(
           cluster.store(0), get(model.start(cluster.node(0).system()).subscription().started()));
     }
@@ -77,8 +82,8 @@ class AcceptedRollbackTest {
           get(payments.resume());
           await().until(() -> get(payments.parked()).size() == 2);
 
-          get(payments.acceptRollback());
-          await().until(() -> get(payments.parked()).isEmpty());
+          assertThat(get(requireNonNull(tool).acceptRollback("payments")).isSeen()).isTrue();
+          assertThat(get(payments.parked())).isEmpty();
           get(store.append(AppendEventInput.of("Order|1", "OrderRefunded", Map.of())));
           append(store, new OrderPaid());
           get(payments.awaitHandled("Order|1", 4, Patience.LIMIT));

@@ -41,6 +41,29 @@ class RollingUpgradeTest {
     upgradeAndReturn(Release.latest(), folder);
   }
 
+  @Test
+  @Tag("slow")
+  @Tag("cli")
+  void aRequestNeedsOneNodeOfThisBuild(@TempDir Path folder) throws Exception {
+    try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
+      Node old =
+          nodes
+              .start(new Release("186bd455"), "holdfast.subscription.max-attempts = 1")
+              .run("ready", "subscribe", "append Order|1 Bad");
+      await().until(() -> old.ask("parked").equals("1"));
+      Tool tool = nodes.tool();
+
+      Tool.Result ignored = tool.run("parked", "replay", "all", "--all", "--wait=3", "-y");
+      assertThat(ignored.code()).isEqualTo(ExitCode.FAILED);
+      assertThat(ignored.err()).contains("nothing was done", "186bd455");
+      assertThat(tool.run("subscriptions", "pause", "all", "-y").out()).contains("is paused");
+
+      Node current = nodes.startCurrent().run("ready", "subscribe");
+      assertThat(tool.run("parked", "replay", "all", "--all", "-y").err()).contains("failed again");
+      await().until(() -> current.reported("type"), List.of("Bad")::equals);
+    }
+  }
+
   /** The first two have the schema versions 8 and 9, so the migration adds tables under load. */
   @ParameterizedTest
   @Tag("exhaustive")

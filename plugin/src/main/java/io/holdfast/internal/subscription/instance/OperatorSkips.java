@@ -28,6 +28,7 @@ final class OperatorSkips {
 
   private @Nullable Wanted wanted;
   private boolean isOffered;
+  private boolean hasInterrupted;
 
   OperatorSkips(LocalSubscription local, EventLoop loop, int instance) {
     this.local = local;
@@ -55,11 +56,7 @@ final class OperatorSkips {
     } else {
       wanted = new Wanted(blocking.get(0), result);
       isOffered = false;
-      if (!hanging.isEmpty()) {
-        loop.after(
-            local.settings().pollInterval(),
-            local.handling().calls().interruption("an operator has interrupted the handler"));
-      }
+      hasInterrupted = false;
     }
   }
 
@@ -98,6 +95,13 @@ final class OperatorSkips {
       if (isOffered || lastFailure == null) {
         fail(refused.error());
       }
+    } else if (awaitsOffer()
+        && !hasInterrupted
+        && !InstanceMachine.hangingEvents(after).isEmpty()) {
+      hasInterrupted = true; // As after interrupt(), other calls get a poll interval to complete.
+      loop.after(
+          local.settings().pollInterval(),
+          local.handling().calls().interruption("an operator has interrupted the handler"));
     }
   }
 
