@@ -128,6 +128,36 @@ tests:
           - { labels: '{alertname="HoldfastHeapFull"}', value: 1 }
           - { labels: '{alertname="HoldfastErrorsLogged"}', value: 1 }
 
+  - name: two clusters have the same size
+    interval: 1m
+    input_series:
+      - { series: 'pekko_cluster_members_up{job="holdfast",instance="a"}', values: 1x10 }
+      - { series: 'pekko_cluster_members_up{job="holdfast",instance="b"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HoldfastClusterSplit",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ labels: '{}', value: 1 }]
+
+  - name: the other cluster is not scraped
+    interval: 1m
+    input_series:
+      - { series: 'pekko_cluster_members_up{job="holdfast",instance="a"}', values: 1x10 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="cluster-split"}', values: 0+3x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HoldfastClusterSplit",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ labels: '{}', value: 1 }]
+
+  - name: a node takes two minutes to join
+    interval: 1m
+    input_series:
+      - { series: 'pekko_cluster_members_up{job="holdfast",instance="a"}', values: 1 1 1 1 1 1 1 1 2 2 }
+      - { series: 'pekko_cluster_members_up{job="holdfast",instance="b"}', values: _ _ _ _ _ _ 0 0 2 2 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HoldfastClusterSplit",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+
   - name: nobody is there
     interval: 1m
     input_series: []

@@ -22,11 +22,14 @@ groups:
         annotations:
           summary: Members have been unreachable for two minutes, and nobody has downed them; their subscriptions stand still
       - alert: HoldfastClusterSplit
-        expr: max by (job) (pekko_cluster_members_up{job="holdfast"}) != min by (job) (pekko_cluster_members_up{job="holdfast"})
+        expr: >-
+          max by (job) (pekko_cluster_members_up{job="holdfast"}) != min by (job) (pekko_cluster_members_up{job="holdfast"})
+          or count by (job) (pekko_cluster_members_up{job="holdfast"}) > max by (job) (pekko_cluster_members_up{job="holdfast"})
+          or sum by (job) (increase(holdfast_problems_total{job="holdfast",problem="cluster-split"}[2m])) > 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: Nodes disagree on how many members the cluster has
+          summary: The nodes do not form one cluster
 
   # Why something fails: docs/operations/monitoring.md, "What is wrong".
   - name: holdfast-problems

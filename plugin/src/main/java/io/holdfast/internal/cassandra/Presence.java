@@ -7,12 +7,15 @@ import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.schema.NodeRecord;
+import io.holdfast.internal.cassandra.schema.OtherClusters;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.lock.NodeAdmission;
+import io.holdfast.internal.metrics.Measurements;
+import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -50,10 +53,20 @@ final class Presence {
       Statements statements,
       LockState atStart,
       Consumer<String> shutOut) {
+    String named =
+        Section.ofStore(system.settings().config(), settings.store())
+            .section("subscription")
+            .text("service");
+    String service = named.isEmpty() ? system.name() : named;
     this.table = new StoreLockTable(session, settings, requests, statements);
     this.admission =
         new NodeAdmission(table, settings.keyspace(), Schema.VERSION, atStart, shutOut);
-    this.record = new NodeRecord(system, session, statements);
+    this.record =
+        new NodeRecord(
+            system,
+            session,
+            statements,
+            new OtherClusters(requests, statements, service, Measurements.get(system)::report));
     this.lockChecks =
         system
             .scheduler()

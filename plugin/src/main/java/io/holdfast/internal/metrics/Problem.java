@@ -29,7 +29,9 @@ public enum Problem {
   /** An instance of a durable subscription has parked events. */
   SUBSCRIPTION_PARKED,
   /** An actor recovers from an older snapshot, because a newer one cannot be read. */
-  SNAPSHOT_UNREADABLE;
+  SNAPSHOT_UNREADABLE,
+  /** This node's service also runs in another cluster on the same keyspace. */
+  CLUSTER_SPLIT;
 
   /** The name in metrics and health checks. */
   String id() {

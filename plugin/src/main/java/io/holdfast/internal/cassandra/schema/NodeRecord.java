@@ -40,7 +40,8 @@ public final class NodeRecord {
   private static final Duration MEMBER_CHECK_INTERVAL = Duration.ofMillis(500);
   private static final Duration RENEWAL_INTERVAL = NodesTable.TIME_TO_LIVE.dividedBy(3);
 
-  private final UUID id = UUID.randomUUID();
+  private final UUID id;
+  private final OtherClusters otherClusters;
   private final ActorSystem system;
   private final CqlSession session;
   private final Statements statements;
@@ -60,7 +61,10 @@ public final class NodeRecord {
   @GuardedBy("this")
   private @Nullable CompletionStage<Void> deletion;
 
-  public NodeRecord(ActorSystem system, CqlSession session, Statements statements) {
+  public NodeRecord(
+      ActorSystem system, CqlSession session, Statements statements, OtherClusters otherClusters) {
+    this.id = otherClusters.newNodeId();
+    this.otherClusters = otherClusters;
     this.system = system;
     this.session = session;
     this.statements = statements;
@@ -94,6 +98,9 @@ public final class NodeRecord {
     }
     writtenMembers = members;
     writtenNanos = now;
+    if (!members.isEmpty()) {
+      otherClusters.look(members);
+    }
     return send(
         NodesTable.INSERT, id, address, Schema.VERSION, NodesTable.clientIdOf(session), members);
   }

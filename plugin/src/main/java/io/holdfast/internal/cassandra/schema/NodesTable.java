@@ -13,7 +13,8 @@ import java.util.Set;
 
 /**
  * The table {@code nodes}: each connected node says which schema version it supports. A node has a
- * partition of its own, which expires unless it is renewed. Nodes never read the table.
+ * partition of its own, which expires unless it is renewed. Nodes read the table only to find
+ * {@link OtherClusters}.
  */
 public final class NodesTable {
   public static final TableDefinition DEFINITION =
@@ -37,6 +38,14 @@ public final class NodesTable {
               + TIME_TO_LIVE.toSeconds());
   static final TableStatement DELETE =
       DEFINITION.statement("DELETE FROM %s.nodes WHERE node_id = ?");
+
+  /** Leaves out the members, whose total size grows with the square of the cluster's size. */
+  static final TableStatement SELECT_RENEWALS =
+      DEFINITION.statement("SELECT node_id, address, writetime(address) AS renewal FROM %s.nodes");
+
+  static final TableStatement SELECT =
+      DEFINITION.statement(
+          "SELECT node_id, address, schema_version, client_id, members FROM %s.nodes WHERE node_id = ?");
   public static final TableStatement SCAN =
       DEFINITION.scan("SELECT node_id, address, schema_version, client_id, members FROM %s.nodes");
 

@@ -130,6 +130,7 @@ class SchemaTest {
   private static boolean mayReadInPart(String cql) {
     return cql.contains("count(*)")
         || cql.equals(EventsTable.SCAN_ENDS.cql())
+        || cql.equals(NodesTable.SELECT_RENEWALS.cql()) // Each renewal writes the whole row again.
         || cql.contains("lane_entries[?..?]")
         || cql.contains("lane_copies[?..?]")
         || cql.startsWith("SELECT position, lane_entries") // LogAnnex has no other column.
