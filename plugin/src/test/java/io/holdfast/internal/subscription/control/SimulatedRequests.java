@@ -32,11 +32,11 @@ final class SimulatedRequests {
   private final ModelRows rows;
   private final List<Written> written = new ArrayList<>();
 
-  /** By row, the offer that the sender has accepted. */
-  private final Map<Integer, String> accepted = new HashMap<>();
+  /** By request, the offer that the sender has accepted. */
+  private final Map<String, String> accepted = new HashMap<>();
 
-  /** By row, the token of the answer. A second token means that the request has run again. */
-  private final Map<Integer, UUID> answers = new HashMap<>();
+  /** By request, the token of the answer. A second token means that the request has run again. */
+  private final Map<String, UUID> answers = new HashMap<>();
 
   SimulatedRequests(World world, ModelRows rows) {
     this.world = world;
@@ -91,14 +91,15 @@ final class SimulatedRequests {
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);
     }
+    String id = json.path("id").asText(); // Two requests may have the same row.
     String offer = json.path("offer").asText();
     switch (json.path("step").asText()) {
       case "ASKED", "OFFERED" -> {}
-      case "ACCEPTED" -> accepted.putIfAbsent(number, offer);
+      case "ACCEPTED" -> accepted.putIfAbsent(id, offer);
       default ->
           world.require(
-              offer.equals(accepted.get(number))
-                  && answers.computeIfAbsent(number, first -> row.token()).equals(row.token()),
+              offer.equals(accepted.get(id))
+                  && answers.computeIfAbsent(id, first -> row.token()).equals(row.token()),
               World.Rule.RUNS_ONLY_ACCEPTED_REQUESTS,
               () -> "a node has carried out " + row.text());
     }
