@@ -6,6 +6,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.copy.CopyCommand;
 import io.holdfast.cli.importing.ImportCommands;
+import io.holdfast.cli.redact.RedactCommand;
 import io.holdfast.cli.repair.RepairCommand;
 import io.holdfast.cli.store.PrepareRestoreCommand;
 import io.holdfast.cli.store.SchemaCommands;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Mixin;
       ParkedCommands.class,
       WritersCommands.class,
       EraseCommand.class,
+      RedactCommand.class,
       SettingsCommands.class,
       SchemaCommands.class,
       HelpCommand.class

@@ -24,9 +24,9 @@ class HelpTest {
     assertThat(Tool.exactly("help", "stream", "export").out())
         .isEqualTo(Tool.exactly("stream", "export", "--help").out())
         .contains("--from", "--keyspace");
-    Result unknown = Tool.exactly("help", "stream", "import");
+    Result unknown = Tool.exactly("help", "stream", "merge");
     assertThat(unknown.code()).isEqualTo(ExitCode.WRONG_USE);
-    assertThat(unknown.err()).contains("no command 'holdfast stream import'");
+    assertThat(unknown.err()).contains("no command 'holdfast stream merge'");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -34,8 +35,26 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
 
   /** Runs a command with no other options than these. */
   static Result exactly(String... arguments) {
+    return exactly(new StringWriter(), arguments);
+  }
+
+  /** Runs a command that fails when it reports this progress. */
+  public Result failingAt(String progress, String... arguments) {
+    StringWriter err =
+        new StringWriter() {
+          @Override
+          public void write(String text, int offset, int length) {
+            if (text.startsWith(progress)) {
+              throw new CancellationException("crashed");
+            }
+            super.write(text, offset, length);
+          }
+        };
+    return exactly(err, withConnection(arguments));
+  }
+
+  private static Result exactly(StringWriter err, String... arguments) {
     StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
     CommandLine command =
         HoldfastMain.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
     int code = command.execute(arguments);

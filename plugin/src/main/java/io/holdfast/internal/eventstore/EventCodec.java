@@ -121,9 +121,15 @@ record EventCodec(
             : event.id();
     SerializedPayload payload =
         written == null
-            ? serializer.serialize(type, event.payload())
-            : written.computeIfAbsent(event, first -> serializer.serialize(type, first.payload()));
+            ? serialize(type, event.payload())
+            : written.computeIfAbsent(event, first -> serialize(type, first.payload()));
     return new EventData(id, type, payload, MetadataJson.write(event.metadata()), event.tags());
+  }
+
+  private SerializedPayload serialize(String type, Object payload) {
+    return payload instanceof ImportedJson imported
+        ? imported.storedBy(serializer)
+        : serializer.serialize(type, payload);
   }
 
   private String typeOf(NewEvent<?> event) {

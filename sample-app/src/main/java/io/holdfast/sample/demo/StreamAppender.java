@@ -2,13 +2,13 @@
 package io.holdfast.sample.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.sample.common.Stages;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +68,7 @@ final class StreamAppender {
         .thenAccept(outcome -> count(outcome.orThrow(), startNanos));
   }
 
-  private CompletionStage<AppendOutcome> send(List<NewEvent<JsonNode>> single, long version) {
+  private CompletionStage<AppendOutcome> send(List<NewEvent<?>> single, long version) {
     return store.tryAppend(
         AppendEventInput.of(stream.streamId(), single.get(0)).withExpectedVersion(version));
   }

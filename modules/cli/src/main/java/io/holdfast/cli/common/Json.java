@@ -9,6 +9,10 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.holdfast.internal.serialization.StoredJson;
+import io.holdfast.internal.serialization.Utf8Strings;
+import io.holdfast.serialization.SerializationException;
+import java.io.IOException;
+import org.apache.pekko.util.ByteString;
 
 /**
  * Writes the JSON of all commands. It is plain ASCII, so that neither the locale nor a terminal can
@@ -27,4 +31,14 @@ public final class Json {
           .build();
 
   private Json() {}
+
+  /** Whether the bytes are one JSON value in UTF-8. */
+  public static boolean isValid(ByteString bytes) {
+    try {
+      StoredJson.check(bytes.utf8String());
+      return Utf8Strings.isText(bytes);
+    } catch (IOException | NumberFormatException | SerializationException e) {
+      return false;
+    }
+  }
 }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.fence.SettledStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
@@ -89,6 +93,14 @@ public final class WritingNode implements AutoCloseable {
   /** The most sequence numbers that the writer takes in a batch. */
   public static int maxBatchSize(KeyspaceReader keyspace) {
     return Math.min(MAX_BATCH_SIZE, keyspace.partitions().size());
+  }
+
+  /** The limits of appends, as the given configuration sets them for nodes. */
+  public static StreamLimits limits(KeyspaceReader keyspace) {
+    // The tool sends no events to nodes, so the size of their messages does not limit it.
+    Config frames =
+        ConfigFactory.parseString("pekko.remote.artery.advanced.maximum-frame-size = 1 GiB");
+    return EventStoreSettings.of(frames.withFallback(keyspace.config()), keyspace.store()).limits();
   }
 
   /** The node without the writer. */

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.AtLeastOne;
 import io.holdfast.cli.common.EventLines;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
+import io.holdfast.console.internal.cloudevents.StoredForm;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.time.Duration;
@@ -20,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description =
-        "Prints the events of a stream as CloudEvents, one JSON object in each line, as the sample"
-            + " application exports and imports them.")
+        "Prints the events of a stream as CloudEvents, one JSON object in each line."
+            + " `stream import` stores them again.")
 final class ExportCommand extends OneStreamCommand {
   private static final Duration NO_TIMEOUT = Duration.ofDays(365);
 
@@ -56,7 +59,12 @@ final class ExportCommand extends OneStreamCommand {
               .filter(row -> row.timestampMillis() >= oldestMillis)
               .runForeach(
                   row -> {
-                    printLine(lines.writeIntact(row));
+                    ObjectNode line = lines.writeIntact(row);
+                    if (row.content() instanceof StreamEvent event) {
+                      new StoredForm(event.data(), row.sequenceNr(), row.timestampMillis())
+                          .addTo(line);
+                    }
+                    printLine(line);
                     lastPrinted.set(row.sequenceNr());
                   },
                   node.system()),

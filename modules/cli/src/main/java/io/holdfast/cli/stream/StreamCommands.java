@@ -6,13 +6,14 @@ import picocli.CommandLine.Command;
 /** The commands about one stream. */
 @Command(
     name = "stream",
-    description = "Shows or exports one stream.",
+    description = "Shows, exports or imports one stream.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       ShowCommand.class,
       HistoryCommand.class,
       StateCommand.class,
-      ExportCommand.class
+      ExportCommand.class,
+      ImportCommand.class
     })
 public final class StreamCommands {}

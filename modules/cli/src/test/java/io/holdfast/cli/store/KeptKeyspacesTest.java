@@ -142,6 +142,30 @@ class KeptKeyspacesTest {
     opensWholeAsItIsAndAtTheLatestVersion(file);
   }
 
+  /** Its headers have no checksums, and do not say where their batches end. */
+  @Tag("slow")
+  @Tag("cli")
+  @Test
+  void redactsTheEventsOfTheFirstRelease() throws Exception {
+    Tool tool = load("2-7e87b16.cql");
+    start(CASSANDRA.config(), Schema.CLAIMING_VERSION).close();
+    for (String version : List.of("10", "13")) {
+      // The same metadata in other bytes, so that the history stays as it is.
+      Path file = Files.writeString(folder.resolve("metadata"), "{ \"userId\": \"Zoë\" }");
+      var result =
+          tool.run(
+              "redact",
+              "--stream=Order|1",
+              "--at=" + version,
+              "--metadata=" + file,
+              "--apply",
+              "-y");
+      assertDone(result);
+      assertThat(result.out()).contains("rewrite the event");
+    }
+    assertWholeAtTheLatestVersion(tool, 2, 0);
+  }
+
   /** One run of the tool also adds the tables and columns. */
   @Tag("slow")
   @ParameterizedTest

@@ -5,6 +5,7 @@ import io.holdfast.test.Patience;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -12,19 +13,19 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 
 /** A persistent actor whose state is the text of all its events. It answers with its state. */
-final class Notebook extends AbstractPersistentActor {
+public final class Notebook extends AbstractPersistentActor {
   /** Saves a snapshot, and deletes all events before it. */
-  static final Object COMPACT = new Object();
+  public static final Object COMPACT = new Object();
 
   private String text = "";
   private ActorRef asker = ActorRef.noSender();
 
-  static ActorRef open(ActorSystem system) {
+  public static ActorRef open(ActorSystem system) {
     return system.actorOf(Props.create(Notebook.class, Notebook::new));
   }
 
   /** Sends {@link #COMPACT} or an event. The journal rejects an event that is no string. */
-  static Object ask(ActorRef notebook, Object command) throws Exception {
+  public static Object ask(ActorRef notebook, Object command) throws Exception {
     return Patience.get(Patterns.ask(notebook, command, Patience.LIMIT));
   }
 

@@ -129,7 +129,15 @@ public record EventHeader(
   }
 
   ByteBuffer encode() {
-    ByteBuffer bytes = ByteBuffer.allocate(maxSize());
+    return encode(/* padding= */ 0);
+  }
+
+  /**
+   * Encodes the first length with this many leading zeros. They mean nothing to a reader, but each
+   * one makes the bytes sort higher; see {@link EventRewrite}.
+   */
+  ByteBuffer encode(int padding) {
+    ByteBuffer bytes = ByteBuffer.allocate(maxSize() + padding);
     bytes
         .put(FORM)
         .putLong(batchFirstSequenceNr)
@@ -137,7 +145,7 @@ public record EventHeader(
         .putLong(writer.getLeastSignificantBits())
         .putLong(logPosition)
         .putLong(timestampMillis);
-    put(bytes, writerUuid);
+    put(bytes, writerUuid, padding);
     put(bytes, manifest);
     putLength(bytes, tags.size());
     for (String tag : tags.size() > 1 ? new TreeSet<>(tags) : tags) {
@@ -176,6 +184,15 @@ public record EventHeader(
     return bytes.flip();
   }
 
+  /** The padding with which a header was encoded. */
+  static int paddingOf(ByteBuffer header) {
+    int padding = 0;
+    for (int at = header.position() + FIXED_BYTES; header.get(at) < 0; at++) {
+      padding = (header.get(at + 1) & 0x7f) == 0 ? padding + 1 : 0;
+    }
+    return padding;
+  }
+
   /** The checksum of the bytes from an index up to the buffer's position. */
   public static int checksumFrom(int start, ByteBuffer bytes) {
     CRC32C crc = new CRC32C();
@@ -206,8 +223,16 @@ public record EventHeader(
   }
 
   public static void put(ByteBuffer bytes, String text) {
+    put(bytes, text, /* padding= */ 0);
+  }
+
+  private static void put(ByteBuffer bytes, String text, int padding) {
     byte[] encoded = text.getBytes(UTF_8);
     putLength(bytes, encoded.length);
+    for (int i = 0; i < padding; i++) {
+      int last = bytes.position() - 1;
+      bytes.put(last, (byte) (bytes.get(last) | 0x80)).put((byte) 0);
+    }
     bytes.put(encoded);
   }
 

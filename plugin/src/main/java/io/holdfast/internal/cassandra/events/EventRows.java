@@ -132,7 +132,7 @@ public final class EventRows {
    *
    * @throws StorageException if the row is incomplete or was changed
    */
-  static Optional<EventRow> read(String persistenceId, Row row) {
+  public static Optional<EventRow> read(String persistenceId, Row row) {
     if (!HeaderColumns.isIn(row)) {
       throw Damage.incomplete(persistenceId, sequenceNr(row), "its header");
     }

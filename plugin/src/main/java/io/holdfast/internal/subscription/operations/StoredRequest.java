@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param id tells the request from another one that has had the same row
  * @param answer the result, or the message of the failure
  */
-record StoredRequest(
+public record StoredRequest(
     UUID id, Request request, Step step, @Nullable UUID offer, @Nullable Object answer) {
   static final Backoff PAUSES = Backoff.ofMillis(50, 250);
 
@@ -38,7 +38,7 @@ record StoredRequest(
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /** Below the rows of erasure reports. */
-  private static final int FIRST_ROW = -10_000;
+  public static final int FIRST_ROW = -10_000;
 
   enum Step {
     ASKED,

@@ -3,8 +3,8 @@ package io.holdfast.console.internal.cloudevents;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.console.internal.common.Json;
+import io.holdfast.eventstore.CloudEventWriter;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -144,7 +144,7 @@ final class Attributes {
     return contentType.equals("application/json") || JSON_TYPE.matcher(contentType).matches();
   }
 
-  private static boolean isBase64(JsonNode value) {
+  static boolean isBase64(JsonNode value) {
     try {
       return value.binaryValue() != null;
     } catch (IOException e) {

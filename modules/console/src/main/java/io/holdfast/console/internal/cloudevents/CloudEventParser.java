@@ -15,10 +15,11 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.console.internal.common.Json;
+import io.holdfast.serialization.SerializedPayload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -57,7 +58,17 @@ final class CloudEventParser {
   private final CloudEventReader.Options options;
   private final JsonFactory factory;
 
+  private final boolean keepsBytes;
+
   CloudEventParser(CloudEventReader.Options options) {
+    this(options, /* keepsBytes= */ false);
+  }
+
+  /**
+   * @param keepsBytes whether the events become a {@link StoredForm}, instead of being appended
+   */
+  CloudEventParser(CloudEventReader.Options options, boolean keepsBytes) {
+    this.keepsBytes = keepsBytes;
     this.options = options;
     // Numbers have at most 1,000 digits, as in the API. Longer ones would take seconds to write.
     StreamReadConstraints constraints =
@@ -109,6 +120,9 @@ final class CloudEventParser {
           "no 'subject', which names the stream; add it, or name a stream for such events with "
               + options.defaultStreamOption());
     }
+    if (!keepsBytes) {
+      dropStoredForm(json);
+    }
     // Binary data stays text in base64.
     JsonNode data = json.has(DATA) ? json.get(DATA) : json.get(BASE64);
     JsonNode payload = data == null ? NullNode.getInstance() : data;
@@ -124,6 +138,24 @@ final class CloudEventParser {
             tags(json));
     options.limits().check(streamId, event, textBytes);
     return new Parsed(streamId, json.get(SOURCE).textValue(), id, event);
+  }
+
+  /** An append stores JSON. As a string, an exported binary payload would be another event. */
+  private void dropStoredForm(ObjectNode json) throws BrokenLineException {
+    String declared = json.path(CONTENT_TYPE).asText();
+    String stored =
+        embedded(json.path(StoredForm.ATTRIBUTE))
+            .path("contentType")
+            .asText(
+                declared.startsWith("application/vnd.holdfast.")
+                    ? declared
+                    : SerializedPayload.JSON);
+    if (json.has(BASE64) && !stored.equals(SerializedPayload.JSON)) {
+      throw new BrokenLineException(
+          "its payload was stored as '%s'; import it with `holdfast stream import`"
+              .formatted(Attributes.shown(stored)));
+    }
+    json.remove(StoredForm.ATTRIBUTE);
   }
 
   private ObjectNode jsonObject(byte[] bytes) throws BrokenLineException {

@@ -2,8 +2,8 @@
 package io.holdfast.console.internal.cloudevents;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.eventstore.NewEvent;
 import io.holdfast.console.internal.cloudevents.CloudEventParser.Parsed;
+import io.holdfast.eventstore.NewEvent;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +46,23 @@ public final class CloudEventReader implements AutoCloseable {
    * @throws UnreadableLogException if the log has another format
    */
   public CloudEventReader(InputStream in, Options options) throws IOException {
+    this(in, options, /* keepsBytes= */ false);
+  }
+
+  /** A reader whose events are for {@link StoredForm#of}. Its caller checks the store's limits. */
+  public static CloudEventReader keepingBytes(
+      InputStream in, long maxBytes, @Nullable String defaultStream, String defaultStreamOption)
+      throws IOException {
+    Options options = new Options(StoredForm.LIMITS, maxBytes, defaultStream, defaultStreamOption);
+    return new CloudEventReader(in, options, /* keepsBytes= */ true);
+  }
+
+  private CloudEventReader(InputStream in, Options options, boolean keepsBytes) throws IOException {
     long maxTextBytes = TEXT_BYTES_PER_EVENT_BYTE * options.limits().maxEventBytes();
     this.text = new LogText(in);
     this.splitter =
         new JsonSplitter(text.utf8(), options.maxBytes(), Math.max(MIN_TEXT_BYTES, maxTextBytes));
-    this.parser = new CloudEventParser(options);
+    this.parser = new CloudEventParser(options, keepsBytes);
   }
 
   /**

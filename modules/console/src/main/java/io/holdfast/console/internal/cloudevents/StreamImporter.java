@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.cloudevents;
 
-import java.time.Duration;
-import io.holdfast.internal.Clocks;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.DamagedDataException;
@@ -10,7 +8,8 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.Clocks;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +30,7 @@ public record StreamImporter(
 
   /** Makes one request to the store. */
   public interface Sender {
-    CompletionStage<AppendOutcome> send(List<NewEvent<JsonNode>> events, long expectedVersion);
+    CompletionStage<AppendOutcome> send(List<NewEvent<?>> events, long expectedVersion);
   }
 
   /** Appends events together after this version, and returns the outcome of the last attempt. */
@@ -64,14 +63,17 @@ public record StreamImporter(
   private CompletionStage<AppendOutcome> attempt(
       List<NewEvent<JsonNode>> events, long version, int number) {
     return sender
-        .send(events, version)
+        .send(events.stream().<NewEvent<?>>map(PayloadTypes::toAppend).toList(), version)
         .thenCompose(
             outcome -> {
               if (number < MAX_ATTEMPTS
                   && outcome instanceof AppendOutcome.Refused refused
                   && isTemporary(refused.exception())) {
                 onRetry.accept(refused.exception(), number);
-                return Clocks.system().pause(Duration.ofMillis(Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number)))
+                return Clocks.system()
+                    .pause(
+                        Duration.ofMillis(
+                            Math.min(maxBackoffMillis, BASE_BACKOFF_MILLIS << number)))
                     .thenCompose(now -> attempt(events, version, number + 1));
               }
               return CompletableFuture.completedFuture(outcome);

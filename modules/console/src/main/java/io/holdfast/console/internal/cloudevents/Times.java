@@ -12,6 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Converts every text that names exactly one instant to RFC 3339, as CloudEvents require it. */
 final class Times {
@@ -106,6 +107,16 @@ final class Times {
     return new BrokenLineException(
         "'time' %s: %s; write it like %sZ for UTC, or %s+01:00"
             .formatted(cause, Attributes.shown(time), local, local));
+  }
+
+  /** Null unless the text is in RFC 3339. A leap second counts as the second before it. */
+  static @Nullable Long millisOf(String time) {
+    String cut = time.replaceFirst("(?<=:\\d\\d:)60", "59").replaceFirst("(?<=\\.\\d{3})\\d+", "");
+    try {
+      return OffsetDateTime.parse(cut).toInstant().toEpochMilli();
+    } catch (DateTimeException | ArithmeticException e) {
+      return null;
+    }
   }
 
   /** Whether two strings name the same instant. */

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.console.internal.cloudevents.Reimport;
+import io.holdfast.console.internal.cloudevents.StreamImporter;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
-import io.holdfast.console.internal.cloudevents.Reimport;
-import io.holdfast.console.internal.cloudevents.StreamImporter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,7 +186,7 @@ final class ImportWindow {
     return importer.append(events.stream().map(LogEvent::event).toList(), version);
   }
 
-  private CompletionStage<AppendOutcome> send(List<NewEvent<JsonNode>> events, long version) {
+  private CompletionStage<AppendOutcome> send(List<NewEvent<?>> events, long version) {
     return plot.measure(
         store.tryAppend(AppendBatchInput.of(streamId, events).withExpectedVersion(version)));
   }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.eventstore.CloudEventWriter;
-import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.console.internal.cloudevents.CloudEventReader;
 import io.holdfast.console.internal.cloudevents.EventLimits;
+import io.holdfast.console.internal.cloudevents.PayloadTypes;
+import io.holdfast.eventstore.CloudEventWriter;
+import io.holdfast.eventstore.EventStore;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -92,8 +92,7 @@ final class TransferRoutes extends Responder {
             .flatMapConcat(
                 id ->
                     Answers.orProblem(
-                        store
-                            .streamEvents(id, ReadStreamOptions.all())
+                        PayloadTypes.toExport(store, id)
                             .map(event -> Answers.line(writer.write(event)))));
     return Answers.found(system, lines);
   }

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.redact;
+
+import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.common.Table;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The result of {@code redact}. It never has the secret, even if an id does.
+ *
+ * @param applied whether the changes were made
+ * @param remaining the places that keep the secret
+ */
+record RedactionReport(boolean applied, List<Changed> changes, List<Remaining> remaining) {
+  record Changed(String place, String change) {}
+
+  record Remaining(String place, String remedy) {}
+
+  static RedactionReport of(
+      boolean applied, List<Plan.Change> changes, Map<String, String> remedies, Secret secret) {
+    return new RedactionReport(
+        applied,
+        changes.stream()
+            .map(one -> new Changed(secret.removeFrom(one.place()), one.action()))
+            .toList(),
+        remedies.entrySet().stream()
+            .map(
+                one ->
+                    new Remaining(
+                        secret.removeFrom(one.getKey()), secret.removeFrom(one.getValue())))
+            .toList());
+  }
+
+  void print(PrintWriter out) {
+    Table table = new Table();
+    changes.forEach(one -> table.row(one.change(), one.place()));
+    remaining.forEach(one -> table.row("REMAINS in", one.place() + ": " + one.remedy()));
+    table.print(out);
+    if (changes.isEmpty()) {
+      out.println(remaining.isEmpty() ? "Found nothing to remove." : "Nothing was changed.");
+    } else if (applied) {
+      out.printf(
+          "Made %s. Cassandra's files, backups and read models may still have the old bytes: see docs/operations/recovery.md#removing-a-secret.%n",
+          Plural.of(changes.size(), "change"));
+    } else {
+      out.println("Nothing was changed. Stop all nodes, and add --apply.");
+    }
+  }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.redact;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.holdfast.cli.common.Json;
+import io.holdfast.cli.common.Plural;
+import io.holdfast.internal.serialization.SerializedObject;
+import io.holdfast.internal.serialization.StoredJson;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** Finds and replaces a string in stored bytes, also behind gzip and JSON's escapes. Immutable. */
+final class Secret {
+  /** Is found nowhere. */
+  static final Secret NONE = new Secret(List.of(), "", false);
+
+  private static final int MIN_LENGTH = 4;
+  private static final Pattern JSON_STRING =
+      Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")(?<colon>\\s*+:)?");
+
+  /** The string with JSON's escapes, as in a message that quotes JSON; and as it is. */
+  private final List<String> forms;
+
+  /** The same in UTF-8, with a character for each byte. */
+  private final List<String> encodedForms;
+
+  private final String replacement;
+  private final boolean changesBinary;
+
+  private Secret(List<String> forms, String replacement, boolean changesBinary) {
+    this.forms = forms;
+    this.encodedForms =
+        forms.stream().map(form -> new String(form.getBytes(UTF_8), ISO_8859_1)).toList();
+    this.replacement = replacement;
+    this.changesBinary = changesBinary;
+  }
+
+  static Secret of(String text, String replacement, boolean changesBinary) {
+    if (text.length() < MIN_LENGTH) {
+      throw new IllegalArgumentException(
+          "The secret has %s, and would be found in unrelated data; the minimum is %s. Use --stream, --at and --payload instead."
+              .formatted(Plural.of(text.length(), "character"), MIN_LENGTH));
+    } else if (replacement.contains(text)) {
+      throw new IllegalArgumentException(
+          "The value of --with contains the secret; choose another.");
+    }
+    return new Secret(
+        Stream.of(escaped(text), text).distinct().toList(), replacement, changesBinary);
+  }
+
+  private static String escaped(String text) {
+    return new String(JsonStringEncoder.getInstance().quoteAsString(text));
+  }
+
+  boolean isGiven() {
+    return !forms.isEmpty();
+  }
+
+  boolean isIn(String text) {
+    return forms.stream().anyMatch(text::contains);
+  }
+
+  boolean isIn(Row row) {
+    return IntStream.range(0, row.size()).anyMatch(column -> isIn(row.getBytesUnsafe(column)));
+  }
+
+  boolean isIn(@Nullable ByteBuffer bytes) {
+    return bytes != null && isIn(ByteString.fromByteBuffer(bytes.duplicate()));
+  }
+
+  boolean isIn(@Nullable SerializedObject object) {
+    return object != null && (isIn(object.bytes()) || isIn(object.manifest()));
+  }
+
+  boolean isIn(ByteString stored) {
+    ByteString bytes = unzipped(stored).orElse(stored);
+    String raw = bytes.decodeString(ISO_8859_1);
+    return encodedForms.stream().anyMatch(raw::contains)
+        || (raw.contains("\\")
+            && Json.isValid(bytes)
+            && JSON_STRING
+                .matcher(bytes.utf8String())
+                .results()
+                .anyMatch(string -> isIn(unquoted(string.group(1)))));
+  }
+
+  String removeFrom(String text) {
+    return forms.stream().reduce(text, (rest, form) -> rest.replace(form, replacement));
+  }
+
+  SerializedObject removeFrom(SerializedObject object) {
+    return new SerializedObject(
+        object.serializerId(), object.manifest(), removeFrom(object.bytes()));
+  }
+
+  /** Leaves the secret where a change could make the bytes unreadable. */
+  ByteString removeFrom(ByteString bytes) {
+    if (!isIn(bytes)) {
+      return bytes;
+    }
+    Optional<ByteString> content = unzipped(bytes);
+    if (content.isPresent()) {
+      ByteString clean = removeFrom(content.get());
+      return clean.equals(content.get()) ? bytes : zipped(clean);
+    } else if (Json.isValid(bytes)) {
+      return ByteString.fromString(removeFromValues(bytes.utf8String()));
+    } else if (!changesBinary) {
+      return bytes;
+    }
+    // Binary formats store lengths, so the length must stay.
+    String clean =
+        encodedForms.stream()
+            .reduce(
+                bytes.decodeString(ISO_8859_1),
+                (rest, form) -> rest.replace(form, "*".repeat(form.length())));
+    return ByteString.fromString(clean, ISO_8859_1);
+  }
+
+  /** Changes only strings that are values. All other characters stay as they are. */
+  private String removeFromValues(String json) {
+    Matcher string = JSON_STRING.matcher(json);
+    StringBuilder clean = new StringBuilder();
+    while (string.find()) {
+      String text = unquoted(string.group(1));
+      if (string.group("colon") == null && isIn(text)) {
+        string.appendReplacement(
+            clean, Matcher.quoteReplacement('"' + escaped(removeFrom(text)) + '"'));
+      }
+    }
+    return string.appendTail(clean).toString();
+  }
+
+  private static String unquoted(String literal) {
+    return StoredJson.tree(ByteString.fromString(literal)).asText();
+  }
+
+  /** Both Holdfast and Pekko's Jackson serializers compress large payloads with gzip. */
+  private static Optional<ByteString> unzipped(ByteString bytes) {
+    if (bytes.size() < 2 || bytes.apply(0) != 0x1f || bytes.apply(1) != (byte) 0x8b) {
+      return Optional.empty();
+    }
+    try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(bytes.toArrayUnsafe()))) {
+      return Optional.of(ByteString.fromArrayUnsafe(gzip.readAllBytes()));
+    } catch (IOException otherBytes) {
+      return Optional.empty();
+    }
+  }
+
+  private static ByteString zipped(ByteString content) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+      gzip.write(content.toArrayUnsafe());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return ByteString.fromArrayUnsafe(bytes.toByteArray());
+  }
+}

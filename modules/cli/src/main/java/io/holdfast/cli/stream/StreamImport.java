@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.stream;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.cli.common.Answers;
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.copy.Batches;
+import io.holdfast.cli.copy.EventReads;
+import io.holdfast.cli.stream.ImportFile.Line;
+import io.holdfast.console.internal.cloudevents.StoredForm;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
+import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
+import io.holdfast.internal.entity.StreamProperties;
+import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.fence.SettledStream;
+import io.holdfast.internal.serialization.SubjectPayloads;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The import into one stream. The file and the options fix each event's version. So a second run
+ * finds the events of the first one, and stores only the rest.
+ *
+ * @param after the version before that of the first line
+ * @param found the stream when the import was planned
+ */
+record StreamImport(String id, List<Line> lines, long after, SettledStream found) {
+
+  /**
+   * Checks that the events fit the stream. Changes nothing.
+   *
+   * @param givenAfter null to keep the exported versions
+   * @throws IllegalArgumentException if they do not fit
+   */
+  static StreamImport plan(LocalNode node, String id, List<Line> lines, @Nullable Long givenAfter) {
+    long after = givenAfter == null ? exportedAfter(lines) : givenAfter;
+    StreamImport plan = new StreamImport(id, lines, after, node.settled(id));
+    plan.checkStream(node, /* isMoved= */ givenAfter != null);
+    plan.checkKeys(node.reads());
+    Line differing = plan.firstDifference(node, plan.present());
+    if (differing != null) {
+      throw ImportFile.refusal(
+          differing.place(),
+          "stream '%s' has another event at version %s; to append the events at its end, add --after %s"
+              .formatted(id, after + 1 + lines.indexOf(differing), plan.found.sequenceNr()));
+    } else if (givenAfter != null) {
+      plan.checkEarlierIds(node);
+    }
+    return plan;
+  }
+
+  private static long exportedAfter(List<Line> lines) {
+    long after = Math.max(0, lines.get(0).event().version() - 1);
+    for (int i = 0; i < lines.size(); i++) {
+      long version = lines.get(i).event().version();
+      if (version != 0 && version != after + 1 + i) {
+        throw ImportFile.refusal(
+            lines.get(i).place(),
+            "it has version %s, but follows version %s; to renumber the events, add --after"
+                .formatted(version, after + i));
+      }
+    }
+    return after;
+  }
+
+  /** The number of events that the stream has already. */
+  int present() {
+    return (int) Math.max(0, Math.min(lines.size(), found.sequenceNr() - after));
+  }
+
+  int missing() {
+    return lines.size() - present();
+  }
+
+  /** Whether a new stream begins after version 1, as the export of a truncated one does. */
+  boolean skipsVersions() {
+    return found.sequenceNr() < after;
+  }
+
+  private void checkStream(LocalNode node, boolean isMoved) {
+    long end = found.sequenceNr();
+    if (!found.complete()) {
+      throw refusal("is being taken over; try again, or let the application use it once");
+    } else if (skipsVersions() && (end > 0 || isMoved)) {
+      throw refusal(
+          "ends at version %s, but this event would get %s; import the events between, or use --after %s"
+              .formatted(end, after + 1, end));
+    } else if (after < found.deletedTo()) {
+      throw refusal(
+          "has deleted its events up to version %s; remove them from the file, or append all events with --after %s"
+              .formatted(found.deletedTo(), end));
+    } else if (missing() > 0 && StreamProperties.of(found.properties()).closed()) {
+      throw refusal("is closed; give the events another 'subject'");
+    }
+    forEachEvent(
+        node,
+        Math.max(end, found.deletedTo() + 1),
+        end,
+        last -> {
+          if (last.content() instanceof ActorEvent) {
+            throw refusal("belongs to a persistent actor; give the events another 'subject'");
+          }
+        });
+  }
+
+  private IllegalArgumentException refusal(String predicate) {
+    return ImportFile.refusal(lines.get(0).place(), "stream '%s' %s".formatted(id, predicate));
+  }
+
+  private void checkKeys(Reads reads) {
+    Set<String> checked = new HashSet<>();
+    for (Line line : lines) {
+      String subject = SubjectPayloads.subjectOf(line.event().data().payload());
+      if (subject != null
+          && checked.add(subject)
+          && reads.get(keyspace -> keyspace.readSubjectKey(subject)).isEmpty()) {
+        throw ImportFile.refusal(
+            line.place(),
+            "it is encrypted for the subject '%s', whose key is not in this keyspace; `holdfast copy` moves events with their keys"
+                .formatted(subject));
+      }
+    }
+  }
+
+  private void checkEarlierIds(LocalNode node) {
+    Map<String, Line> byId = new HashMap<>();
+    lines.forEach(line -> byId.put(line.event().data().id(), line));
+    forEachEvent(
+        node,
+        found.deletedTo() + 1,
+        after,
+        row -> {
+          Line line =
+              row.content() instanceof StreamEvent event ? byId.get(event.data().id()) : null;
+          if (line != null) {
+            throw ImportFile.refusal(
+                line.place(),
+                "stream '%s' has this id at version %s; remove the line"
+                    .formatted(id, row.sequenceNr()));
+          }
+        });
+  }
+
+  /** Compares this many lines with the stream; null if it has them all. */
+  private @Nullable Line firstDifference(LocalNode node, int count) {
+    BitSet same = new BitSet();
+    forEachEvent(
+        node,
+        after + 1,
+        after + count,
+        row -> {
+          int index = Math.toIntExact(row.sequenceNr() - after - 1);
+          StoredForm event = lines.get(index).event();
+          same.set(
+              index,
+              row.content() instanceof StreamEvent stored
+                  && stored.data().equals(event.data())
+                  && row.timestampMillis()
+                      == requireNonNullElse(event.timestampMillis(), row.timestampMillis()));
+        });
+    return same.cardinality() == count ? null : lines.get(same.nextClearBit(0));
+  }
+
+  private void forEachEvent(LocalNode node, long from, long to, Consumer<EventRow> action) {
+    new EventReads(node.storage(), node.reads())
+        .forEachPage(id, from, to, page -> page.forEach(action));
+  }
+
+  /** Stores the missing events, and reads all back. */
+  void run(WritingNode target) {
+    // A killed run may have stored its last batch without logging it. The takeover logs it.
+    if (missing() == 0 && target.isLogged(id, found)) {
+      return;
+    }
+    if (Answers.get(target.writer().recover(id)).highestSequenceNr() != found.sequenceNr()) {
+      throw changedMeanwhile();
+    } else if (skipsVersions()) {
+      Answers.get(target.writer().skipTo(id, after));
+    }
+    if (missing() > 0) {
+      int batchSize = WritingNode.maxBatchSize(target.reads().keyspace());
+      for (Batch<EventRow> batch : Batches.of(missingRows(), after + present(), batchSize)) {
+        Answers.get(target.writer().write(id, completedFuture(List.of(batch))));
+        target.maintain();
+      }
+    }
+    if (firstDifference(target.node(), lines.size()) != null) {
+      throw changedMeanwhile();
+    }
+  }
+
+  private StorageException changedMeanwhile() {
+    return new StorageException(
+        "Stream '%s' was changed during the import.".formatted(id),
+        StorageException.Effect.UNKNOWN);
+  }
+
+  private List<EventRow> missingRows() {
+    List<EventRow> rows = new ArrayList<>();
+    for (int i = present(); i < lines.size(); i++) {
+      StoredForm event = lines.get(i).event();
+      long time = requireNonNullElse(event.timestampMillis(), System.currentTimeMillis());
+      rows.add(
+          new EventRow(
+              id,
+              after + 1 + i,
+              time,
+              /* writerUuid= */ "",
+              /* manifest= */ "",
+              event.data().tags(),
+              new StreamEvent(event.data()),
+              /* metadata= */ null));
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.stream;
+
+import static io.holdfast.cli.Application.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.typesafe.config.ConfigFactory;
+import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.Tool.Result;
+import io.holdfast.cli.common.Json;
+import io.holdfast.console.internal.cloudevents.CloudEventReader;
+import io.holdfast.console.internal.cloudevents.EventLimits;
+import io.holdfast.console.internal.cloudevents.LogEntry;
+import io.holdfast.console.internal.cloudevents.PayloadTypes;
+import io.holdfast.console.internal.cloudevents.StreamImporter;
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.CloudEventWriter;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.protocol.StreamActors;
+import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.cassandra.events.EventHeader;
+import io.holdfast.serialization.CompressingEventSerializer;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.JsonEvent;
+import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.serialization.SerializedPayload;
+import io.holdfast.serialization.Upcaster;
+import io.holdfast.test.Patience;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Exports come back under another stream's name, while a node runs. */
+@Tag("slow")
+@Tag("cli")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StreamImportTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  record Charged(long amount) {}
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private Application node;
+
+  @TempDir private Path folder = Path.of("");
+
+  @BeforeAll
+  void start() throws Exception {
+    node = Application.start(CASSANDRA.config(), tool.keyspace());
+    get(node.store().ready());
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  private String export(String id, String newId) {
+    return renamed(tool.run("stream", "export", id).out(), id, newId);
+  }
+
+  private static String renamed(String export, String id, String newId) {
+    return export.replace("\"subject\":\"" + id + '"', "\"subject\":\"" + newId + '"');
+  }
+
+  private String importing(int code, String log, String... options) throws IOException {
+    String file = Files.writeString(folder.resolve("log"), log).toString();
+    Result result =
+        tool.run(
+            Stream.concat(Stream.of("stream", "import", file, "-y"), Stream.of(options))
+                .toArray(String[]::new));
+    assertThat(result.code()).as(result.toString()).isEqualTo(code);
+    return result.out() + result.err();
+  }
+
+  private static LogEntry readAsTheSample(String line) throws IOException {
+    var options =
+        new CloudEventReader.Options(EventLimits.of(ConfigFactory.load()), 1 << 20, null, "");
+    try (var reader =
+        new CloudEventReader(new ByteArrayInputStream(line.getBytes(UTF_8)), options)) {
+      return requireNonNull(reader.next());
+    }
+  }
+
+  private void importAsTheSample(String line) throws Exception {
+    var entry = (LogEntry.Event) readAsTheSample(line);
+    StreamImporter.Sender sender =
+        (events, version) ->
+            node.store()
+                .tryAppend(
+                    AppendBatchInput.of(entry.streamId(), events).withExpectedVersion(version));
+    assertThat(
+            get(
+                new StreamImporter(sender, 1, (failure, attempt) -> {})
+                    .appendOrRecognize(entry.event(), 0)))
+        .isInstanceOf(AppendOutcome.Stored.class);
+  }
+
+  @Test
+  void noWayBackUpcastsAnEventTwice() throws Exception {
+    Upcaster toCents =
+        euros ->
+            List.of(
+                new JsonEvent(
+                    "Charged",
+                    2,
+                    Json.MAPPER.valueToTree(
+                        new Charged(100 * euros.payload().get("amount").asLong()))));
+    EventStore billing =
+        EventStore.builder(node.system())
+            .serializer(
+                JsonEventSerializer.builder()
+                    .register("Charged", Charged.class, 2)
+                    .upcaster("Charged", 1, toCents)
+                    .build())
+            .start();
+    get(billing.append(AppendEventInput.of("Bill|1", new Charged(1250))));
+    StreamDomainEvent<?> served =
+        get(PayloadTypes.toExport(node.store(), "Bill|1").runWith(Sink.head(), node.system()));
+
+    importing(0, export("Bill|1", "Bill|tool"));
+    importAsTheSample(export("Bill|1", "Bill|sample"));
+    importAsTheSample(
+        renamed(new CloudEventWriter(Json.MAPPER).write(served).toString(), "Bill|1", "Bill|http"));
+
+    for (String id : List.of("Bill|tool", "Bill|sample", "Bill|http")) {
+      assertThat((Object) get(billing.readStream(id)).events().get(0).payload())
+          .as(id)
+          .isEqualTo(new Charged(1250));
+    }
+    importAsTheSample(export("Bill|1", "Bill|sample"));
+  }
+
+  private void append(String id, SerializedPayload payload, @Nullable String metadata)
+      throws Exception {
+    var data =
+        new EventData(
+            "e\t" + Objects.hash(payload, metadata), "T", payload, metadata, Set.of("ä", "b"));
+    assertThat(
+            get(
+                StreamActors.start(node.system())
+                    .entityRef(id)
+                    .<StreamReply.ToAppend>ask(
+                        replyTo ->
+                            new StreamCommand.Append(
+                                data, ExpectedVersion.any(), OptionalLong.empty(), replyTo),
+                        Patience.LIMIT)))
+        .isInstanceOf(StreamReply.Appended.class);
+  }
+
+  private static SerializedPayload payload(String contentType, String text) {
+    return new SerializedPayload(contentType, ByteString.fromString(text));
+  }
+
+  /** The stored columns of each event, with its time and tags. */
+  private List<String> stored(String id) {
+    String select =
+        "SELECT header, seq_nr, event_id, event_type, content_type, json, payload, metadata FROM %s.events WHERE persistence_id = ? AND partition_nr IN (0, 1, 2, 3, 4, 5, 6)";
+    List<String> events = new ArrayList<>();
+    for (Row row : CASSANDRA.session().execute(select.formatted(tool.keyspace()), id)) {
+      EventHeader header = EventHeader.decode(requireNonNull(row.getByteBuffer(0)));
+      events.add(
+          header.timestampMillis()
+              + " "
+              + new TreeSet<>(header.tags())
+              + row.getFormattedContents().replaceFirst("header:\\w+", ""));
+    }
+    return events;
+  }
+
+  @Test
+  void keepsEveryByte() throws Exception {
+    var compressed =
+        CompressingEventSerializer.of(JsonEventSerializer.create())
+            .serialize("T", "long".repeat(500));
+    for (SerializedPayload payload :
+        List.of(
+            payload("application/x-protobuf", "\0\1ä"),
+            payload("no media type", ""),
+            payload("application/json", "null"),
+            payload("application/json", "\"AQI=\""),
+            payload("application/json", "\"not base64\""),
+            payload("application/json; schema=3", "{ \"a\": [1.0E10, -0, \"\\u00e4😀\"] }"),
+            compressed)) {
+      append("Odd|1", payload, null);
+      for (String metadata :
+          List.of(
+              "{}",
+              "{\"z\":1e3,\"userId\":\"a\\tb\",\"Nested\":{\"a\":null},\"source\":\"web\"}",
+              "{\"source\":\"shop\",\"time\":\"2001-01-01T01:00:00+01:00\"}",
+              "{\"time\":null,\"data_base64\":true,\"holdfaststored\":\"x\"}",
+              "{\"time\":\"noon\",\"source\":\"no URI\",\"serializerid\":1}",
+              "{\"datacontenttype\":\"application/json; schema=9\"}")) {
+        append("Odd|1", payload, metadata);
+      }
+    }
+    String export = export("Odd|1", "Odd|2");
+
+    assertThat(importing(2, export.replace("longlong", "edited")))
+        .contains("line 43", "was edited");
+    assertThat(importing(0, export, "--dry-run")).contains("Would import 49 events");
+    assertThat(stored("Odd|2")).isEmpty();
+    importing(0, lines(export, 1, 12));
+    assertThat(importing(0, export)).contains("Imported 37 events", "12 events were stored");
+
+    assertThat(stored("Odd|2")).hasSize(49).isEqualTo(stored("Odd|1"));
+    assertThat(readAsTheSample(export).toString()).contains("holdfast stream import");
+    assertThat(tool.run("verify").code()).isZero();
+  }
+
+  private static String lines(String log, int first, int last) {
+    return String.join("\n", log.lines().toList().subList(first - 1, last)) + "\n";
+  }
+
+  @Test
+  void changesVersionsOnlyIfToldTo() throws Exception {
+    node.append("Order|1", 5);
+    String export = export("Order|1", "Order|2");
+    importing(0, lines(export, 1, 2));
+    assertThat(importing(2, lines(export, 4, 5))).contains("ends at version 2", "--after 2");
+    assertThat(importing(2, lines(export, 1, 2) + lines(export, 4, 5)))
+        .contains("follows version 2");
+    assertThat(node.append("Order|2", 1)).isEqualTo(3);
+    assertThat(importing(2, export)).contains("another event at version 3");
+    assertThat(importing(2, export, "--after=3")).contains("has this id at version 1");
+
+    assertThat(importing(0, lines(export, 3, 5), "--after=3")).contains("Imported 3 events");
+    assertThat(importing(0, lines(export, 3, 5), "--after=3")).contains("Imported 0 events");
+    assertThat(importing(0, renamed(lines(export, 4, 5), "Order|2", "Order|3")))
+        .contains("begin at version 4");
+
+    assertThat(node.append("Order|2", 1)).isEqualTo(7);
+    assertThat(node.append("Order|3", 1)).isEqualTo(6);
+  }
+
+  private static String foreign(String stream, String members) {
+    return "{\"specversion\":\"1.0\",\"id\":\"1\",\"source\":\"shop\",\"type\":\"T\",\"subject\":\"%s\",%s}\n"
+        .formatted(stream, members);
+  }
+
+  @Test
+  void writesNothingUnlessAllEventsFit() throws Exception {
+    Diary.ask(Diary.open(node.system().classicSystem(), "diary"), new Diary.Write(1));
+    node.append("Closed|1", 1);
+    get(node.store().closeStream("Closed|1"));
+    String good = foreign("Good|1", "\"time\":\"1970-01-01 01:00:01.5+0100\",\"data\":1");
+    String bytes = "\"data_base64\":\"AQI=\",\"datacontenttype\":";
+
+    assertThat(importing(2, good + "{\"id\":")).contains("line 2");
+    assertThat(importing(2, good + export("diary", "other"))).contains("persistent actor");
+    assertThat(importing(2, good + foreign("diary", "\"data\":1"))).contains("persistent actor");
+    assertThat(importing(2, good + foreign("a", bytes + "\"application/json\"")))
+        .contains("not JSON");
+    assertThat(
+            importing(
+                2,
+                good
+                    + foreign(
+                        "a",
+                        bytes + "\"application/vnd.holdfast.aes-siv; key=\\\"subject:ann\\\"\"")))
+        .contains("subject 'ann'");
+    assertThat(importing(2, foreign("Closed|1", "\"data\":1"), "--after=1")).contains("is closed");
+    assertThat(stored("Good|1")).isEmpty();
+
+    importing(0, good);
+    assertThat(get(node.store().readStream("Good|1")).events().get(0).timestamp()).isEqualTo(1_500);
+  }
+}
