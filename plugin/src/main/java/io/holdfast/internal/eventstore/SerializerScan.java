@@ -12,6 +12,7 @@ import io.holdfast.eventstore.SerializerCheck.Finding;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;
@@ -75,7 +76,7 @@ public final class SerializerScan {
     return Stages.translated(
         check
             .handle((done, failure) -> system.terminate())
-            .thenCompose(ending -> system.getWhenTerminated())
+            .thenCompose(ending -> Stages.on(SharedThreads.workers(), system.getWhenTerminated()))
             .thenCompose(ended -> check),
         failure -> Refusals.readFailure(Refusals.ALL_STREAMS, failure));
   }

@@ -60,12 +60,13 @@ class QuestionsTest {
     }
   }
 
-  private static final Instant PAID_AT = Instant.now().minus(Duration.ofDays(10));
+  private static Instant paidAt;
   private static Tool tool;
 
   /** A keyspace of a month ago, into which the tool imports two events of ten days ago. */
   @BeforeAll
   static void fill() throws Exception {
+    paidAt = Instant.now().minus(Duration.ofDays(10));
     tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
     try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
       for (int i = 0; i < 110; i++) {
@@ -82,7 +83,7 @@ class QuestionsTest {
               "INSERT INTO " + table + " (name, value) VALUES (?, ?) USING TIMESTAMP ?",
               row.getString(0),
               row.getString(1),
-              PAID_AT.minus(Duration.ofDays(20)).toEpochMilli() * 1_000);
+              paidAt.minus(Duration.ofDays(20)).toEpochMilli() * 1_000);
     }
     try (KeyspaceReader keyspace = tool.open();
         WritingNode node = WritingNode.start(new Reads(keyspace))) {
@@ -104,7 +105,7 @@ class QuestionsTest {
     return new EventRow(
         "Order|1",
         version,
-        PAID_AT.plusSeconds(version).toEpochMilli(),
+        paidAt.plusSeconds(version).toEpochMilli(),
         "",
         "",
         tags,
@@ -138,8 +139,7 @@ class QuestionsTest {
     String events = "--events=" + Paid.class.getName();
 
     assertThat(state(events, "2").out()).contains("Order|1 at version 2: 100");
-    assertThat(
-            state("--setup=" + Payments.class.getName(), PAID_AT.plusSeconds(1).toString()).out())
+    assertThat(state("--setup=" + Payments.class.getName(), paidAt.plusSeconds(1).toString()).out())
         .contains("at version 1: 50");
     assertThat(state(events, "3").err()).contains("has no version 3");
     assertThat(state("--events=Missing", "1").err()).contains("Check --class-path");
