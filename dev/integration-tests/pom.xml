@@ -113,6 +113,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.deque.html.axe-core</groupId>
+      <artifactId>playwright</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- It brings the broker. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-test-common-runtime</artifactId>

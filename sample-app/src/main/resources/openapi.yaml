@@ -326,14 +326,17 @@ paths:
       operationId: relatedEvents
       summary: The causes and effects of an event, and all events with its correlation id
       description: |
-        Looks for them in the feed, through at most 20,000 events and for some 3 s. An event without a correlation id begins a conversation,
+        Searches from `since` until now. One request looks at some 20,000 events before the event and as many after it, for some 3 s.
+        An event without a correlation id begins a conversation,
         whose id is the event's own id. At most 200 events are returned, the oldest first.
       parameters:
         - { name: version, in: query, description: The event, schema: { type: integer, format: int64, minimum: 1, default: 1 } }
         - name: from
           in: query
-          description: "Where the search begins: `beginning`, a time, or an offset. By default 10 minutes before the event."
+          description: "Reads up to 20,000 events of the feed instead, from `beginning`, a time, or an offset."
           schema: { type: string }
+        - { name: since, in: query, description: By default 10 minutes before the event, schema: { type: string, format: date-time } }
+        - &after { name: after, in: query, description: The `next` of the previous response, schema: { type: string } }
       responses: &related
         "200":
           description: The events, the oldest first.
@@ -360,6 +363,7 @@ paths:
                   unreadable: { $ref: "#/components/schemas/UnreadableEvents" }
                   searched: { type: integer, description: The number of events that were looked at }
                   searchedTo: { type: [string, "null"], format: date-time, description: Where the search ended; null for the end of the feed }
+                  next: { type: [string, "null"], description: Continues the search }
                   more: { type: boolean, description: Whether there are more than 200 events }
         "404": { $ref: "#/components/responses/Problem" }
         default: { $ref: "#/components/responses/Problem" }
@@ -375,7 +379,57 @@ paths:
           in: query
           description: "Where the search begins: `beginning`, a time, or an offset. By default it goes through the latest events, 2,000 or more."
           schema: { type: string }
+        - { name: since, in: query, description: "Without `from`, searches from this time until now", schema: { type: string, format: date-time } }
+        - *after
       responses: *related
+  /api/search:
+    get:
+      tags: [feed]
+      operationId: searchEvents
+      summary: One page of the events that were recorded between two times
+      parameters:
+        - { name: from, in: query, required: true, schema: { type: string, format: date-time } }
+        - { name: to, in: query, required: true, schema: { type: string, format: date-time } }
+        - { name: type, in: query, schema: { type: string } }
+        - { name: tag, in: query, schema: { type: string } }
+        - { name: correlationId, in: query, schema: { type: string } }
+        - *after
+      responses:
+        "200":
+          description: |
+            `events`, and the progress in `percent` and `searchedTo`. The search is complete when `next` is null; an earlier page may be empty.
+            After 2 MiB, the events of a page have a `note` in place of their data.
+        default: { $ref: "#/components/responses/Problem" }
+  /api/processes:
+    get:
+      tags: [subscriptions]
+      operationId: listProcessManagers
+      summary: The names of the process managers
+      responses:
+        "200": { description: "`managers`, an array of names." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/processes/{name}:
+    get:
+      tags: [subscriptions]
+      operationId: listDeadlines
+      summary: Up to 50 waiting deadlines of a manager, the earliest first
+      parameters:
+        - &manager { name: name, in: path, required: true, schema: { type: string } }
+        - *after
+      responses:
+        "200": { description: "`deadlines` and `next`. `complete` is false if there are too many to read." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/processes/{name}/{id}:
+    get:
+      tags: [subscriptions]
+      operationId: readProcess
+      summary: The open and refused commands and the deadlines of one process
+      parameters:
+        - *manager
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: "`ended` and `messages`. `complete` is false if only the end of its stream was read." }
+        default: { $ref: "#/components/responses/Problem" }
   /api/recent-streams:
     get:
       tags: [streams]

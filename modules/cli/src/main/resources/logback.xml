@@ -10,6 +10,15 @@
   <logger name="io.holdfast" level="ERROR"/>
   <!-- Deprecated settings. -->
   <logger name="io.holdfast.internal.settings" level="WARN"/>
+  <appender name="WITH_TIME" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ssX, UTC} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <logger name="io.holdfast.console.actions" level="INFO" additivity="false">
+    <appender-ref ref="WITH_TIME"/>
+  </logger>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

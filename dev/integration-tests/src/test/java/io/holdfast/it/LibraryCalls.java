@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it;
 
+import io.holdfast.console.HoldfastConsole;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -31,7 +32,7 @@ final class LibraryCalls {
                             InMemoryEventStore.class,
                             EmbeddedCassandra.class,
                             JdbcReadModel.class,
-                            KafkaPublisher.class,
+                            KafkaPublisher.class, HoldfastConsole.class,
                             ProcessManager.class,
                             EventSubscription.class)
                         .map(type -> type.getProtectionDomain().getCodeSource().getLocation())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
+import io.holdfast.cli.console.ConsoleCommand;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Mixin;
     versionProvider = HoldfastMain.Version.class,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      ConsoleCommand.class,
       VerifyCommand.class,
       RepairCommand.class,
       CopyCommand.class,

@@ -155,6 +155,8 @@ final class CassandraConnection {
     return CassandraConnections.of(system).storage(store).connection();
   }
 
+boolean isReadOnly() { return ReadOnlyUse.isOf(system); }
+
   CassandraSettings settings() {
     return settings;
   }

@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts rows to events. An event store and persistent actors share the tables, and a reader
- * takes only the rows of one of them.
+ * usually takes only the rows of one of them.
  *
  * @param actors deserializes actors' rows; if {@code null}, the reader takes an event store's rows
+ * @param takesAll whether it takes both, those of actors as {@link ActorBytes}
  */
-record RowEvents(@Nullable Actors actors) {
+record RowEvents(@Nullable Actors actors, boolean takesAll) {
+RowEvents(@Nullable Actors actors) { this(actors, false); }
+
   record Actors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
     List<TypedPayload> adapt(EventRow row, Object stored) {
       return pekko.adapted(stored, row.manifest()).stream()
@@ -39,7 +42,7 @@ record RowEvents(@Nullable Actors actors) {
   }
 
   boolean takes(EventRow row) {
-    return row.content() instanceof StreamEvent ? actors == null : actors != null;
+    return takesAll || (row.content() instanceof StreamEvent ? actors == null : actors != null);
   }
 
   /** Says who has written the rows that the reader does not take, and how to read them. */
@@ -55,15 +58,16 @@ record RowEvents(@Nullable Actors actors) {
       return new VersionedEvent(
           row.sequenceNr(),
           new RecordedEvent(stream.data(), row.timestampMillis(), stream.transaction()));
-    } else if (actors != null && row.content() instanceof ActorEvent actor) {
+    } else if (takes(row) && row.content() instanceof ActorEvent actor) {
       // Applications store these ids: never change how they are made.
       UUID id =
           UUID.nameUUIDFromBytes((row.sequenceNr() + ":" + row.persistenceId()).getBytes(UTF_8));
       SerializedPayload payload =
-          new SerializedPayload("application/octet-stream", actor.event().bytes());
+          takesAll ? ActorBytes.write(actor.event()) : new SerializedPayload("application/octet-stream", actor.event().bytes());
       EventData data =
           new EventData(id.toString(), row.type(), payload, /* metadata= */ null, row.tags());
       Actors reader = actors;
+if (reader == null) { return new VersionedEvent(row.sequenceNr(), new RecordedEvent(data, row.timestampMillis())); }
       CompletableFuture<Object> object = reader.pekko().payload(row);
       return new VersionedEvent(
           row.sequenceNr(),

@@ -175,6 +175,11 @@ public final class StreamReader implements StoredStreams {
     this.blindSpots = new BlindSpots(system.classicSystem(), feed, events);
   }
 
+  /** A reader for operators, of an event store's events and those of actors, as they are stored. */
+public static StreamReader ofAll(ClassicActorSystemProvider system, String store, End end) {
+return new StreamReader(system, store, end, new RowEvents(/* actors= */ null, /* takesAll= */ true));
+}
+
   /**
    * A reader of the events of persistent actors.
    *

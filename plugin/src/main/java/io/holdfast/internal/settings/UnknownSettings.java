@@ -115,7 +115,8 @@ final class UnknownSettings {
   /** Whether an entry beside the store's sections is probably the application's own. */
   private boolean belongsToApplication(String name, ConfigValue value) {
     return known.keySet().stream().noneMatch(ours -> normalized(ours).equals(normalized(name)))
-        && !resemblesAnyIn(name, value, known);
+        // The console has common names, such as "port", which an application may use, too.
+&& !resemblesAnyIn(name, value, known.withoutKey("console"));
   }
 
   private static String normalized(String name) {

@@ -69,7 +69,8 @@ class OperatorPageTest extends PageFixture {
     tab.untilText(row + " .body", "\"amount\": \"12 euros\"");
     picture("parked", 1010);
     tab.click(row + " > input");
-    tab.clickButton("Replay");
+    tab.clickButton("Replay …");
+tab.clickButton("Replay");
     tab.untilText("main .note", "1 event failed again and stays parked");
     tab.clickButton("Drop …");
     tab.clickButton("Drop");
@@ -86,9 +87,11 @@ class OperatorPageTest extends PageFixture {
     assertAccessible("drop", 1280, "light");
     tab.clickButton("Drop");
     tab.until("!document.querySelector('" + row + "')");
-    tab.clickButton("Pause");
+    tab.clickButton("Pause …");
+tab.clickButton("Pause");
     tab.untilText("main .subscription tbody", "paused");
-    tab.clickButton("Resume");
+    tab.clickButton("Resume …");
+tab.clickButton("Resume");
     tab.untilText("main .subscription .hint", "Running");
   }
 
@@ -199,7 +202,8 @@ class OperatorPageTest extends PageFixture {
     // Each instance pauses by itself, and may still be paused from another test.
     untilAllInstancesAre("running");
     tab.untilText("main .subscription .hint", " 0 events behind");
-    tab.clickButton("Pause");
+    tab.clickButton("Pause …");
+tab.clickButton("Pause");
     untilAllInstancesAre("paused");
     append("order-late", "OrderPaid", "{}");
     tab.until(
@@ -215,7 +219,8 @@ class OperatorPageTest extends PageFixture {
     assertAccessible("reset", 1280, "light");
     tab.clickButton("Reset");
     tab.untilText("main .subscription .hint", " 0 events behind");
-    tab.clickButton("Resume");
+    tab.clickButton("Resume …");
+tab.clickButton("Resume");
     tab.untilText("main .subscription .hint", "Running");
   }
 

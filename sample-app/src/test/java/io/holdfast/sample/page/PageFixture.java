@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.page;
 
+import io.holdfast.test.browser.Chromium;
+import io.holdfast.test.browser.SharedBrowser;
+import io.holdfast.test.browser.BrowserTab;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -32,6 +32,7 @@ final class Deployment implements AutoCloseable {
   private static final String SETTINGS =
       """
       holdfast.event-store { append-timeout = 10 s, read-timeout = 10 s, key-cache-time = 1 s }
+      holdfast.console { port = 0, actions = on, show-decrypted = on }
       holdfast.event-store.number-of-shards = 10
       datastax-java-driver.advanced.netty { io-group.shutdown.quiet-period = 0, admin-group.shutdown.quiet-period = 0 }
       holdfast.feed.settle-timeout = 3 s # After a crash, a reader from now() waits this long.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.operations;
 
+import java.util.concurrent.CompletableFuture;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
@@ -53,7 +54,7 @@ public final class SubscriptionOperations {
 
   /** Opens the store whose sections have this path in the system's configuration. */
   public static SubscriptionOperations of(ClassicActorSystemProvider system, String path) {
-    StreamReader reader = new StreamReader(system, path);
+    StreamReader reader = StreamReader.ofAll(system, path, CompletableFuture::toCompletableFuture);
     return new SubscriptionOperations(
         new CassandraSubscriptions(system, path),
         SubscriptionSettings.of(
@@ -87,6 +88,9 @@ public final class SubscriptionOperations {
   public SubscriptionOperations withTimeout(Duration time) {
     return new SubscriptionOperations(store, settings, feed, time);
   }
+
+/** The names of all subscriptions, without the reads of their lags. */
+public CompletionStage<List<String>> names() { return translated(SubscriptionFailures.ALL_STREAMS, /* isChange= */ false, store.findAll().thenApply(rows -> List.copyOf(rows.keySet()))); }
 
   /** All subscriptions, ordered by name. */
   public CompletionStage<List<Overview>> list() {

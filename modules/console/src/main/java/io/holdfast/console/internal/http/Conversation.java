@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import java.util.HashMap;
+import java.util.UUID;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
 import java.time.Instant;
@@ -25,9 +29,18 @@ final class Conversation {
   /** The highest possible {@code max-id-length}. */
   private static final int MAX_ID_LENGTH = 10_000;
 
-  private final @Nullable String causeId;
+  private static final long MAX_WAITING_CHARACTERS = 8 << 20;
+
+private final @Nullable String causeId;
   private final String correlationId;
-  private final Set<String> ids = new HashSet<>();
+
+/** The hashes of the ids whose effects belong here. They are short enough for a cursor. */
+private final Set<String> ids = new HashSet<>();
+
+/** Events whose cause may still come, by the hash of its id. */
+private final Map<String, List<Link>> waiting = new HashMap<>();
+
+private long waitingCharacters;
   private final Map<EventPosition, Link> links = new LinkedHashMap<>();
   private boolean isFull;
 
@@ -64,7 +77,7 @@ final class Conversation {
   Conversation(String id) {
     this.causeId = null;
     this.correlationId = id;
-    ids.add(id);
+    ids.add(hash(id));
   }
 
   Conversation(StreamDomainEvent<?> event) {
@@ -75,15 +88,21 @@ final class Conversation {
   }
 
   /**
-   * Takes the event if it belongs here. Effects are found if they come after their causes, as in
-   * the feed.
+   * Takes the event if it belongs here. An effect may come before its cause, as when clocks differ.
    */
   void offer(StreamDomainEvent<?> event) {
     Link link = Link.of(event);
     boolean isOfTransaction = correlationId.equals(Objects.toString(event.transactionId(), ""));
-    if (!(isOfTransaction || includes(link)) || links.containsKey(link.position())) {
-      return;
-    }
+    if (isOfTransaction || includes(link)) {
+take(link);
+} else if (link.causationId() != null && waitingCharacters < MAX_WAITING_CHARACTERS) {
+waiting.computeIfAbsent(hash(link.causationId()), first -> new ArrayList<>()).add(link);
+waitingCharacters += link.toString().length();
+}
+}
+
+private void take(Link link) {
+if (links.containsKey(link.position())) { return; }
     if (links.size() < MAX_EVENTS) {
       add(link);
     } else {
@@ -95,17 +114,31 @@ final class Conversation {
     return correlationId.equals(link.correlationId())
         || correlationId.equals(link.id())
         || link.id().equals(causeId)
-        || (link.causationId() != null && ids.contains(link.causationId()));
+        || (link.causationId() != null && ids.contains(hash(link.causationId())));
   }
 
   private void add(Link link) {
     links.put(link.position(), link);
-    ids.add(link.id());
+    String id = hash(link.id());
+ids.add(id);
+Objects.requireNonNullElse(waiting.remove(id), List.<Link>of()).forEach(this::take);
+}
+
+private static String hash(String id) {
+return Long.toUnsignedString(UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits(), Character.MAX_RADIX);
+}
+
+/** Stands for the events found so far, so that the next request finds their effects. */
+String found() { return String.join(".", ids); }
+
+/** Takes the result of {@link #found}. */
+void continueAfter(String found) {
+ids.addAll(List.of(found.split("\\.", MAX_EVENTS + 1)));
   }
 
   /** Whether there are more events than this class takes. */
   boolean isFull() {
-    return isFull;
+    return isFull || ids.size() > MAX_EVENTS + 1;
   }
 
   /** The events found, the oldest first. */

@@ -31,7 +31,11 @@ public final class EventJson {
     ObjectNode json = brief(event);
     json.put("streamId", event.streamId());
     json.put("type", event.type());
-    json.set("data", Json.toTree(event.payload()));
+    ShownPayloads.Shown shown = ShownPayloads.of(event);
+json.set("data", shown.data());
+putIfPresent(json, "note", shown.note());
+putIfPresent(json, "subject", event.subject());
+if (event.payload() instanceof ShownPayloads.Payload stored) { json.put("contentType", stored.contentType()); }
     json.set("metadata", write(event.metadata()));
     if (!event.tags().isEmpty()) {
       json.set("tags", ApiJson.MAPPER.valueToTree(new TreeSet<>(event.tags())));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import io.holdfast.internal.StorageException;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,7 +46,9 @@ public final class Failures {
     Throwable failure = Stages.unwrap(thrown);
     if (failure instanceof Problem problem) {
       return problem;
-    } else if (isDamage(failure)) {
+    } else if (failure instanceof StorageException) {
+return problem(new QueryUnavailableException(String.valueOf(failure.getMessage()), failure));
+} else if (isDamage(failure)) {
       return damaged(failure);
     } else if (failure instanceof UnreadableEventException event) {
       return unreadable(event);

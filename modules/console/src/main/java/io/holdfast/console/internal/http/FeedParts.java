@@ -118,6 +118,8 @@ final class FeedParts {
             });
   }
 
+  Duration maxTime() { return maxTime; }
+
   /** The problem of a read that did not get far enough for an answer. */
   Problem tooSlow() {
     return Problem.of(

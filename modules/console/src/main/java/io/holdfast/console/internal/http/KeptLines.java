@@ -82,7 +82,17 @@ final class KeptLines {
 
   /** All streams, in groups of a limited size. */
   Source<List<Map.Entry<String, Stream>>, NotUsed> groups() {
-    return Source.from(streams.entrySet())
-        .groupedWeighted(GROUP_BYTES, stream -> stream.getValue().bytes);
+    // Pekko's groupedWeighted takes another type of function in Pekko 2.
+List<List<Map.Entry<String, Stream>>> groups = new ArrayList<>();
+long size = GROUP_BYTES;
+for (Map.Entry<String, Stream> stream : streams.entrySet()) {
+if (size >= GROUP_BYTES) {
+groups.add(new ArrayList<>());
+size = 0;
+}
+groups.get(groups.size() - 1).add(stream);
+size += stream.getValue().bytes;
+}
+return Source.from(groups);
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.EventStore;
@@ -22,8 +23,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /**
  * The causes and effects of an event, and the events that an id belongs to. The store has no index
- * of them, so this class looks through a limited part of the feed. By default, this part begins
- * some time before the event, or has the latest events.
+ * of them, so a {@link ConversationSearch} looks for them. A request that names a place in the feed, or an id without a time, reads a limited part of the feed instead.
  */
 final class RelatedEvents extends Responder {
   private static final int MAX_SEARCHED = 20_000;
@@ -41,10 +41,10 @@ final class RelatedEvents extends Responder {
   /** The routes below {@code /api}. */
   Route route() {
     return concat(
-        path("related-events", () -> get(() -> answer(this::findId, "id", "from"))),
+        path("related-events", () -> get(() -> answer(this::findId, "id", "from", "since", "after"))),
         path(
             PathMatchers.segment("streams").slash(PathMatchers.segment()).slash("related"),
-            id -> get(() -> answer(request -> find(id, request), "version", "from"))));
+            id -> get(() -> answer(request -> find(id, request), "version", "from", "since", "after"))));
   }
 
   private CompletionStage<HttpResponse> findId(HttpRequest request) {
@@ -54,11 +54,15 @@ final class RelatedEvents extends Responder {
       throw Problem.badRequest(
           "id is missing; it is that of an event, a correlation or a transaction");
     }
-    CompletionStage<FeedOffset> from =
+    Optional<Instant> since = parameters.time("since");
+if (since.isPresent() && !parameters.has("from")) {
+return search(new Conversation(id), since.get(), since.get(), parameters);
+}
+CompletionStage<FeedOffset> from =
         parameters.has("from")
             ? CompletableFuture.completedFuture(LiveRoutes.offset(parameters.text("from")))
             : feed.findLast(Range.all(), LATEST).thenApply(FeedParts::offset);
-    return from.thenCompose(begin -> search(new Conversation(id), begin));
+    return from.thenCompose(begin -> readFeed(new Conversation(id), begin));
   }
 
   private CompletionStage<HttpResponse> find(String id, HttpRequest request) {
@@ -76,15 +80,17 @@ final class RelatedEvents extends Responder {
                           () ->
                               Problem.notFound("the stream has no event with this version")
                                   .with("value", version));
-              FeedOffset from =
-                  parameters.has("from")
-                      ? LiveRoutes.offset(parameters.text("from"))
-                      : FeedOffset.since(Instant.ofEpochMilli(event.timestamp()).minus(BEFORE));
-              return search(new Conversation(event), from);
+              Instant at = event.recordedAt();
+return parameters.has("from") ? readFeed(new Conversation(event), LiveRoutes.offset(parameters.text("from")))
+: search(new Conversation(event), parameters.time("since").orElse(at.minus(BEFORE)), at, parameters);
             });
   }
 
-  private CompletionStage<HttpResponse> search(Conversation conversation, FeedOffset from) {
+  private CompletionStage<HttpResponse> search(Conversation conversation, Instant since, Instant event, Parameters parameters) {
+return new ConversationSearch(store, conversation, feed.maxTime()).run(since, event, parameters.text("after")).thenApply(result -> Answers.ok(json(conversation, result)));
+}
+
+private CompletionStage<HttpResponse> readFeed(Conversation conversation, FeedOffset from) {
     long[] searchedTo = new long[1];
     UnreadableEvents unreadable = new UnreadableEvents();
     return feed.read(
@@ -98,13 +104,12 @@ final class RelatedEvents extends Responder {
             unreadable)
         .thenApply(
             part -> {
-              ObjectNode json = json(conversation, part, searchedTo[0]);
-              json.set("unreadable", unreadable.json());
-              return Answers.ok(json);
+              Instant end = part.isEnd() ? null : Instant.ofEpochMilli(searchedTo[0]);
+return Answers.ok(json(conversation, new ConversationSearch.Result(part.events(), end, null, unreadable)));
             });
   }
 
-  private static ObjectNode json(Conversation conversation, Part part, long searchedTo) {
+  private static ObjectNode json(Conversation conversation, ConversationSearch.Result result) {
     ObjectNode json = ApiJson.MAPPER.createObjectNode();
     ArrayNode events = json.putArray("events");
     for (Link link : conversation.links()) {
@@ -119,8 +124,8 @@ final class RelatedEvents extends Responder {
           .put("causationId", link.causationId())
           .put("correlationId", link.correlationId());
     }
-    return json.put("searched", part.events())
-        .put("searchedTo", part.isEnd() ? null : Instant.ofEpochMilli(searchedTo).toString())
+    json.set("unreadable", result.unreadable().json());
+return json.put("searched", result.searched()).put("searchedTo", Objects.toString(result.searchedTo(), null)).put("next", result.next())
         .put("more", conversation.isFull());
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import com.typesafe.config.Config;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -60,8 +62,18 @@ public final class Server extends AllDirectives {
       http.setDefaultClientHttpsContext(certificate.forNodes());
       server = server.enableHttps(certificate.forClients());
     }
-    Connections connections = new Connections(system, settings);
-    return server
+    return bind(system, settings, server, route);
+}
+
+/** The same inside a service, whose HTTP clients and other servers keep their settings. */
+static CompletionStage<ServerBinding> bindApart(ActorSystem<?> system, HttpSettings settings, Config pekko, Route route) {
+ServerBuilder server = Http.get(system).newServerAt(settings.host(), settings.port()).withSettings(ServerSettings.create(pekko));
+return bind(system, settings, settings.hasTls() ? server.enableHttps(new NodeCertificate(settings).forClients()) : server, route);
+}
+
+private static CompletionStage<ServerBinding> bind(ActorSystem<?> system, HttpSettings settings, ServerBuilder server, Route route) {
+Connections connections = new Connections(system, settings);
+return server
         .adaptSettings(
             defaults ->
                 defaults

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import io.holdfast.internal.eventstore.ReadOnlyStore;
 import org.apache.pekko.actor.typed.ActorSystem;
 import java.util.List;
 import io.holdfast.eventstore.subscription.DurableSubscription;
@@ -32,7 +33,7 @@ this.newIds = new ControlCharacterIds(store, bodies);
 /**
  * The routes below {@code /api}.
  *
- * @param started the subscriptions of this node, which are listed first
+ * @param started the subscriptions of this node
  * @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out
  * @param more the application's routes
  */
@@ -40,9 +41,10 @@ public Route route(List<DurableSubscription> started, Predicate<String> isIntern
 StreamRoutes streams = new StreamRoutes(system, store, bodies, plot);
 StreamList list = new StreamList(system, store.config(), isInternal);
 FeedParts feed = new FeedParts(system, store, settings.searchTime());
-SubscriptionRoutes subscriptions = new SubscriptionRoutes(system, started, bodies);
+Subscriptions own = new StartedSubscriptions(system, started);
+SubscriptionRoutes subscriptions = new SubscriptionRoutes(own, bodies);
 Route ofStreams = concat(list.route(), new AppendAllRoute(store, bodies, plot).route(), streams.route(), new LifecycleRoutes(store, bodies).route());
-Route routes = concat(newIds.route(), new LiveRoutes(store, eventStreams).route(), new RecentStreams(feed).route(), new LatestEvents(feed).route(), new RelatedEvents(store, feed).route(),
+Route routes = concat(newIds.route(), new LiveRoutes(store, eventStreams).route(), new RecentStreams(feed).route(), new LatestEvents(feed).route(), new RelatedEvents(store, feed).route(), new SearchRoute(store).route(), new ProcessRoutes(system, ReadOnlyStore.of(system, store.config(), new ShownPayloads(system, null), /* keysOf= */ null), own, /* workflows= */ null, /* showsStates= */ false).route(),
 new TransferRoutes(system, store, bodies, list, plot, settings).route(), pathPrefix("streams", () -> ofStreams), pathPrefix("subscriptions", subscriptions::route), more);
 return concat(pathPrefix("streams", streams::existence), headAsGet(routes));
 }

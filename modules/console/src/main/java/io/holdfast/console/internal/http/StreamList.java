@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import io.holdfast.internal.query.QuerySettings;
+import io.holdfast.internal.query.PersistenceIdListings;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.query.SettledEvents;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import java.util.function.Predicate;
 import io.holdfast.internal.settings.Section;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -22,7 +28,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The ids of all streams, page by page, in the order of storage. */
+/** The ids of all streams, page by page, in the order of storage. It avoids the read journal, which would start the journal, and load the classes of the service's event adapters. */
 final class StreamList extends Responder {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
@@ -34,7 +40,8 @@ final class StreamList extends Responder {
   private static final int MAX_SCANNED = 20_000;
 
   private final ActorSystem<?> system;
-  private final HoldfastReadJournal journal;
+  private final PersistenceIdListings ids;
+private final SettledEvents events;
 
 private final Predicate<String> isInternal;
 
@@ -44,9 +51,10 @@ StreamList(ActorSystem<?> system) { this(system, Section.DEFAULT_STORE, id -> fa
 StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
 this.isInternal = isInternal;
     this.system = system;
-    this.journal =
-        PersistenceQuery.get(system)
-            .getReadJournalFor(HoldfastReadJournal.class, store + ".query");
+    CassandraStorage storage = CassandraStorage.of(system, store);
+QuerySettings settings = QuerySettings.of(Section.ofStore(system.settings().config(), store));
+this.ids = new PersistenceIdListings(system.classicSystem(), storage, settings, Clocks.system());
+this.events = new SettledEvents(system.classicSystem(), storage, settings, Clocks.system());
   }
 
   /** The routes of lists below {@code /api/streams}. */
@@ -60,12 +68,12 @@ this.isInternal = isInternal;
 
   /** Reads storage only, so that a list does not start or move the actors of its streams. */
   private CompletionStage<HttpResponse> lastChange(String id) {
-    return version(id)
+    return events.highestSequenceNr(checked(id))
         .thenCompose(
             version ->
                 (version == 0
                         ? CompletableFuture.completedFuture(Optional.<Instant>empty())
-                        : journal.timestampOf(id, version))
+                        : timeOf(id, version))
                     .thenApply(
                         at ->
                             Answers.ok(
@@ -76,11 +84,13 @@ this.isInternal = isInternal;
                                     .put("lastAt", at.map(Instant::toString).orElse(null)))));
   }
 
-  private CompletionStage<Long> version(String id) {
-    try {
-      return journal
-          .currentLastSequenceNumberByPersistenceId(id)
-          .thenApply(last -> last.orElse(0L));
+  private CompletionStage<Optional<Instant>> timeOf(String id, long version) {
+return events.find(id, version).thenApply(row -> row.map(found -> Instant.ofEpochMilli(found.timestampMillis())));
+}
+
+private static String checked(String id) {
+try {
+return PersistenceIds.checked(id);
     } catch (IllegalArgumentException e) {
       throw Problem.badRequest(String.valueOf(e.getMessage())).with("value", id);
     }
@@ -91,8 +101,7 @@ this.isInternal = isInternal;
    * prefix names their type, because an import of them would repeat their effects.
    */
   Source<String, NotUsed> all(String prefix) {
-    return journal
-        .currentPersistenceIds()
+    return ids.current(Optional.empty())
         .filter(id -> id.startsWith(prefix) && (isInternal.test(prefix) || !isInternal.test(id)));
   }
 
@@ -102,9 +111,7 @@ this.isInternal = isInternal;
     String after = parameters.text("after");
     // The source calls the page's methods one after the other.
     Page page = new Page(parameters.text("prefix"), limit);
-    return journal
-        .currentPersistenceIds(
-            after.isEmpty() ? Optional.empty() : Optional.of(after), MAX_SCANNED + 1L)
+    return ids.current(after.isEmpty() ? Optional.empty() : Optional.of(checked(after)))
         .takeWhile(page::add)
         .runWith(Sink.ignore(), system)
         .thenApply(done -> Answers.ok(page.json()));

@@ -1,145 +1,64 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import static java.util.Objects.requireNonNull;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.InstanceStatus;
-import io.holdfast.eventstore.subscription.SubscriptionStatus;
-import io.holdfast.feed.FeedOffset;
-import io.holdfast.feed.ParkedEvent;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import org.slf4j.LoggerFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
+import org.slf4j.Logger;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.regex.Pattern;
-import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorSystem;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.server.PathMatchers;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.holdfast.feed.FeedOffset;
+import java.util.Set;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.javadsl.Source;
+import java.util.regex.Pattern;
+import io.holdfast.feed.ParkedEvent;
 
-/** The durable subscriptions of this application: their status, and their parked events. */
+/** Durable subscriptions: their status, their parked events, and the actions, which are logged. */
 final class SubscriptionRoutes extends Responder {
-  private static final int MAX_PARKED = 1_000;
-  private static final int PARALLEL_DISCARDS = 8;
-  private static final Duration LAG_INTERVAL = Duration.ofMinutes(1);
+private static final Logger ACTIONS = LoggerFactory.getLogger("io.holdfast.console.actions");
+private static final int MAX_PARKED = 1_000;
 
   /** The name of an exception's class before its message. The node's log has it. */
   private static final Pattern CLASS = Pattern.compile("^[\\w.$]+: ");
 
-  private final ActorSystem<?> system;
-  private final List<DurableSubscription> subscriptions;
 
-  /** By the names of the subscriptions. */
-  private final Map<String, LagHistory> lags = new HashMap<>();
+private final Subscriptions subscriptions;
+private final Bodies bodies;
 
-  private final Bodies bodies;
+SubscriptionRoutes(Subscriptions subscriptions, Bodies bodies) {
+this.subscriptions = subscriptions;
+this.bodies = bodies;
+}
 
-  SubscriptionRoutes(
-      ActorSystem<?> system, List<DurableSubscription> subscriptions, Bodies bodies) {
-    this.system = system;
-    this.subscriptions = subscriptions;
-    this.bodies = bodies;
-    for (DurableSubscription one : subscriptions) {
-      lags.put(one.name(), new LagHistory(system, one, LAG_INTERVAL));
-    }
-  }
+/** The routes below {@code /api/subscriptions}. */
+Route route() {
+return concat(pathEnd(() -> get(() -> answer(request -> list()))), pathPrefix(PathMatchers.segment(), this::route));
+}
 
-  /** The routes below {@code /api/subscriptions}. */
-  Route route() {
-    return concat(
-        pathEnd(() -> get(() -> answer(request -> list()))),
-        pathPrefix(
-            PathMatchers.segment(),
-            name ->
-                concat(
-                    path("lag", () -> get(() -> answer(request -> lag(name)))),
-                    path("pause", () -> change(name, List.of(), (one, body) -> one.pause())),
-                    path("resume", () -> change(name, List.of(), (one, body) -> one.resume())),
-                    path(
-                        "reset",
-                        () ->
-                            change(name, List.of("from"), (one, body) -> one.reset(offset(body)))),
-                    pathPrefix(
-                        "parked",
-                        () ->
-                            concat(
-                                pathEnd(() -> get(() -> answer(request -> parked(name)))),
-                                path("replay", () -> changeParked(name, this::replay)),
-                                path("discard", () -> changeParked(name, this::discard)))))));
-  }
+private Route route(String name) {
+Route route = concat(path("lag", () -> get(() -> answer(request -> CompletableFuture.completedFuture(Answers.ok(subscriptions.lag(name)))))),
+pathPrefix("parked", () -> concat(pathEnd(() -> get(() -> answer(request -> parked(name)))), action("replay", name, List.of("events"), body -> replay(name, body)), action("discard", name, List.of("events"), body -> discard(name, body)))));
+for (Subscriptions.Change change : subscriptions.changes()) {
+route = route.orElse(action(change.path(), name, change.members(), body -> change.run().apply(name, body).thenApply(report -> object().put("name", name).put("report", report))));
+}
+return route;
+}
 
-  private DurableSubscription find(String name) {
-    return subscriptions.stream()
-        .filter(subscription -> subscription.name().equals(name))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                Problem.notFound("there is no such subscription; GET /api/subscriptions lists them")
-                    .with("value", name));
-  }
+private static ObjectNode object() { return ApiJson.MAPPER.createObjectNode(); }
 
-  private CompletionStage<HttpResponse> list() {
-    CompletionStage<ArrayNode> all =
-        CompletableFuture.completedFuture(ApiJson.MAPPER.createArrayNode());
-    for (DurableSubscription subscription : subscriptions) {
-      all = all.thenCombine(subscription.status(), (array, status) -> array.add(json(status)));
-    }
-    return all.thenApply(
-        array -> {
-          ObjectNode json = ApiJson.MAPPER.createObjectNode();
-          json.set("subscriptions", array);
-          return Answers.ok(json);
-        });
-  }
-
-  private static ObjectNode json(SubscriptionStatus status) {
-    ObjectNode json = ApiJson.MAPPER.createObjectNode();
-    json.put("name", status.name()).put("paused", status.paused());
-    ArrayNode instances = json.putArray("instances");
-    status.instances().forEach(instance -> instances.add(json(instance)));
-    return json;
-  }
-
-  private static ObjectNode json(InstanceStatus instance) {
-    ObjectNode json = ApiJson.MAPPER.createObjectNode();
-    json.put("instance", instance.instance())
-        .put("slices", "%s-%s".formatted(instance.slices().min(), instance.slices().max()))
-        .put("state", instance.state().name())
-        .put("attempts", instance.attempts())
-        .put("error", instance.error().map(SubscriptionRoutes::withoutClass).orElse(null))
-        .put(
-            "parkedEvents",
-            instance.parkedEvents().isPresent() ? instance.parkedEvents().getAsLong() : null);
-    json.putObject("lag")
-        .put("events", instance.lag().events())
-        .put("atLeast", instance.lag().atLeast())
-        .put("millis", instance.lag().time().toMillis());
-    return json;
-  }
-
-  private CompletionStage<HttpResponse> lag(String name) {
-    LagHistory lag = requireNonNull(lags.get(find(name).name()));
-    return CompletableFuture.completedFuture(Answers.ok(lag.json()));
-  }
+private CompletionStage<HttpResponse> list() { return subscriptions.list().thenApply(all -> Answers.ok(object().set("subscriptions", all))); }
 
   private CompletionStage<HttpResponse> parked(String name) {
-    return find(name)
-        .parked()
+    return subscriptions.parked(name)
         .thenApply(
             parked -> {
               ObjectNode json = ApiJson.MAPPER.createObjectNode();
@@ -158,11 +77,11 @@ final class SubscriptionRoutes extends Responder {
             });
   }
 
-  private static String withoutClass(String error) {
+  static String withoutClass(String error) {
     return CLASS.matcher(error).replaceFirst("");
   }
 
-  private static FeedOffset offset(JsonNode body) {
+  static FeedOffset offset(JsonNode body) {
     String from = body.path("from").textValue();
     if (from == null || from.isEmpty()) {
       throw Problem.badRequest(
@@ -171,66 +90,37 @@ final class SubscriptionRoutes extends Responder {
     return LiveRoutes.offset(from);
   }
 
-  private Route change(
-      String name,
-      List<String> members,
-      BiFunction<DurableSubscription, JsonNode, CompletionStage<Void>> change) {
-    return changing(
-        name,
-        members,
-        (subscription, body) ->
-            change
-                .apply(subscription, body)
-                .thenApply(done -> ApiJson.MAPPER.createObjectNode().put("name", name)));
-  }
 
-  private Route changeParked(
-      String name,
-      BiFunction<DurableSubscription, List<ParkedEvent>, CompletionStage<ObjectNode>> change) {
-    return changing(
-        name,
-        List.of("events"),
-        (subscription, body) -> {
-          Set<EventPosition> chosen = positions(body.path("events"));
-          return subscription
-              .parked()
-              .thenCompose(
-                  parked ->
-                      change.apply(
-                          subscription,
-                          parked.stream()
-                              .filter(
-                                  event ->
-                                      chosen.contains(
-                                          new EventPosition(event.streamId(), event.version())))
-                              .toList()));
-        });
-  }
+/** @param members the names of all members that the body may have */
+private Route action(String action, String name, List<String> members, Function<JsonNode, CompletionStage<ObjectNode>> run) {
+Function<HttpRequest, CompletionStage<HttpResponse>> handler = request -> {
+Preconditions.requireNone(request);
+// As JSON, no name can break the line of the log.
+String what = "%s %s from %s".formatted(action, TextNode.valueOf(name), Server.client(request));
+return bodies.withJson(request, bytes -> logged(what, ApiJson.readObject(bytes, members), run));
+};
+return path(action, () -> post(() -> answer(handler)));
+}
 
-  /**
-   * A change of a subscription.
-   *
-   * @param members the names of all members that the body may have
-   */
-  private Route changing(
-      String name,
-      List<String> members,
-      BiFunction<DurableSubscription, JsonNode, CompletionStage<ObjectNode>> change) {
-    Function<HttpRequest, CompletionStage<HttpResponse>> handler =
-        request -> {
-          Preconditions.requireNone(request);
-          return bodies.withJson(
-              request,
-              bytes -> {
-                ObjectNode body = ApiJson.readObject(bytes, members);
-                return change
-                    .apply(find(name), body)
-                    .thenApply(Answers::ok)
-                    .exceptionallyCompose(Failures::ofChange);
-              });
-        };
-    return post(() -> answer(handler));
-  }
+/** Logs the request first, so that it is known even if this process dies before the result. */
+private static CompletionStage<HttpResponse> logged(String what, JsonNode body, Function<JsonNode, CompletionStage<ObjectNode>> run) {
+ACTIONS.info("Requested: {}: {}", what, body);
+return CompletableFuture.completedFuture(body).thenCompose(run).exceptionallyCompose(Failures::ofChange).handle((result, failure) -> {
+if (failure == null) {
+ACTIONS.info("Answered: {}: {}", what, result);
+return Answers.ok(result);
+}
+Problem problem = Failures.problem(failure);
+ACTIONS.info("Failed: {}: {}", what, problem.json());
+return problem.response();
+});
+}
+
+private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
+CompletionStage<List<ParkedEvent>> parked = subscriptions.parked(name);
+Set<EventPosition> chosen = positions(body.path("events"));
+return parked.thenApply(all -> all.stream().filter(event -> chosen.contains(new EventPosition(event.streamId(), event.version()))).toList());
+}
 
   private static Set<EventPosition> positions(JsonNode events) {
     Set<EventPosition> positions = new HashSet<>();
@@ -251,26 +141,12 @@ final class SubscriptionRoutes extends Responder {
     return positions;
   }
 
-  private CompletionStage<ObjectNode> replay(
-      DurableSubscription subscription, List<ParkedEvent> events) {
-    return subscription
-        .replayParked(events)
-        .thenApply(
-            replayed ->
-                ApiJson.MAPPER
-                    .createObjectNode()
-                    .put("handled", replayed.handled())
-                    .put("gone", replayed.gone())
-                    .put("failed", replayed.failed()));
-  }
 
-  private CompletionStage<ObjectNode> discard(
-      DurableSubscription subscription, List<ParkedEvent> events) {
-    return Source.from(events)
-        .mapAsync(
-            PARALLEL_DISCARDS,
-            event -> subscription.discardParked(event).thenApply(done -> Done.getInstance()))
-        .runWith(Sink.ignore(), system)
-        .thenApply(done -> ApiJson.MAPPER.createObjectNode().put("discarded", events.size()));
-  }
+private CompletionStage<ObjectNode> replay(String name, JsonNode body) {
+return chosen(name, body).thenCompose(events -> subscriptions.replay(name, events)).thenApply(replayed -> object().put("handled", replayed.handled()).put("gone", replayed.gone()).put("failed", replayed.failed()));
+}
+
+private CompletionStage<ObjectNode> discard(String name, JsonNode body) {
+return chosen(name, body).thenCompose(events -> subscriptions.discard(name, events)).thenApply(count -> object().put("discarded", count));
+}
 }

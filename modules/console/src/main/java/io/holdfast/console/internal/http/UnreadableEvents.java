@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
+import io.holdfast.eventstore.UnreadableEventException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,8 @@ final class UnreadableEvents {
       byStream.putIfAbsent(event.streamId(), event);
     }
   }
+
+void add(UnreadableEventException event) { add(new Unreadable(event.streamId(), event.version(), Failures.problem(event))); }
 
   synchronized void clear() {
     byStream.clear();

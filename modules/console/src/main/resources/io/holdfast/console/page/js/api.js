@@ -45,7 +45,7 @@ export async function open(path, { method = "GET", headers: more, body, signal }
     if (error.name === "AbortError") throw error;
     // A request that changes something may have arrived before the connection broke.
     const outcome = method === "GET" || method === "HEAD" ? "unavailable" : "unknown";
-    throw new ApiError(0, { outcome, detail: `This node (${location.host}) may have been stopped; the cluster continues without it.` }, "No answer");
+    throw new ApiError(0, { outcome, detail: `This node (${location.host}) may have been stopped.` }, "No answer");
   } finally {
     clearTimeout(slow);
   }

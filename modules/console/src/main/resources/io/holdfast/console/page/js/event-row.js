@@ -30,13 +30,16 @@ export function eventRow(event, { feed = false, open = false } = {}) {
       feed && h("span", { class: "stream", title: event.streamId }, event.streamId),
       h("span", { class: "version" }, h("span", { class: "hidden" }, "version "), String(event.version)),
       h("span", { class: "type", title: event.type }, event.type),
-      h("span", { class: "preview" }, preview(event.data).slice(0, 300)),
+      h("span", { class: "preview" }, event.note && event.data === null ? event.note : [event.subject && [h("span", { class: "tag" }, "encrypted"), " "], preview(event.data).slice(0, 300)]),
       eventTime(event.timestamp, event.metadata?.time),
     ),
   );
   if (open) row.open = true;
   return row;
 }
+
+/** The payload, and how it differs from stored JSON. */
+export const payloadOf = ({ data, note }) => [note && h("p", { class: "hint" }, note), !(note && data === null) && pretty(data)];
 
 /** All of an event. `linked` adds a link to its page. */
 export function eventBody(event, { feed = false, linked = false } = {}) {
@@ -51,9 +54,11 @@ export function eventBody(event, { feed = false, linked = false } = {}) {
       h("div", {}, h("dt", {}, "recorded"), h("dd", {}, event.timestamp)),
       feed && h("div", {}, h("dt", {}, "stream"), h("dd", {}, h("a", { href: streamHref(event.streamId) }, event.streamId))),
       event.transactionId && h("div", {}, h("dt", {}, "transaction"), h("dd", {}, h("a", { href: `#/find?id=${event.transactionId}` }, event.transactionId))),
+      event.subject && h("div", {}, h("dt", {}, "encrypted for"), h("dd", {}, event.subject)),
+      event.contentType && h("div", {}, h("dt", {}, "content type"), h("dd", {}, event.contentType)),
       event.tags && h("div", {}, h("dt", {}, "tags"), h("dd", {}, event.tags.join(", "))),
     ),
-    h("div", {}, h("span", { class: "label" }, "Payload"), pretty(event.data)),
+    h("div", {}, h("span", { class: "label" }, "Payload"), payloadOf(event)),
     h("div", {}, h("span", { class: "label" }, "Metadata"), format(metadata) === "{}" ? h("p", { class: "hint" }, "None.") : pretty(metadata)),
     h(
       "div",

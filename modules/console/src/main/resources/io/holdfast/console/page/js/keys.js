@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keyboard shortcuts. A view offers its own by `data-key="n"` on the control that the key presses.
 
+import { features } from "./features.js";
+import { PLACES } from "./places.js";
 import { dialog } from "./dialog.js";
 import { h } from "./dom.js";
 
-const PLACES = { s: "streams", l: "live", u: "subscriptions", o: "orders", i: "transfer", c: "cluster" };
 const HELP = [
-  ["g s", "go to streams"],
-  ["g l", "go to live events"],
-  ["g u", "go to subscriptions"],
-  ["g o", "go to orders"],
-  ["g i", "go to import and export"],
-  ["g c", "go to the cluster"],
+  ...PLACES.map(({ key, name }) => [`g ${key}`, `go to ${name.toLowerCase()}`]),
   ["/", "search"],
   ["j  k", "next, previous row"],
   ["Enter", "open the row"],
   ["h  l", "previous, next event of a stream"],
-  ["n", "append an event, place an order"],
-  ["f", "follow live, pause"],
+  ...(features.storeApi ? [["n", "append an event, place an order"], ["f", "follow live, pause"]] : []),
   ["r", "reload"],
   ["e", "expand or collapse all events"],
   ["t", "theme: system, light, dark"],
@@ -70,8 +65,9 @@ export function listenToKeys(more) {
     if (!enabled()) return;
     const afterG = event.timeStamp - going < 1500;
     going = event.key === "g" ? event.timeStamp : 0;
-    if (afterG && PLACES[event.key]) {
-      location.hash = `#/${PLACES[event.key]}`;
+    const place = afterG && PLACES.find(({ key }) => key === event.key);
+    if (place) {
+      location.hash = `#/${place.path}`;
       return;
     }
     const control = /^[a-z]$/.test(event.key) && document.querySelector(`main [data-key=${event.key}]`);

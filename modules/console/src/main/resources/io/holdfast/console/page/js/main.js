@@ -5,15 +5,16 @@ import { dialog } from "./dialog.js";
 import { getToken, setToken } from "./api.js";
 import { failure, h, show, toast } from "./dom.js";
 import { decode } from "./format.js";
-import { watchHealth } from "./health.js";
+import * as extension from "./extension.js";
+import { features } from "./features.js";
+import { PLACES } from "./places.js";
 import { listenToKeys, showKeys } from "./keys.js";
 import { allStreamsView } from "./views/all-streams.js";
-import { clusterView } from "./views/cluster.js";
 import { eventView } from "./views/event.js";
 import { findView } from "./views/find.js";
 import { liveView } from "./views/live.js";
-import { orderView } from "./views/order.js";
-import { ordersView } from "./views/orders.js";
+import { processView, processesView } from "./views/processes.js";
+import { searchView } from "./views/search.js";
 import { streamView } from "./views/stream.js";
 import { streamsView } from "./views/streams.js";
 import { subscriptionsView } from "./views/subscriptions.js";
@@ -27,11 +28,12 @@ const ROUTES = [
   { pattern: /^\/streams\/([^/]+)\/(\d+)$/, nav: "streams", title: (id, version) => `${version} · ${id}`, view: eventView },
   { pattern: /^\/live$/, nav: "live", title: () => "Live", view: liveView },
   { pattern: /^\/subscriptions$/, nav: "subscriptions", title: () => "Subscriptions", view: subscriptionsView },
-  { pattern: /^\/orders$/, nav: "orders", title: () => "Orders", view: ordersView },
-  { pattern: /^\/orders\/([^/]+)$/, nav: "orders", title: (id) => id, view: orderView },
   { pattern: /^\/transfer$/, nav: "transfer", title: () => "Import and export", view: transferView },
-  { pattern: /^\/cluster$/, nav: "cluster", title: () => "Cluster", view: clusterView },
-];
+  { pattern: /^\/search$/, nav: "search", title: () => "Search", view: searchView },
+  { pattern: /^\/processes$/, nav: "processes", title: () => "Processes", view: processesView },
+  { pattern: /^\/processes\/([^/]+)$/, nav: "processes", title: (id) => id, view: processView },
+  ...extension.routes,
+].filter(({ nav }) => PLACES.some(({ path }) => path === nav));
 const THEMES = ["auto", "light", "dark"];
 
 const main = document.getElementById("main");
@@ -43,6 +45,11 @@ let leave = new AbortController();
 function route() {
   leave.abort();
   leave = new AbortController();
+  if (location.hash.startsWith("#token=")) {
+    // The address that replaces this one below has no token.
+    setToken(location.hash.slice("#token=".length));
+    showToken();
+  }
   const [path, query = ""] = location.hash.slice(1).split("?");
   const found = ROUTES.find(({ pattern }) => pattern.test(path));
   if (!found) return location.replace("#/streams");
@@ -75,14 +82,14 @@ function askForToken({ refused = false } = {}) {
     title: "Bearer token",
     content: [
       refused && h("p", { class: "hint bad", role: "alert" }, "The node refused this token."),
-      h("p", { class: "hint" }, "Sent as “Authorization: Bearer …” with every request to this node. Kept in this tab until it is closed. Leave it empty to send no token."),
+      h("p", { class: "hint" }, "Sent as “Authorization: Bearer …” with every request to this node. Kept in this tab until it is closed."),
       input,
     ],
     action: "Use token",
     submit: () => {
       setToken(input.value.trim());
       showToken();
-      watchHealth();
+      extension.connected();
       route();
     },
   });
@@ -118,9 +125,10 @@ document.querySelector(".skip").addEventListener("click", (event) => {
   event.preventDefault();
   main.focus();
 });
+show(document.querySelector(".bar nav"), PLACES.map(({ path, name }) => h("a", { href: `#/${path}` }, name)));
+document.getElementById("mode").hidden = features.actions;
 listenToKeys({ t: nextTheme });
 showToken();
 showTheme();
-watchHealth();
-if (location.hash.startsWith("#/")) route();
-else location.replace("#/streams");
+extension.connected();
+route();

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events that a subscription has set aside, to hand them to its handler again or to drop them.
 
+import { features } from "./features.js";
 import { get, getExactly, post, streamPath, subscriptionPath, withQuery } from "./api.js";
 import { dialog } from "./dialog.js";
 import { busy, failure, h, loading, show, toast } from "./dom.js";
-import { eventHref } from "./event-row.js";
+import { eventHref, payloadOf } from "./event-row.js";
 import { number, plural, time } from "./format.js";
-import { pretty } from "./json.js";
 
 /** The list of the subscription `name`; `load()` brings it up to date, `onChange()` is told when events were removed. */
 export function parkedEvents(name, { signal, onChange }) {
   const path = `${subscriptionPath(name)}/parked`;
   const all = h("input", { type: "checkbox", onchange: chooseAll });
-  const replay = h("button", { onclick: replayChosen }, "Replay");
+  const replay = h("button", { onclick: askToReplay }, "Replay …");
   const drop = h("button", { class: "danger", onclick: askToDrop }, "Drop …");
   const heading = h("h3", {});
   const answer = h("div", { "aria-live": "polite" });
@@ -20,7 +20,7 @@ export function parkedEvents(name, { signal, onChange }) {
   const element = h(
     "section",
     { hidden: true, "aria-label": `Parked events of ${name}` },
-    h("div", { class: "row" }, heading, h("label", { class: "check push" }, all, "Select all"), replay, drop),
+    h("div", { class: "row" }, heading, features.actions && [h("label", { class: "check push" }, all, "Select all"), replay, drop]),
     answer,
     list,
   );
@@ -60,7 +60,7 @@ export function parkedEvents(name, { signal, onChange }) {
         time(event.parkedAt),
       ),
     );
-    const box = h("input", { type: "checkbox", "aria-label": `Choose event ${event.version} of ${event.streamId}` });
+    const box = h("input", { type: "checkbox", disabled: !features.actions, "aria-label": `Choose event ${event.version} of ${event.streamId}` });
     return h("li", { "data-event": JSON.stringify(keyOf(event)) }, box, details);
   }
 
@@ -80,7 +80,7 @@ export function parkedEvents(name, { signal, onChange }) {
     try {
       const { events } = await getExactly(withQuery(streamPath(event.streamId), { fromVersion: event.version, toVersion: event.version }), { signal });
       if (events.length === 0) show(place, h("p", { class: "hint" }, "The event was deleted from its stream. A replay removes it here."));
-      else show(place, h("span", { class: "label" }, `Payload, ${events[0].type}`), pretty(events[0].data));
+      else show(place, h("span", { class: "label" }, `Payload, ${events[0].type}`), payloadOf(events[0]));
     } catch (error) {
       if (!signal.aborted) show(place, failure(error, () => showPayload(event, place)));
     }
@@ -102,13 +102,24 @@ export function parkedEvents(name, { signal, onChange }) {
     drop.disabled = count === 0;
   }
 
-  async function replayChosen() {
+  function askToReplay() {
+    const events = chosen();
+    dialog({
+      title: `Replay ${plural(events.length, "parked event")}`,
+      action: "Replay",
+      content: h("p", {}, `The handler of ${name} gets ${events.length === 1 ? "it" : "them"} again. An event that fails again stays parked.`),
+      submit: () => replayAll(events),
+    });
+  }
+
+  async function replayAll(events) {
     show(answer);
     try {
-      const { handled, gone, failed } = await busy(replay, () => post(`${path}/replay`, JSON.stringify({ events: chosen() })));
+      const { handled, gone, failed } = await busy(replay, () => post(`${path}/replay`, JSON.stringify({ events })));
       const done = [handled > 0 && `${plural(handled, "event")} handled`, gone > 0 && `${plural(gone, "event")} already deleted`].filter(Boolean);
+      if (handled + gone + failed === 0) toast("Nothing was replayed.");
       if (done.length > 0) toast(`${done.join(", ")}.`);
-      if (failed > 0) show(answer, h("p", { class: "note warn" }, `${plural(failed, "event")} failed again and ${failed === 1 ? "stays" : "stay"} parked. The log of this node has the reason.`));
+      if (failed > 0) show(answer, h("p", { class: "note warn" }, `${plural(failed, "event")} failed again and ${failed === 1 ? "stays" : "stay"} parked. The service's log has the reason.`));
     } catch (error) {
       show(answer, failure(error));
     }

@@ -5,38 +5,62 @@ import { failure, h, loading, show } from "./dom.js";
 import { unreadableNote } from "./event-row.js";
 import { DAY_MILLIS, plural, time } from "./format.js";
 
+const REQUESTS = 5; // in a row; the reader asks for more
+
 /**
- * Events that belong together. A node looks for them in a limited part of the feed; buttons choose another part. `first` names the
- * part that is searched without a choice, unless that has the latest events. `at` is the time of what is looked for, and `nothing`
- * says that it was not found.
+ * Events that belong together. The search begins some `minutes` before the time `at`, and ends now; buttons choose an earlier
+ * beginning. `nothing` says that it has found none.
  */
-export function relatedEvents({ path, query, current = {}, first, at, nothing, signal }) {
-  const dayBefore = new Date(Date.parse(at) - DAY_MILLIS).toISOString();
+export function relatedEvents({ path, query, current = {}, minutes, at, nothing, signal }) {
   const element = h("div", { "aria-live": "polite" });
-  search(undefined, first);
+  let since, found, unread, searched, after;
+  begin(Date.parse(at) - minutes * 60_000);
   return element;
 
-  async function search(from, place) {
+  function begin(millis) {
+    [since, found, unread, searched, after] = [new Date(Math.max(0, millis)), new Map(), [], 0, undefined];
+    search();
+  }
+
+  async function search() {
     show(element, loading(2));
     try {
-      const { events, searched, searchedTo, more, unreadable } = await get(withQuery(path, { ...query, from }), { signal });
-      const isAlone = events.every(({ streamId, version, causationId }) => !causationId && streamId === current.streamId && version === current.version);
-      const button = (text, to, name) => h("button", { onclick: () => search(to, name) }, text);
-      show(
-        element,
-        unreadableNote(unreadable),
-        isAlone ? h("p", {}, nothing) : causeTree(events, current),
-        h("p", { class: "hint" }, `Searched ${place || searchedTo ? "" : "the latest "}${plural(searched, "event")} of all streams`, place && [", from ", place], searchedTo ? [" until ", time(searchedTo), ". The search stopped there; later events are not searched yet."] : place ? " until now." : ".", more && " There are more related events than are shown."),
+      for (let left = REQUESTS; left > 0 && after !== null; left--) {
+        const answer = await get(withQuery(path, { ...query, since: since.toISOString(), after }), { signal });
+        for (const event of answer.events) found.set(`${event.version} ${event.streamId}`, event);
+        unread.push(...answer.unreadable);
+        searched += answer.searched;
+        after = answer.next;
+        showFound(answer, left > 1 && after !== null);
+      }
+    } catch (error) {
+      if (!signal.aborted) show(element, failure(error, search));
+    }
+  }
+
+  function showFound({ searchedTo, more }, goesOn) {
+    const events = [...found.values()].sort((a, b) => Date.parse(a.timestamp) - Date.parse(b.timestamp));
+    const isAlone = events.every(({ streamId, version, causationId }) => !causationId && streamId === current.streamId && version === current.version);
+    const button = (text, onclick) => h("button", { onclick }, text);
+    show(
+      element,
+      unreadableNote(unread),
+      isAlone ? h("p", {}, nothing) : causeTree(events, current),
+      h(
+        "p",
+        { class: "hint" },
+        `Searched ${plural(searched, "event")} of all streams, from `,
+        since > 0 ? time(since.toISOString()) : "the beginning",
+        searchedTo ? [". The search is complete only until ", time(searchedTo), goesOn ? ", and continues …" : "."] : " until now.",
+        more && " There are more related events than are shown.",
+      ),
+      !goesOn &&
         h(
           "div",
           { class: "row" },
-          searchedTo && button("Search later events", searchedTo, time(searchedTo)),
-          from === undefined && button("Search from one day earlier", dayBefore, "one day earlier"),
-          from !== "beginning" && button("Search from the beginning", "beginning", "the beginning"),
+          after && button("Continue the search", search),
+          since > 0 && [button("Search from one day earlier", () => begin(since - DAY_MILLIS)), button("Search from the beginning", () => begin(0))],
         ),
-      );
-    } catch (error) {
-      if (!signal.aborted) show(element, failure(error, () => search(from, place)));
-    }
+    );
   }
 }

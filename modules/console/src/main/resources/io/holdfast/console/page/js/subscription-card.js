@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+import { features } from "./features.js";
 import { post, subscriptionPath } from "./api.js";
 import { dialog } from "./dialog.js";
-import { busy, failure, h, show, toast } from "./dom.js";
+import { h, show } from "./dom.js";
 import { duration, number, plural } from "./format.js";
 import { lagPlots } from "./lag-plots.js";
 import { parkedEvents } from "./parked-events.js";
 
-const TONES = { RUNNING: "good", RETRYING: "bad", PAUSED: "warn", UNKNOWN: "warn" };
+const TONES = { RUNNING: "good", RETRYING: "bad", PAUSED: "warn", UNKNOWN: "warn", STOPPED: "warn" };
 const PLACES = {
   beginning: "The handler gets every event once more.",
   time: "The handler gets all events since then, also those that it has handled before.",
@@ -19,17 +20,21 @@ export function subscriptionCard(name, { signal, onChange }) {
   const summary = h("p", { class: "hint", role: "status" });
   const toggle = h("button", { onclick: pauseOrResume });
   const answer = h("div", { "aria-live": "polite" });
+  const blocked = h("div", { class: "row" });
   const rows = h("tbody", {});
-  const lag = lagPlots(name, signal);
+  const lag = features.storeApi ? lagPlots(name, signal) : null;
+  const rebuild = h("button", { hidden: true, onclick: rebuildDialog }, "Rebuild …");
+  const skips = new Map();
   const parked = parkedEvents(name, { signal, onChange });
   const heads = ["Instance", "State", "Behind", "Parked"];
   const element = h(
     "section",
     { class: "card subscription", "aria-label": name },
-    h("div", { class: "head" }, h("div", {}, h("h2", { class: "mono clamp" }, name), summary), h("div", { class: "row" }, toggle, h("button", { onclick: resetDialog }, "Reset …"))),
+    h("div", { class: "head" }, h("div", {}, h("h2", { class: "mono clamp" }, name), summary), features.actions && h("div", { class: "row" }, toggle, h("button", { onclick: resetDialog }, "Reset …"), rebuild)),
     answer,
     h("table", {}, h("thead", {}, h("tr", {}, heads.map((head) => h("th", { scope: "col" }, head)))), rows),
-    h("div", { class: "two" }, lag.elements),
+    blocked,
+    lag && h("div", { class: "two" }, lag.elements),
     parked.element,
   );
   let paused;
@@ -37,28 +42,53 @@ export function subscriptionCard(name, { signal, onChange }) {
 
   function update(status) {
     paused = status.paused;
-    toggle.textContent = paused ? "Resume" : "Pause";
+    toggle.textContent = paused ? "Resume …" : "Pause …";
+    rebuild.hidden = !status.readModel;
     const behind = status.instances.reduce((sum, { lag }) => sum + lag.events, 0);
     const isMore = status.instances.some(({ lag }) => lag.atLeast);
     // Null where they cannot be counted: then only the list says how many there are.
     const parkedNow = status.instances.reduce((sum, instance) => sum + (instance.parkedEvents ?? 0), 0);
     const isCounted = status.instances.every((instance) => instance.parkedEvents !== null);
-    show(summary, paused ? "Paused" : "Running", ` · ${isMore ? "at least " : ""}${plural(behind, "event")} behind · ${isCounted ? `${number(parkedNow)} parked` : "parked events could not be counted"}`);
+    show(summary, stateOf(status), ` · ${isMore ? "at least " : ""}${plural(behind, "event")} behind · ${isCounted ? `${number(parkedNow)} parked` : "parked events could not be counted"}`);
     show(rows, status.instances.map(row));
-    lag.look(status.instances);
+    show(blocked, features.actions && !features.storeApi && status.instances.filter(({ state }) => state === "RETRYING").map(skipButton));
+    lag?.look(status.instances);
     if (parkedNow !== parkedBefore || !isCounted) parked.load();
     parkedBefore = isCounted ? parkedNow : null;
   }
 
-  async function pauseOrResume() {
+  /** Sends a change, and shows what the server has seen of its effect. */
+  async function send(action, body = {}) {
     show(answer);
     try {
-      await busy(toggle, () => post(`${path}/${paused ? "resume" : "pause"}`, "{}"));
-      toast(paused ? "The instances continue within a second." : "The instances pause after their current event.");
-    } catch (error) {
-      show(answer, failure(error));
+      const { report } = await post(`${path}/${action}`, JSON.stringify(body));
+      show(answer, h("p", { class: "note" }, report));
+    } finally {
+      onChange();
     }
-    onChange();
+  }
+
+  function pauseOrResume() {
+    const [action, effect] = paused ? ["Resume", "All instances continue where they stopped."] : ["Pause", "All instances stop after their current event, until somebody resumes them."];
+    dialog({ title: `${action} ${name}`, action, content: h("p", {}, effect), submit: () => send(action.toLowerCase()) });
+  }
+
+  /** It stays the same element, so that it keeps the focus. */
+  function skipButton({ instance }) {
+    const effect = "The event that fails is parked, and the other streams continue. You can replay it later.";
+    const ask = () => dialog({ title: `Skip the event that blocks ${name}`, className: "danger", action: "Skip", content: h("p", {}, effect), submit: () => send("skip", { instance }) });
+    return skips.get(instance) ?? skips.set(instance, h("button", { onclick: ask }, `Skip the failing event of instance ${instance} …`)).get(instance);
+  }
+
+  function rebuildDialog() {
+    const emptied = h("input", { type: "checkbox" });
+    dialog({
+      title: `Rebuild ${name}`,
+      className: "danger",
+      action: "Rebuild",
+      content: [h("p", {}, "The service empties the read model, and handles all events again. Until it has caught up, its tables are incomplete."), h("label", { class: "check" }, emptied, "I have paused it and emptied its tables myself")],
+      submit: () => send("rebuild", { emptied: emptied.checked }),
+    });
   }
 
   function resetDialog() {
@@ -71,11 +101,7 @@ export function subscriptionCard(name, { signal, onChange }) {
       className: "danger",
       action: "Reset",
       content: [h("p", {}, "All instances restart at another position in the feed. Parked events stay parked."), h("label", {}, h("span", {}, "Begin at"), place), time, effect],
-      submit: async () => {
-        await post(`${path}/reset`, JSON.stringify({ from: place.value === "time" ? new Date(time.value).toISOString() : place.value }));
-        toast("The subscription was reset.");
-        onChange();
-      },
+      submit: () => send("reset", { from: place.value === "time" ? new Date(time.value).toISOString() : place.value }),
     });
 
     function showEffect() {
@@ -88,13 +114,20 @@ export function subscriptionCard(name, { signal, onChange }) {
   return { element, update };
 }
 
+function stateOf({ retired, paused, instances }) {
+  if (retired) return retired;
+  if (paused) return "Paused";
+  if (instances.every(({ state }) => state === "STOPPED")) return "No node runs it";
+  return instances.some(({ state }) => state === "RETRYING") ? "Failing" : "Running";
+}
+
 function row({ instance, slices, state, attempts, error, parkedEvents: parked, lag }) {
   return h(
     "tr",
     {},
-    h("td", { title: `Slices ${slices}` }, number(instance)),
-    h("td", {}, h("span", { class: `tag ${TONES[state] ?? ""}` }, state.toLowerCase()), error && h("p", { class: "hint bad clamp", title: error }, `${plural(attempts, "attempt")}: ${error}`)),
-    h("td", { class: "number" }, lag.events === 0 ? "0" : `${lag.atLeast ? "≥ " : ""}${number(lag.events)}, ${duration(lag.millis)}`),
+    h("td", { title: slices && `Slices ${slices}` }, number(instance)),
+    h("td", {}, h("span", { class: `tag ${TONES[state] ?? ""}` }, state.toLowerCase()), error && h("p", { class: "hint bad error" }, attempts ? `${plural(attempts, "attempt")}: ${error}` : error)),
+    h("td", { class: "number" }, lag.events === 0 ? (lag.atLeast ? "?" : "0") : `${lag.atLeast ? "≥ " : ""}${number(lag.events)}${lag.millis > 0 ? `, ${duration(lag.millis)}` : ""}`),
     h("td", { class: "number" }, parked === null ? "?" : number(parked)),
   );
 }

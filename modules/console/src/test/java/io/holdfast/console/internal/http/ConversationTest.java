@@ -88,4 +88,17 @@ class ConversationTest {
     assertThat(conversation.isFull()).isTrue();
     assertThat(conversation.links()).hasSize(200);
   }
+
+@Test
+void findsEffectsThatComeBeforeTheirCauseOrInTheNextRequest() {
+Conversation first = new Conversation("id");
+first.offer(event("further", "effect", null));
+first.offer(event("effect", "id", null));
+assertThat(first.links()).extracting(Link::id).containsExactly("further", "effect");
+
+Conversation next = new Conversation("id");
+next.continueAfter(first.found());
+next.offer(event("last", "further", null));
+assertThat(next.links()).extracting(Link::id).containsExactly("last");
+}
 }

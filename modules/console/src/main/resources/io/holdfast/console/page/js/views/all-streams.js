@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { firstSteps } from "../extension.js";
 import { get, streamPath, withQuery } from "../api.js";
 import { empty, h, show } from "../dom.js";
 import { streamHref } from "../event-row.js";
@@ -74,7 +75,7 @@ export function allStreamsView(root, { query, signal }) {
   }
 
   function nothing() {
-    if (prefix) return empty("No stream id begins with this", "The search is case-sensitive. “Open by id” opens a new stream, so that you can append its first event.");
-    return empty("No streams yet", h("a", { href: "#/orders" }, "Place an order"), ", ", h("a", { href: "#/transfer" }, "import a log"), ", or append the first event of a new stream.");
+    if (prefix) return empty("No stream id begins with this", "The search is case-sensitive.");
+    return empty("No streams yet", firstSteps());
   }
 }

@@ -43,13 +43,13 @@ export function eventView(root, { id, version, signal }) {
   }
 
   function showEvent([event, ...earlier]) {
-    show(type, event.type);
+    if (event.type) show(type, event.type); // That of a persistent actor may have none.
     show(facts, `version ${number(version)} · `, eventTime(event.timestamp, event.metadata?.time));
     const related = relatedEvents({
       path: `${streamPath(id)}/related`,
       query: { version },
       current: event,
-      first: "10 minutes before the event",
+      minutes: 10,
       at: event.timestamp,
       nothing: "None of the events searched has this one as its cause, or shares its correlation id.",
       signal,

@@ -20,7 +20,7 @@ export function findView(root, { query, signal }) {
   function find() {
     const id = search.value.trim();
     history.replaceState(null, "", withQuery("#/find", { id }));
-    const related = id && relatedEvents({ path: "/api/related-events", query: { id }, at: new Date().toISOString(), nothing: `None of the events searched has the id “${id}”.`, signal });
+    const related = id && relatedEvents({ path: "/api/related-events", query: { id }, minutes: 60, at: new Date().toISOString(), nothing: `None of the events searched has the id “${id}”.`, signal });
     show(place, related && h("section", { class: "card" }, related));
   }
 }

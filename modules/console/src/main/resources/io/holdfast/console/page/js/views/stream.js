@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { streamFacts } from "../extension.js";
+import { features } from "../features.js";
 import { appendDialog } from "../append.js";
 import { get, getExactly, streamPath, withQuery } from "../api.js";
 import { changeDialog, versions } from "../change-stream.js";
@@ -6,7 +8,6 @@ import { copyButton } from "../copy.js";
 import { empty, failure, h, loading, show } from "../dom.js";
 import { eventHref, eventRow, streamHref } from "../event-row.js";
 import { DAY_MILLIS, number, plural } from "../format.js";
-import { membersKnown, nodeName } from "../nodes.js";
 import { follow } from "../sse.js";
 import { streamFilter } from "../stream-filter.js";
 import { parseTags, tagsInput } from "../tags.js";
@@ -53,9 +54,8 @@ export function streamView(root, { id, query, signal }) {
         { class: "row" },
         order,
         h("button", { "data-key": "e", onclick: toggleAll }, "Expand all"),
-        live,
-        changing,
-        appending,
+        features.storeApi && [live, changing, appending],
+        id.includes(".process|") && h("a", { class: "button", href: `#/processes/${encodeURIComponent(id)}` }, "Deadlines and commands"),
         h("button", { class: "hidden", "data-key": "r", tabindex: "-1", onclick: restart }, "Reload"),
       ),
     ),
@@ -210,9 +210,7 @@ export function streamView(root, { id, query, signal }) {
 
   async function showOwner() {
     try {
-      const { shard, node } = await get(`/api/cluster/streams/${encodeURIComponent(id)}`, { signal });
-      await membersKnown;
-      show(owner, " · shard ", h("span", { class: "number" }, String(shard)), " on ", h("a", { href: withQuery("#/cluster", { watch: id }), class: "mono", title: "Watch which node owns this stream" }, node ? nodeName(node) : "no node yet"));
+      show(owner, await streamFacts(id, signal));
     } catch {
       // The events matter more than where they are.
     }

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import { features } from "../features.js";
+import { firstSteps } from "../extension.js";
 import { appendDialog } from "../append.js";
 import { get, withQuery } from "../api.js";
 import { empty, failure, h, loading, show } from "../dom.js";
@@ -18,7 +20,7 @@ export function streamTabs(at) {
 }
 
 export function appendToNew() {
-  return h("button", { class: "main", "data-key": "n", onclick: () => appendDialog({ onAppended: (id) => (location.hash = streamHref(id)) }) }, "Append to a new stream");
+  return features.storeApi && h("button", { class: "main", "data-key": "n", onclick: () => appendDialog({ onAppended: (id) => (location.hash = streamHref(id)) }) }, "Append to a new stream");
 }
 
 /** The streams that changed most recently, by category and by any part of their ids. */
@@ -138,7 +140,7 @@ export function streamsView(root, { query, signal }) {
   function nothing(isPart) {
     const wanted = search.value;
     if (!wanted && category === null && isPart) return empty("No recent events", "See ", h("a", { href: "#/ids" }, "all ids"), " for older streams.");
-    if (!wanted && category === null) return empty("No streams yet", h("a", { href: "#/orders" }, "Place an order"), ", ", h("a", { href: "#/transfer" }, "import a log"), ", or append the first event of a new stream.");
+    if (!wanted && category === null) return empty("No streams yet", firstSteps());
     return empty(
       isPart ? "No recently changed stream matches" : "No stream matches",
       wanted && [h("a", { href: withQuery("#/ids", { prefix: wanted }) }, `All ids that begin with “${wanted}”`), ", or ", h("a", { href: streamHref(wanted) }, "open the stream with this id"), ", or ", h("a", { href: withQuery("#/find", { id: wanted }) }, "find an event with this id"), "."],

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.page;
+package io.holdfast.test.browser;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -22,7 +22,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A tab of a browser, used as a person would: by keyboard and mouse, and by looking at it. */
-final class BrowserTab {
+public final class BrowserTab {
   private static final String AXE = axe();
   private static final int TABS = 20;
   private static final int MAX_TABS = 500;
@@ -103,7 +103,7 @@ final class BrowserTab {
   }
 
   /** Exceptions of scripts, and what the content security policy has refused. */
-  List<String> complaints() {
+  public List<String> complaints() {
     return complaints;
   }
 
@@ -120,7 +120,7 @@ final class BrowserTab {
    * What axe finds that is in the way of people who use a keyboard or a screen reader, or who need
    * contrast.
    */
-  List<String> barriers() {
+  public List<String> barriers() {
     if (!evaluate("'axe' in window").asBoolean()) {
       evaluate(AXE + ";0");
     }
@@ -133,7 +133,7 @@ final class BrowserTab {
     return barriers;
   }
 
-  void look(int width, int height, String colours) {
+  public void look(int width, int height, String colours) {
     call(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 700));
@@ -151,7 +151,7 @@ final class BrowserTab {
    *
    * @param site the beginning of the pages' address, with the slash after the host
    */
-  void remember(URI site, String key, String value) {
+  public void remember(URI site, String key, String value) {
     call(
         "Page.addScriptToEvaluateOnNewDocument",
         Map.of(
@@ -160,12 +160,12 @@ final class BrowserTab {
                 .formatted(quote(site.toString()), quote(key), quote(value))));
   }
 
-  void open(String url) {
+  public void open(String url) {
     call("Page.navigate", Map.of("url", url));
   }
 
   /** Goes to a fragment of the open page, which has handled the change when this returns. */
-  void changeFragment(String fragment) {
+  public void changeFragment(String fragment) {
     evaluate(
         "history.replaceState(null, '', %s), dispatchEvent(new HashChangeEvent('hashchange'))"
             .formatted(quote("#" + fragment)));
@@ -176,7 +176,7 @@ final class BrowserTab {
    *
    * @param pattern of their URLs; {@code *} stands for any characters
    */
-  void whileHolding(String pattern, Runnable action) {
+  public void whileHolding(String pattern, Runnable action) {
     call("Fetch.enable", Map.of("patterns", List.of(Map.of("urlPattern", pattern))));
     try {
       action.run();
@@ -186,12 +186,12 @@ final class BrowserTab {
   }
 
   /** The texts of the view's buttons that cannot be clicked now. */
-  List<String> disabledButtons() {
+  public List<String> disabledButtons() {
     return texts("main button:disabled");
   }
 
   /** The text of each element that matches. */
-  List<String> texts(String selector) {
+  public List<String> texts(String selector) {
     List<String> texts = new ArrayList<>();
     evaluate(
             "[...document.querySelectorAll(%s)].map(e => e.textContent)".formatted(quote(selector)))
@@ -199,12 +199,12 @@ final class BrowserTab {
     return texts;
   }
 
-  void moveMouseAway() {
+  public void moveMouseAway() {
     call("Input.dispatchMouseEvent", Map.of("type", "mouseMoved", "x", 0, "y", 0));
   }
 
   /** The value of an expression; a promise is waited for. */
-  JsonNode evaluate(String expression) {
+  public JsonNode evaluate(String expression) {
     JsonNode result =
         call(
             "Runtime.evaluate",
@@ -216,7 +216,7 @@ final class BrowserTab {
   }
 
   /** Waits until an expression is true. */
-  void until(String expression) {
+  public void until(String expression) {
     until(expression, () -> evaluate("Boolean(" + expression + ")").asBoolean());
   }
 
@@ -230,20 +230,20 @@ final class BrowserTab {
   }
 
   /** Waits until the text of an element contains what is given. */
-  void untilText(String selector, String part) {
+  public void untilText(String selector, String part) {
     until(element(selector) + "?.textContent.includes(" + quote(part) + ")");
   }
 
-  String text(String selector) {
+  public String text(String selector) {
     return evaluate(element(selector) + "?.innerText ?? ''").asText();
   }
 
-  int count(String selector) {
+  public int count(String selector) {
     return evaluate("document.querySelectorAll(" + quote(selector) + ").length").asInt();
   }
 
   /** Clicks the middle of the first element that matches, when there is one that is enabled. */
-  void click(String selector) {
+  public void click(String selector) {
     clickElement(element(selector));
   }
 
@@ -275,12 +275,12 @@ final class BrowserTab {
   }
 
   /** Clicks the first button that has this text, in the dialog if one is open. */
-  void clickButton(String text) {
+  public void clickButton(String text) {
     clickFirst("button", "e.textContent === " + quote(text));
   }
 
   /** Clicks the first link in which this text stands. */
-  void clickLink(String part) {
+  public void clickLink(String part) {
     clickFirst("main a", "e.textContent.includes(" + quote(part) + ")");
   }
 
@@ -291,7 +291,7 @@ final class BrowserTab {
   }
 
   /** Replaces the text of a field, by typing. */
-  void fill(String selector, String text) {
+  public void fill(String selector, String text) {
     until("filled " + selector, () -> tryFill(element(selector), text));
   }
 
@@ -304,13 +304,13 @@ final class BrowserTab {
     return evaluate(field + "?.value === " + quote(text)).asBoolean();
   }
 
-  void choose(String selector, String value) {
+  public void choose(String selector, String value) {
     until(
         "(e => e && (e.value = %s, e.dispatchEvent(new Event('change', {bubbles: true}))))(%s)"
             .formatted(quote(value), element(selector)));
   }
 
-  void choose(String selector, Path file) {
+  public void choose(String selector, Path file) {
     until(element(selector));
     JsonNode object =
         call("Runtime.evaluate", Map.of("expression", element(selector))).path("result");
@@ -320,7 +320,7 @@ final class BrowserTab {
   }
 
   /** Presses a key: a character, or {@code Enter}, {@code Tab}, {@code Escape}. */
-  void press(String key) {
+  public void press(String key) {
     boolean character = key.length() == 1;
     Map<String, Object> down =
         character
@@ -351,14 +351,14 @@ final class BrowserTab {
   }
 
   /** The text that was copied last. */
-  String clipboard() {
+  public String clipboard() {
     tools.call(
         null, "Browser.grantPermissions", Map.of("permissions", List.of("clipboardReadWrite")));
     return evaluate("navigator.clipboard.readText()").asText();
   }
 
   /** Elements for the mouse that the Tab key does not reach, or whose focus cannot be seen. */
-  List<String> withoutKeyboard() {
+  public List<String> withoutKeyboard() {
     evaluate(
         """
         document.querySelectorAll('[data-reached]').forEach(e => delete e.dataset.reached);
@@ -385,7 +385,7 @@ final class BrowserTab {
     return missed;
   }
 
-  void screenshot(Path file) {
+  public void screenshot(Path file) {
     JsonNode image =
         call("Page.captureScreenshot", Map.of("format", "png", "optimizeForSpeed", true));
     try {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.page;
+package io.holdfast.test.browser;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * protocol</a>: commands with their answers, and events. Thread-safe; one command is sent at a
  * time.
  */
-final class DevTools implements AutoCloseable {
+public final class DevTools implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final AtomicInteger ids = new AtomicInteger();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.page;
+package io.holdfast.test.browser;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import org.awaitility.Awaitility;
  * A headless Chromium that the machine has. It keeps its profile in a folder that is deleted with
  * the test, and is spoken to by {@link DevTools}: no driver whose version would have to match.
  */
-final class Chromium implements AutoCloseable {
+public final class Chromium implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome");
 
@@ -29,7 +29,7 @@ final class Chromium implements AutoCloseable {
   }
 
   /** The program, if one is on the {@code PATH}. */
-  static Optional<Path> find() {
+  public static Optional<Path> find() {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
         .flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
         .filter(Files::isExecutable)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.holdfast.sample.page;
+package io.holdfast.test.browser;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** One browser with one tab for all test classes. JUnit closes it after the last one. */
-record SharedBrowser(Path folder, Chromium chromium, DevTools tools, BrowserTab tab)
+public record SharedBrowser(Path folder, Chromium chromium, DevTools tools, BrowserTab tab)
     implements AutoCloseable {
-  static SharedBrowser get(ExtensionContext context, Path program) {
+  public static SharedBrowser get(ExtensionContext context, Path program) {
     return context
         .getRoot()
         .getStore(ExtensionContext.Namespace.GLOBAL)

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+import { get, getExactly, withQuery } from "../api.js";
+import { empty, failure, h, loading, show } from "../dom.js";
+import { eventHref, streamHref } from "../event-row.js";
+import { duration, number, plural, time } from "../format.js";
+import { pretty } from "../json.js";
+
+const INFIX = ".process|";
+const managerPath = (manager) => `/api/processes/${encodeURIComponent(manager)}`;
+const processHref = (manager, id) => `#/processes/${encodeURIComponent(manager + INFIX + id)}`;
+
+/** The process managers, each with its next deadlines. */
+export function processesView(root, { signal }) {
+  const list = h("div", { class: "stack" }, loading(3));
+  show(root, h("div", { class: "head" }, h("div", {}, h("h1", {}, "Processes"), h("p", {}, "The waiting deadlines of each process manager, the earliest first")), h("button", { "data-key": "r", onclick: load }, "Reload")), list);
+  load();
+
+  async function load() {
+    try {
+      const { managers } = await get("/api/processes", { signal });
+      show(list, managers.length === 0 ? empty("No process managers", "None has run on this keyspace.") : managers.map((manager) => managerCard(manager, signal)));
+    } catch (error) {
+      if (!signal.aborted) show(list, failure(error, load));
+    }
+  }
+}
+
+function managerCard(manager, signal) {
+  const id = h("input", { type: "search", required: true, placeholder: "Process id", "aria-label": `Id of a process of ${manager}`, spellcheck: "false", autocapitalize: "off" });
+  const open = (event) => (event.preventDefault(), (location.hash = processHref(manager, id.value)));
+  const place = h("div", { class: "stack" }, loading(1));
+  const rows = new Map();
+  load();
+  return h(
+    "section",
+    { class: "card", "aria-label": manager },
+    h("div", { class: "head" }, h("h2", { class: "mono clamp" }, manager), h("form", { class: "row", onsubmit: open }, h("div", {}, id), h("button", { type: "submit" }, "Open"), h("a", { class: "button", href: withQuery("#/ids", { prefix: manager + INFIX }) }, "All processes"))),
+    place,
+  );
+
+  async function load(after) {
+    try {
+      const { deadlines, next, complete, waitsFor } = await get(withQuery(managerPath(manager), { after }), { signal });
+      if (deadlines.length === 0 && next !== null) return load(next);
+      for (const one of deadlines) rows.set(`${one.version} ${one.processId}`, [h("a", { class: "mono clamp", "data-row": true, href: processHref(manager, one.processId) }, one.processId), ...cells(manager + INFIX + one.processId, one)]);
+      show(
+        place,
+        waitsFor && h("p", { class: "note warn" }, `Overdue deadlines wait for: ${waitsFor}`),
+        rows.size > 0 ? table(["Process", ...HEADS], [...rows.values()]) : complete && h("p", { class: "hint" }, "No deadline waits."),
+        !complete && h("p", { class: "note warn" }, "This list is incomplete: there are too many deadlines, or they are not stored as plain JSON. Open a process to see its own."),
+        next !== null && h("div", {}, h("button", { onclick: () => load(next) }, "Later deadlines")),
+      );
+    } catch (error) {
+      if (!signal.aborted) show(place, failure(error, () => load(after)));
+    }
+  }
+}
+
+/** One process, by the id of its stream. */
+export function processView(root, { id: streamId, signal }) {
+  const [manager, ...rest] = streamId.split(INFIX);
+  const id = rest.join(INFIX);
+  const facts = h("p", {});
+  const place = h("div", { class: "stack" }, loading(3));
+  const card = (title, ...content) => h("section", { class: "card" }, h("h2", {}, title), content);
+  show(root, h("div", { class: "head" }, h("div", {}, h("p", { class: "crumb" }, h("a", { href: "#/processes" }, "Processes"), ` / ${manager}`), h("h1", { class: "mono" }, id), facts), h("a", { class: "button", href: streamHref(streamId) }, "All its events")), place);
+  load();
+
+  async function load() {
+    try {
+      const { version, ended, complete, messages, state, stateError } = await getExactly(`${managerPath(manager)}/${encodeURIComponent(id)}`, { signal });
+      show(facts, `${ended ? "Ended" : "Running"} · version ${number(version)}`);
+      show(
+        place,
+        !complete && h("p", { class: "note warn" }, "Deadlines and commands may be missing: the stream is too long, or is not stored as plain JSON."),
+        card("Deadlines and commands", messages.length > 0 ? table(HEADS, messages.map((message) => cells(streamId, message))) : h("p", { class: "hint" }, "None is open or refused.")),
+        state !== undefined && card("State", pretty(state)),
+        stateError && card("State", h("p", { class: "hint bad" }, stateError)),
+      );
+    } catch (error) {
+      if (!signal.aborted) show(place, failure(error, load));
+    }
+  }
+}
+
+const HEADS = ["Message", "To", "Due", "Status"];
+
+function cells(streamId, message) {
+  const { version, type, target, due } = message;
+  return [h("a", { href: eventHref({ streamId, version }) }, type || `event ${version}`), target ? h("span", { class: "mono clamp" }, target) : type && "the process", due ? time(due) : "at once", status(message)];
+}
+
+function status({ due, failures, refusal }) {
+  const tag = (tone, text) => h("span", { class: `tag ${tone}` }, text);
+  if (refusal) return [tag("bad", "refused"), h("p", { class: "hint clamp" }, refusal)];
+  if (failures > 0) return tag("bad", `failed ${plural(failures, "time")}`);
+  if (!due) return tag("warn", "no answer yet");
+  const left = Date.parse(due) - Date.now();
+  return left > 0 ? `in ${duration(left)}` : tag("warn", `${duration(-left)} overdue`);
+}
+
+function table(heads, rows) {
+  return h("div", { class: "scroll" }, h("table", {}, h("thead", {}, h("tr", {}, heads.map((head) => h("th", { scope: "col" }, head)))), h("tbody", {}, rows.map((row) => h("tr", {}, row.map((cell) => h("td", {}, cell)))))));
+}
