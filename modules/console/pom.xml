@@ -30,6 +30,13 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary.version}</artifactId>
+      <exclusions>
+        <!-- Maven would prefer this older version to the one that Pekko needs. -->
+        <exclusion>
+          <groupId>org.scala-lang</groupId>
+          <artifactId>scala-library</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -37,7 +37,7 @@ class SupportDayTest {
 private static final String TABLES = "main [aria-label=tables]";
 private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
-@SuppressWarnings("NullAway.Init") // The extension sets it.
+
 private static BrowserTab tab;
 
 @RegisterExtension static final BeforeAllCallback BROWSER = SupportDayTest::findBrowser;
