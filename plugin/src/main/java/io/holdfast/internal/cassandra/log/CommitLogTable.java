@@ -131,7 +131,7 @@ public final class CommitLogTable {
   /** From this row of a bucket on, the next bucket may have rows. */
   private static final long ALMOST_FULL = 9_000;
 
-  private static final int MAX_PAGE_ROWS = 100;
+  public static final int MAX_PAGE_ROWS = 100;
   private static final int MAX_LOGS_BY_LANE = 1_000;
 
   /** The most bytes in a page, if its rows are like the largest ones that were read recently. */

@@ -64,6 +64,7 @@ public final class LogCache {
 
   private final WriterListReader writers;
   private final CatchUpReads sharedPages;
+  private final ParallelPages pages;
   private final Runnable onUnused;
   private final CompletableFuture<Void> firstReader = new CompletableFuture<>();
 
@@ -100,6 +101,7 @@ public final class LogCache {
     this.writers = new WriterListReader(storage, this::dropLog, this::dropTails, listeners::wake);
     this.settings = settings;
     this.sharedPages = new CatchUpReads(clocks, sharedBytes);
+    this.pages = new ParallelPages(queries::read);
     this.onUnused = onUnused;
   }
 
@@ -323,7 +325,7 @@ public final class LogCache {
 
   /** Tells the readers if a row is missing, since they would wait for it for ever. */
   private CompletionStage<LogPage> readPage(UUID writer, long from) {
-    return queries
+    return pages
         .read(writer, from, lanes())
         .thenApply(
             page -> {
