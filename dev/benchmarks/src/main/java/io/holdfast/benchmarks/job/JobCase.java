@@ -16,7 +16,16 @@ enum JobCase {
   /** Appends while 100 subscribers receive a hundredth each. */
   FOLLOW_100,
   /** Compares the rate and the heap of a rebuild with those of ten times as many events. */
-  REBUILD_10X;
+  REBUILD_10X,
+  /** A rebuild and a search for rare events, in a store of its own with one event per log row. */
+  REBUILD_SLOW,
+  /** The same with an empty row after each event, as a mostly idle writer leaves it. */
+  REBUILD_IDLE;
+
+  /** Whether {@link SlowStoreBenchmark} measures it. */
+  boolean isSlow() {
+    return this == REBUILD_SLOW || this == REBUILD_IDLE;
+  }
 
   @Override
   public String toString() {

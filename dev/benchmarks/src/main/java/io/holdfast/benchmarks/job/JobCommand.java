@@ -12,6 +12,7 @@ import io.holdfast.benchmarks.load.Workload;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
 import io.holdfast.benchmarks.subject.JobSubject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -42,7 +43,7 @@ public final class JobCommand implements Callable<Integer> {
       paramLabel = "CASE",
       split = ",",
       description =
-          "Any of ${COMPLETION-CANDIDATES}. Each round begins with write (default: all but rebuild-10x; fewer for the baseline, the log's order and durable writes).")
+          "Any of ${COMPLETION-CANDIDATES}. Each round begins with write (default: all but rebuild-10x, rebuild-slow and rebuild-idle; fewer for the baseline, the log's order and durable writes).")
   private Set<JobCase> cases = EnumSet.noneOf(JobCase.class);
 
   @Option(
@@ -115,7 +116,7 @@ public final class JobCommand implements Callable<Integer> {
       names = "--jvm-option",
       paramLabel = "OPTION",
       description =
-          "One more option for the JVM of each subject; %%v stands for the subject's name.")
+          "One more option for the JVM of each subject; %%v stands for the subject's name. In rebuild-slow and rebuild-idle, Cassandra gets it, too.")
   private List<String> jvmOptions = List.of();
 
   @Option(
@@ -155,7 +156,32 @@ public final class JobCommand implements Callable<Integer> {
       // Refuses an unsuitable file before any process starts.
       EventLog.read(log);
     }
-    JobWorker.Start start = new JobWorker.Start(log == null ? null : log.toString());
+    String logFile = log == null ? null : log.toString();
+    List<JobCase> slow = cases.stream().filter(JobCase::isSlow).toList();
+    Map<JobSubject, String> slowSubjects = slow.isEmpty() ? Map.of() : slowClassPaths();
+    boolean hasOthers = slow.isEmpty() || slow.size() < cases.size();
+    Results results = hasOthers ? measureRounds(plan, new JobWorker.Start(logFile)) : new Results();
+    for (JobCase job : slow) {
+      new SlowStoreBenchmark(job, plan, logFile, postgresql)
+          .run(cassandra, slowSubjects, jvmOptions, results);
+    }
+    return results;
+  }
+
+  private Map<JobSubject, String> slowClassPaths() throws IOException {
+    if (only.contains(JobSubject.PEER_CASSANDRA)) {
+      throw new IllegalArgumentException(
+          "rebuild-slow and rebuild-idle cannot measure peer-cassandra; remove it from --only");
+    }
+    Map<JobSubject, String> classPaths = new EnumMap<>(JobSubject.class);
+    for (JobSubject subject : subjects()) {
+      classPaths.put(subject, subject.classPath(baseline));
+    }
+    classPaths.remove(JobSubject.PEER_CASSANDRA);
+    return classPaths;
+  }
+
+  private Results measureRounds(JobPlan plan, JobWorker.Start start) throws Exception {
     try (Workers processes = new Workers(jvmOptions)) {
       Map<JobSubject, JobWorker> workers = new EnumMap<>(JobSubject.class);
       for (JobSubject subject : subjects()) {

@@ -52,7 +52,7 @@ public record JobPlan(
   /** The cases of a subject's round; none if it has no round. */
   Set<JobCase> measuredCases(JobSubject subject, Sync sync, Workload.Order order) {
     Set<JobCase> measured = EnumSet.allOf(JobCase.class);
-    measured.remove(JobCase.REBUILD_10X);
+    measured.removeIf(job -> job == JobCase.REBUILD_10X || job.isSlow());
     if (subject.isPeer()) {
       measured.removeAll(Set.of(JobCase.STREAMS_FIRST, JobCase.FOLLOW_100));
     }

@@ -29,7 +29,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * Holdfast's event store on one node. It also runs with the plugin of a baseline, so it uses only
  * API that release 7cf624b5 has.
  */
-final class HoldfastJobStore implements JobStore {
+public final class HoldfastJobStore implements JobStore {
   private final CassandraKeyspace keyspace;
   private final EventStoreSubject streams;
   private final EventStore store;
@@ -54,6 +54,10 @@ final class HoldfastJobStore implements JobStore {
         new EventStoreSubject(
             StoreCluster.start(
                 keyspace.cassandra(), keyspace.name(), 1, events, PeerJobStore.SETTINGS)));
+  }
+
+  public EventStore eventStore() {
+    return store;
   }
 
   @Override

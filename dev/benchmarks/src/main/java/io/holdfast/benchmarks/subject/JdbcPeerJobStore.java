@@ -3,7 +3,6 @@ package io.holdfast.benchmarks.subject;
 
 import com.typesafe.config.ConfigUtil;
 import io.holdfast.benchmarks.database.Contact;
-import io.holdfast.benchmarks.database.Database;
 import io.holdfast.benchmarks.database.PostgresSchema;
 import io.holdfast.benchmarks.database.Sync;
 import io.holdfast.benchmarks.load.WorkloadConsumer.Delivered;
@@ -19,8 +18,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** pekko-persistence-jdbc. All cases have the same tag, so that PostgreSQL's statistics know it. */
-final class JdbcPeerJobStore extends PeerJobStore {
-  private static final String TAG = "all";
+public final class JdbcPeerJobStore extends PeerJobStore {
+  public static final String TAG = "all";
 
   private final PostgresSchema schema;
 
@@ -100,7 +99,7 @@ final class JdbcPeerJobStore extends PeerJobStore {
   }
 
   @Override
-  public Database database() {
+  public PostgresSchema database() {
     return schema;
   }
 
