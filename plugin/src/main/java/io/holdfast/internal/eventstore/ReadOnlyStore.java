@@ -18,7 +18,9 @@ public final class ReadOnlyStore {
 private ReadOnlyStore() {}
 
 /**
- * @param serializer gets each payload, after the decryption with a subject's key
+    * Opens the store whose sections have the path {@code config}.
+   *
+   * @param serializer gets each payload, after the decryption with a subject's key
  * @param keysOf lends the keys of its subjects; {@code null} to leave payloads encrypted
  */
 public static EventStore of(ActorSystem<?> system, String config, EventSerializer serializer, @Nullable EventStore keysOf) {

@@ -31,7 +31,9 @@ CompletionStage<Integer> discard(String name, List<ParkedEvent> events);
 List<Change> changes();
 
 /**
- * @param members the names of all members that the request's body may have
+    * An action, at this path below its subscription.
+   *
+   * @param members the names of all members that the request's body may have
  * @param run gets the subscription's name and the body, and returns a report for people
  */
 record Change(String path, List<String> members, BiFunction<String, JsonNode, CompletionStage<String>> run) {}
