@@ -349,8 +349,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public boolean keepsNotes() {
-    return true;
+  public boolean allowsEntriesInOffsets() {
+    return hasBids(); // Both need the same schema version.
   }
 
   @Override

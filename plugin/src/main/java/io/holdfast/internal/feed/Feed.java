@@ -207,7 +207,7 @@ public final class Feed {
     BiFunction<FeedFilter, FeedRange, Source<FeedRow, NotUsed>> read =
         (ofSlices, range) -> streamsThenLogs(ofSlices, range, seen);
     return startAt(end, settings.settleDelay())
-        .thenApply(afterEnd -> new MergedReads(storeId, filter, ranges, end, afterEnd, read));
+        .thenApply(afterEnd -> new MergedReads(logs, storeId, filter, ranges, end, afterEnd, read));
   }
 
   /**

@@ -92,7 +92,7 @@ final class Claim {
     this.losses = new LostBatches(storage);
     this.ownLog = ownLog;
     this.hasFeed = settings.maxOpenLogRows() > 0;
-    this.revoker = new Revoker(storage, hasFeed ? new Arrivals(storage, clocks) : null);
+    this.revoker = new Revoker(storage);
     this.listener = listener;
   }
 

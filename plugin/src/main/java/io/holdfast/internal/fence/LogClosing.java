@@ -49,8 +49,7 @@ public record LogClosing(FenceStorage<?> storage, Clocks clocks) {
   private CompletionStage<Void> putNoticeAndLimit(UUID writer) {
     return storage
         .revoke(writer, Map.of()) // A revocation without streams is the notice.
-        .thenCompose(told -> new Arrivals(storage, clocks).note(writer, anyStream -> true))
-        .thenCompose(noted -> storage.readLogEnd(writer))
+        .thenCompose(told -> storage.readLogEnd(writer))
         .thenCompose(end -> storage.limitLog(writer, end));
   }
 

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells writers which streams they lose, before anything else is done to take these streams.
@@ -19,13 +18,11 @@ final class Revoker {
   private record Lost(String persistenceId, long epoch) {}
 
   private final FenceStorage<?> storage;
-  private final @Nullable Arrivals arrivals; // null with the feed off
 
   @GuardedBy("groups")
   private final Map<UUID, GroupCommit<Lost>> groups = new HashMap<>();
 
-  Revoker(FenceStorage<?> storage, @Nullable Arrivals arrivals) {
-    this.arrivals = arrivals;
+  Revoker(FenceStorage<?> storage) {
     this.storage = storage;
   }
 
@@ -47,11 +44,7 @@ final class Revoker {
         entries -> {
           Map<String, Long> streams = new HashMap<>();
           entries.forEach(lost -> streams.merge(lost.persistenceId(), lost.epoch(), Math::max));
-          return arrivals == null
-              ? storage.revoke(owner, streams)
-              : arrivals
-                  .note(owner, streams::containsKey)
-                  .thenCompose(noted -> storage.revoke(owner, streams));
+          return storage.revoke(owner, streams);
         });
   }
 

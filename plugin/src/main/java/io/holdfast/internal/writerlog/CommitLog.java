@@ -103,6 +103,10 @@ public final class CommitLog {
   @GuardedBy("this")
   private final List<BatchCopy> copies = new ArrayList<>();
 
+  /** The void entries that the next row publishes. */
+  @GuardedBy("this")
+  private final List<BatchNote> voids = new ArrayList<>();
+
   /** The expected duration of a write: twice that of the last row, within limits. */
   private volatile Duration writeTime = MARKER_DELAY;
 
@@ -381,6 +385,8 @@ public final class CommitLog {
     Moment now = clocks.now();
     OpenRow row = new OpenRow(next.make(logged, adopts, deletableTo(), now.wall()), now, taken);
     taken.forEach(one -> one.row = row);
+    row.publishedVoids = List.copyOf(voids);
+    voids.clear();
     expectsBatch = false;
     open.add(row);
     return row;
@@ -407,8 +413,7 @@ public final class CommitLog {
     sendCopies();
     registration
         .number() // The first call puts the writer on the list, where readers find its log.
-        .thenCompose(registered -> noteVoided(row.row))
-        .thenCompose(noted -> insertUnlessExpired(row))
+        .thenCompose(registered -> insertUnlessExpired(row))
         .whenComplete(
             (stored, failure) -> {
               if (failure == null) {
@@ -424,28 +429,17 @@ public final class CommitLog {
             });
   }
 
-  /** If a voiding row is lost, only its notes show that a reader may have skipped the entries. */
-  private CompletionStage<Void> noteVoided(LogRow row) {
-    return row.voided().isEmpty() || registration.isExpired()
-        ? completedFuture(null)
-        : storage.insertNotes(BatchNote.ofVoided(writer, row));
-  }
-
   private CompletionStage<Void> insertUnlessExpired(OpenRow row) {
     if (registration.isExpired()) {
       String message =
           "writer %s was cut off for so long that its log has been ended".formatted(writer);
       return failedFuture(new StorageException(message, Effect.UNKNOWN));
     }
-    if (row.row.adopted().isEmpty()) {
-      return storage.insertLogRow(writer, row.row);
-    }
-    // The notes go first, so that a reader that has passed the row finds them. Nobody awaits the
-    // second ones.
-    return storage
-        .insertNotes(row.notes(BatchNote.Kind.ADOPTING, writer))
-        .thenCompose(noted -> storage.insertLogRow(writer, row.row))
-        .thenRun(() -> storage.insertNotes(row.notes(BatchNote.Kind.ADOPTED, writer)));
+    // The notes go first, so that a reader that has passed the row finds them.
+    List<BatchNote> notes = row.notes(writer);
+    return notes.isEmpty()
+        ? storage.insertLogRow(writer, row.row)
+        : storage.insertNotes(notes).thenCompose(noted -> storage.insertLogRow(writer, row.row));
   }
 
   private synchronized boolean emptyIfRefused(OpenRow row, Throwable failure) {
@@ -527,7 +521,7 @@ public final class CommitLog {
     endIfQuiet();
     return logEnd
         .thenCompose(quiet -> beforeRetirement.get())
-        .thenCompose(done -> registration.retire(nextPosition()));
+        .thenCompose(done -> registration.retire(nextPosition(), this::confirm));
   }
 
   /** The seal for this log; empty unless it has {@linkplain #end ended} with all rows stored. */
@@ -626,6 +620,11 @@ public final class CommitLog {
         for (Pending batch : row.waiting) {
           if (batch.copy != null) { // A failed batch has dropped its copy.
             copies.add(batch.copy);
+          }
+        }
+        if (!row.row.entries().isEmpty()) {
+          for (int index : row.voided) {
+            voids.add(BatchNote.ofVoid(writer, row.row, index));
           }
         }
         next.decide(row);

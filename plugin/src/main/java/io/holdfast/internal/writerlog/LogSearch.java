@@ -127,6 +127,13 @@ public final class LogSearch {
     return readOn(query, from, /* soFar= */ null);
   }
 
+  /** Searches from a position on, however long after its issue the batch was logged. */
+  public CompletionStage<Optional<Found>> findFrom(long from, StoredBatch batch) {
+    Query query =
+        new Query(batch.writer(), from, Long.MAX_VALUE, batch.logPosition(), batch.entry()::isSame);
+    return readOn(query, from, /* soFar= */ null);
+  }
+
   private CompletionStage<Optional<Found>> readOn(
       Query query, long position, @Nullable Found soFar) {
     return pages

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class OpenRow {
   final Moment made;
   final List<Pending> waiting;
   final Set<Integer> voided = new TreeSet<>();
+  List<BatchNote> publishedVoids = List.of(); // entries of earlier rows
   boolean stored;
 
   /** Whether this row and all earlier ones are stored, so that readers can reach it. */
@@ -45,14 +47,16 @@ final class OpenRow {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 
-  /** A note for each batch that the row adopts. */
-  List<BatchNote> notes(BatchNote.Kind kind, UUID log) {
-    return row.adopted().isEmpty()
-        ? List.of()
-        : waiting.stream()
+  /** The notes that must be stored before this row. */
+  List<BatchNote> notes(UUID log) {
+    if (row.adopted().isEmpty()) {
+      return publishedVoids;
+    }
+    Stream<BatchNote> adoptions =
+        waiting.stream()
             .flatMap(one -> one.adopted.stream())
-            .map(batch -> BatchNote.of(batch, kind, log, row.position()))
-            .toList();
+            .map(batch -> BatchNote.ofAdoption(batch, log, row.position()));
+    return Stream.concat(publishedVoids.stream(), adoptions).toList();
   }
 
   boolean isDecided() {

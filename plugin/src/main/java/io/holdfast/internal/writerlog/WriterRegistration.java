@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,8 +232,13 @@ final class WriterRegistration {
     return !other.id().equals(writer) && silence.compareTo(MAX_SILENCE) > 0;
   }
 
-  /** Ends the entry. Does nothing if there is none. */
-  CompletionStage<Void> retire(long end) {
+  /**
+   * Ends the entry. Does nothing if there is none. If others may have begun to close the log, it is
+   * marked as closed: readers must then mind its limit.
+   *
+   * @param confirmation fails unless nobody closes the log
+   */
+  CompletionStage<Void> retire(long end, Supplier<CompletionStage<Void>> confirmation) {
     CompletableFuture<Long> registered;
     synchronized (this) {
       registered = registration;
@@ -241,11 +247,20 @@ final class WriterRegistration {
       return completedFuture(null);
     }
     return registered
-        .thenCompose(own -> storage.retire(writer, own, end, clocks.wall().instant()))
+        .thenCompose(
+            own ->
+                confirmation
+                    .get()
+                    .handle((done, failure) -> failure == null)
+                    .thenCompose(
+                        isAlone ->
+                            isAlone
+                                ? storage.retire(writer, own, end, clocks.wall().instant())
+                                : storage.closeLog(writer, own, end, clocks.wall().instant())))
         .thenCompose(
             hasEntry ->
                 hasEntry
                     ? completedFuture(null)
-                    : registerAgain(registered).thenCompose(again -> retire(end)));
+                    : registerAgain(registered).thenCompose(again -> retire(end, confirmation)));
   }
 }

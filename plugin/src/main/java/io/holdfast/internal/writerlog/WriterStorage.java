@@ -31,11 +31,6 @@ public interface WriterStorage extends WriterListStorage {
    */
   CompletionStage<Void> recordUnlogged(LogEntry batch);
 
-  /** Whether {@link #insertNotes} stores anything. The fence does not depend on notes. */
-  default boolean keepsNotes() {
-    return false;
-  }
-
   /** Stores notes for ever. Storing one again is harmless. */
   default CompletionStage<Void> insertNotes(List<BatchNote> notes) {
     return completedFuture(null);

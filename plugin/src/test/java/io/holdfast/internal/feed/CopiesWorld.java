@@ -342,7 +342,6 @@ final class CopiesWorld {
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;
         // FeedSimulationTest checks the notes.
-        case "keepsNotes" -> false;
         case "insertNotes" -> completedFuture(null);
         // No writer ends here.
         case "hasBids" -> false;

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * entries, claims, deletions, closed logs, summaries and retention. Requests are slow, late or
  * refused, and processes freeze, crash and stop. Every reader must get each acknowledged event, in
  * its stream's order, and no event that vanishes. It must do so also while the disk is full. No
- * event comes twice from the logs, at whichever offset a reader resumes, apart from the {@link
- * AllowedRepeats}. An offset expires only if a deleted row after it has an entry for its reader.
+ * event comes twice from the logs, at whichever offset a reader resumes. An offset expires only if
+ * a deleted row after it has an entry for its reader.
  *
  * <p>Left to the search of the fence: replicas and transactions. Tested live: lanes, copies, merged
  * offsets, the reads of events, and {@code StreamGroups}.

@@ -52,10 +52,10 @@ final class FeedWorld {
     A_REFUSED_REVOCATION_COUNTS,
     ROWS_HAVE_NO_DEPENDENCIES,
     NOBODY_COMPLETES_A_CLAIM,
-    ARRIVALS_ARE_NOT_NOTED,
+    OFFSETS_FORGET_DECIDED_ROWS,
     ADOPTIONS_ARE_NOT_NOTED,
     VOID_ENTRIES_ARE_NOT_NOTED,
-    A_LATE_EVENT_COUNTS_AS_ARRIVED,
+    DECIDED_ROWS_HAVE_NO_EXCEPTIONS,
     AN_ORIGINAL_IGNORES_ITS_ADOPTION,
     SUMMARIES_LACK_DEPENDENCIES,
     SUMMARIES_LACK_ADOPTIONS,
@@ -70,7 +70,6 @@ final class FeedWorld {
   final Random random;
   final Bug bug;
   final ModelKeyspace keyspace = new Keyspace();
-  final AllowedRepeats allowedRepeats = new AllowedRepeats(keyspace);
 
   /** The highest acknowledged sequence number of each stream. */
   final Map<String, Long> acknowledged = new TreeMap<>();
@@ -90,6 +89,7 @@ final class FeedWorld {
   private final boolean someReadersWrite;
   private long millis;
   private long ticks;
+private long quietUntil;
   private long lastWriter;
   private @Nullable String violation;
 
@@ -130,8 +130,9 @@ final class FeedWorld {
       requireProgress();
     }
 
-    isDiskFull = false;
-    write();
+isDiskFull = false;
+ if (random.nextBoolean()) { // Otherwise only readers can cause the claims that they need.
+ write(); }
     summarizeLogs();
     runUntil(2_000, () -> false);
     STREAMS.forEach(id -> SimulatedReader.readStream(this, id));
@@ -173,6 +174,7 @@ final class FeedWorld {
 
   /** Several streams at once, so that they share rows. */
   private void write() {
+if (millis < quietUntil) { return; }
     writers.replaceAll(one -> one.canWrite() ? one : new SimulatedWriter(this));
     for (String id : STREAMS) {
       if (random.nextInt(4) > 0) {
@@ -203,8 +205,12 @@ final class FeedWorld {
     }
   }
 
+/** Lets readers rule one entry out and deliver another, before the event arrives and is adopted. */
+void logsBesideLateEvent(SimulatedProcess sender, LogRow row) {
+  if (row.entries().size() > 1 && someReadersWrite) { sender.freeze(8_000); quietUntil = millis + 8_000; }
+}
+
   private void closeLog(UUID writer) {
-    allowedRepeats.closingBegins(writer);
     Adoption sweep = adoption(janitor, writer::equals);
     tolerate(
         new LogClosing(janitor.storage, janitor.clocks)
@@ -339,39 +345,14 @@ final class FeedWorld {
     private final Set<String> unsettled = new HashSet<>();
 
     @Override
-    public CompletionStage<Void> contest(String id, long claimedEpoch) {
-      allowedRepeats.claimBegins(id);
-      return super.contest(id, claimedEpoch);
-    }
-
-    @Override
-    public CompletionStage<Void> copyRevocation(UUID owner, Map<String, Long> lost) {
-      lost.forEach(allowedRepeats::revoked);
-      return super.copyRevocation(owner, lost);
-    }
-
-    @Override
     public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
       List<BatchNote> stored = new ArrayList<>(notes);
       stored.removeIf(
           note ->
               switch (note.kind()) {
-                case ARRIVED -> bug == Bug.ARRIVALS_ARE_NOT_NOTED;
-                case ADOPTING, ADOPTED -> bug == Bug.ADOPTIONS_ARE_NOT_NOTED;
-                case VOIDING -> bug == Bug.VOID_ENTRIES_ARE_NOT_NOTED;
+                case ADOPTING -> bug == Bug.ADOPTIONS_ARE_NOT_NOTED;
+                case VOID -> bug == Bug.VOID_ENTRIES_ARE_NOT_NOTED;
               });
-      if (bug == Bug.A_LATE_EVENT_COUNTS_AS_ARRIVED) {
-        for (BatchNote note : notes) {
-          stored.add(
-              new BatchNote(
-                  note.writer(),
-                  note.logPosition(),
-                  note.batch(),
-                  BatchNote.Kind.ARRIVED,
-                  note.log(),
-                  0));
-        }
-      }
       return super.insertNotes(stored);
     }
 
@@ -398,11 +379,6 @@ final class FeedWorld {
 
     @Override
     public CompletionStage<Void> insertLogRow(UUID writer, LogRow row) {
-      for (Map.Entry<Long, Set<Integer>> voided : row.voided().entrySet()) {
-        if (!voided.getValue().stream().allMatch(i -> isNotedVoid(writer, voided.getKey(), i))) {
-          violate("a voiding row before its note: " + row);
-        }
-      }
       SimulatedReader.Node notified = nodes.get(0);
       notified.process().after(1, () -> notified.shared().logs().hinted(writer, end(writer)));
       return super.insertLogRow(

@@ -54,12 +54,51 @@ class MissingRowsTest {
     List<LogEntry> batches = List.of(batch("valid"), batch("void"));
     keyspace.enter(FIRST, 1, Instant.EPOCH);
     keyspace.insertLogRow(FIRST, row(1, batches, Map.of(), List.of()));
-    LogRow lost = row(2, List.of(), Map.of(1L, Set.of(1)), List.of());
-    keyspace.insertNotes(BatchNote.ofVoided(FIRST, lost));
     keyspace.enter(SECOND, 2, Instant.EPOCH);
     keyspace.insertLogRow(SECOND, row(1, List.of(), Map.of(), batches));
 
-    assertThat(streamsAfter("2:1.2", FeedFilter.all())).containsExactly("void");
+    assertThat(streamsAfter("2:1.2", FeedFilter.all())).containsExactly("valid", "void");
+    assertThat(streamsAfter("2:1.2@w01.1.0", FeedFilter.all())).containsExactly("void");
+  }
+
+  @Test
+  void knowsTheVoidEntriesOfADecidedRowThatIsDeleted() {
+    List<LogEntry> batches = List.of(batch("skipped"), batch("delivered"));
+    keyspace.enter(FIRST, 1, Instant.EPOCH);
+    keyspace.insertLogRow(FIRST, row(2, List.of(), Map.of(1L, Set.of(0, 1)), List.of()));
+    for (int i = 0; i < batches.size(); i++) {
+      keyspace.insertNotes(
+          List.of(
+              new BatchNote(
+                  FIRST, 1, BatchNote.keyOf(batches.get(i)), BatchNote.Kind.VOID, FIRST, i)));
+      keyspace.recordUnlogged(batches.get(i));
+    }
+    keyspace.beginLogAt(FIRST, 2);
+    keyspace.deleteLog(FIRST, 2);
+    keyspace.enter(SECOND, 2, Instant.EPOCH);
+    keyspace.insertLogRow(SECOND, row(1, List.of(), Map.of(), batches));
+
+    assertThat(streamsAfter("2:1.2@w01.1.1@w001.1.0", FeedFilter.all())).containsExactly("skipped");
+  }
+
+  @Test
+  void passesAnUnwantedRowWhoseOutcomeIsDeletedWhileItReads() {
+    keyspace.enter(FIRST, 1, Instant.EPOCH);
+    keyspace.insertLogRow(FIRST, row(1, List.of(batch("unwanted")), Map.of(), List.of()));
+    List<String> streams = new ArrayList<>();
+    SteppedReader reader = start("1", FeedFilter.all().category("b"), streams);
+    reader.pass(Duration.ofMillis(100));
+
+    keyspace.insertLogRow(FIRST, row(2, List.of(), Map.of(), List.of()));
+    keyspace.insertLogRow(FIRST, row(3, List.of(batch("b-1")), Map.of(), List.of()));
+    keyspace.insertLogRow(FIRST, row(4, List.of(), Map.of(), List.of()));
+    assertThat(new Summarizer(keyspace, keyspace, Runnable::run).extend(FIRST, 3)).isCompleted();
+    keyspace.beginLogAt(FIRST, 3);
+    keyspace.deleteLog(FIRST, 3);
+    reader.logs.hinted(FIRST, 5);
+    reader.pass(Duration.ofSeconds(5));
+
+    assertThat(streams).containsExactly("b-1");
   }
 
   /** Stores two events of the first writer. */
@@ -76,6 +115,11 @@ class MissingRowsTest {
 
   private List<String> streamsAfter(String offset, FeedFilter filter) {
     List<String> streams = new ArrayList<>();
+    start(offset, filter, streams).pass(Duration.ofSeconds(5));
+    return streams;
+  }
+
+  private SteppedReader start(String offset, FeedFilter filter, List<String> streams) {
     SteppedReader reader =
         new SteppedReader(keyspace) {
           @Override
@@ -88,7 +132,6 @@ class MissingRowsTest {
     reader.start(
         FeedPosition.parse(offset),
         new SeenStreams.UnseenEvents(filter, new SeenStreams(), new Measurements()));
-    reader.pass(Duration.ofSeconds(5));
-    return streams;
+    return reader;
   }
 }

@@ -68,16 +68,6 @@ abstract class ModelLogs implements LogStorage, LogQueries {
     return log(writer).begin;
   }
 
-  boolean isNotedVoid(UUID writer, long position, int index) {
-    return notes.stream()
-        .filter(note -> note.writer().equals(writer) && note.logPosition() == position)
-        .anyMatch(note -> note.mayVoid(index));
-  }
-
-  long limit(UUID writer) {
-    return log(writer).limit;
-  }
-
   /** All rows that were ever stored. */
   Collection<LogRow> allRows(UUID writer) {
     return log(writer).rows.values();
@@ -259,11 +249,6 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   @Override
   public CompletionStage<List<RegisteredWriter>> readSummary() {
     return completedFuture(List.of());
-  }
-
-  @Override
-  public boolean keepsNotes() {
-    return true;
   }
 
   @Override

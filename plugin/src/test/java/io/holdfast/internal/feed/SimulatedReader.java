@@ -15,6 +15,7 @@ import io.holdfast.internal.feed.cursor.LogCursor;
 import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.logs.FeedSnapshot;
 import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.StreamPlace;
@@ -221,6 +222,17 @@ final class SimulatedReader {
     if (world.bug == Bug.OFFSETS_FORGET_AWAITED_ENTRIES) {
       offset = offset.withoutAwaited();
     }
+    LogPositions at = offset.logPositions().orElseThrow();
+    if (world.bug == Bug.OFFSETS_FORGET_DECIDED_ROWS) {
+      offset = FeedPosition.of(at.withDecided(List.of()));
+    } else if (world.bug == Bug.DECIDED_ROWS_HAVE_NO_EXCEPTIONS) {
+      offset =
+          FeedPosition.of(
+              at.withDecided(
+                  at.decided().stream()
+                      .map(row -> new DecidedRow(row.last(), List.of()))
+                      .toList()));
+    }
     if (isLive) {
       SimulatedReader resumed = new SimulatedReader(world, offset, false, delivered);
       resumed.fromLogs.addAll(fromLogs);
@@ -330,9 +342,7 @@ final class SimulatedReader {
       }
       for (long next = part.fromSequenceNr(); next <= entry.lastSequenceNr(); next++) {
         String id = entry.persistenceId();
-        if (next > world.keyspace.deletedTo(id)
-            && !fromLogs.add(id + next)
-            && !world.allowedRepeats.contains(entry)) {
+        if (next > world.keyspace.deletedTo(id) && !fromLogs.add(id + next)) {
           world.violate("a repeat: " + SimulatedReader.this + " gets " + entry);
         }
         deliver(id, next, row.offsetAfter(part, next));

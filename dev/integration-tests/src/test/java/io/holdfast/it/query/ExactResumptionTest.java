@@ -5,6 +5,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.logs.LogQueries;
@@ -19,8 +20,10 @@ import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -32,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * After a crash, a query resumes at each offset without a repeat, although claims log batches
- * again.
+ * After a crash or a freeze, a query resumes at each offset without a repeat, although claims log
+ * batches again.
  */
 @Tag("feed")
 class ExactResumptionTest {
@@ -78,6 +81,67 @@ class ExactResumptionTest {
     assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
     assertThat(reader.all(reader.journal().currentEventsBySlices("Cart", 0, 1023, caughtUp)))
         .hasSize(1);
+    assertThat(after(caughtUp).get(0).offset().toString())
+        .as("an offset after the adoption")
+        .doesNotContain("@");
+  }
+
+  @Test
+  @Tag("slow")
+  void aWriterThatWakesAndVoidsItsEntryCausesNoRepeat() throws IOException {
+    long end = get(storage.readLogEnd(writer));
+    gate.holdRequests(CqlRequest.FENCE_READ);
+    crashing.send(event(2));
+    await()
+        .until(
+            () ->
+                gate.heldAnswers() > 0
+                    && get(storage.readBatch("Cart|1", 2)).isPresent()
+                    && get(storage.readLogEnd(writer)) > end);
+    Offset caughtUp = catchUp();
+
+    surviving.replay("Cart|1");
+    gate.releaseAnswers();
+    await()
+        .until(
+            () ->
+                get(storage.readLog(writer, end)).stream()
+                    .anyMatch(row -> row.voided().containsKey(end)));
+    surviving.write(event(3));
+
+    assertThat(Reader.sequenceNrs(after(caughtUp))).containsExactly(3L);
+    assertThat(Reader.sequenceNrs(after(Offset.noOffset()))).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  @Tag("slow")
+  void rangesThatAreMergedAfterACrashRepeatNoEvent() {
+    Offset caughtUp = crashAndCatchUp();
+    int slice = FeedFilter.sliceOf("Cart|1");
+    FeedOffset merged =
+        FeedOffset.merge(
+            Map.of(
+                new FeedFilter.SliceRange(0, slice),
+                caughtUp,
+                new FeedFilter.SliceRange(slice + 1, 1023),
+                Offset.noOffset()));
+    List<String> events = new CopyOnWriteArrayList<>();
+    surviving.store("Cart|2", 1, "before the merge");
+    var read =
+        reader
+            .journal()
+            .eventsBySlices("Cart", 0, 1023, merged)
+            .take(2)
+            .runForeach(
+                one -> events.add(one.persistenceId() + "@" + one.sequenceNr()),
+                surviving.system());
+    await().until(() -> !events.isEmpty());
+
+    surviving.replay("Cart|1");
+    surviving.write(event(3));
+
+    get(read);
+    assertThat(events).containsExactly("Cart|2@1", "Cart|1@3");
   }
 
   @Test
@@ -149,6 +213,10 @@ class ExactResumptionTest {
     crashing.write(event(2));
     await().until(() -> gate.heldAnswers() == 1);
     gate.kill();
+    return catchUp();
+  }
+
+  private Offset catchUp() {
     return FeedOffset.parse(after(Offset.noOffset()).get(1).offset().toString());
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import static java.util.Objects.requireNonNull;
+
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.internal.StableHash;
 import io.holdfast.internal.Stages;
@@ -40,13 +42,9 @@ public final class LogAnnex {
   private static final int WHOLE_SUMMARIES_PER_PAGE = 8;
   private static final int NOTE_BYTES = 1 + 4 * Long.BYTES;
 
-  /** A kind is stored as its index here. */
-  private static final List<BatchNote.Kind> KINDS =
-      List.of(
-          BatchNote.Kind.ARRIVED,
-          BatchNote.Kind.ADOPTING,
-          BatchNote.Kind.ADOPTED,
-          BatchNote.Kind.VOIDING);
+  /** The stored number of each kind. */
+  private static final Map<BatchNote.Kind, Integer> KINDS =
+      Map.of(BatchNote.Kind.ADOPTING, 1, BatchNote.Kind.VOID, 4);
 
   /** The statements, which must be added to the table's definition before that is used. */
   record Cql(
@@ -93,7 +91,9 @@ public final class LogAnnex {
     for (BatchNote note : notes) {
       byte[] bytes = new byte[NOTE_BYTES];
       ByteBuffer value =
-          ByteBuffer.wrap(bytes).put((byte) KINDS.indexOf(note.kind())).putLong(note.batch());
+          ByteBuffer.wrap(bytes)
+              .put(requireNonNull(KINDS.get(note.kind())).byteValue())
+              .putLong(note.batch());
       value
           .putLong(note.log().getMostSignificantBits())
           .putLong(note.log().getLeastSignificantBits());
@@ -113,19 +113,21 @@ public final class LogAnnex {
         .thenApply(rows -> rows.stream().flatMap(row -> notesIn(writer, row).stream()).toList());
   }
 
-  /** Leaves out the notes of later builds. */
+  /** Leaves out the notes of unknown kinds. */
   private static List<BatchNote> notesIn(UUID writer, Row row) {
     List<BatchNote> notes = new ArrayList<>();
     Cells cells = Cells.of(row, 1, row.size());
     for (int i = 0; i < cells.size(); i++) {
       ByteBuffer value = cells.value(i);
       int kind = value.remaining() < NOTE_BYTES ? -1 : value.get();
-      if (kind >= 0 && kind < KINDS.size()) {
-        long batch = value.getLong();
-        UUID log = new UUID(value.getLong(), value.getLong());
-        notes.add(
-            new BatchNote(writer, row.getLong(0), batch, KINDS.get(kind), log, value.getLong()));
-      }
+      KINDS.forEach(
+          (known, number) -> {
+            if (number == kind) {
+              long batch = value.getLong();
+              UUID log = new UUID(value.getLong(), value.getLong());
+              notes.add(new BatchNote(writer, row.getLong(0), batch, known, log, value.getLong()));
+            }
+          });
     }
     return notes;
   }

@@ -19,6 +19,7 @@ import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.order.ReadingPositions;
 import io.holdfast.internal.feed.selection.AwaitedEntries;
 import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
+import io.holdfast.internal.feed.selection.DecidedRows;
 import io.holdfast.internal.feed.selection.EntryFilter;
 import io.holdfast.internal.feed.selection.RowSelection;
 import io.holdfast.internal.feed.selection.WantedRow;
@@ -116,6 +117,7 @@ public final class LogCursor {
             filter,
             positions,
             new AwaitedEntries(positions),
+            new DecidedRows(logs, filter::selects),
             node.clocks(),
             node.measurements());
     this.stalls = new Stalls(node, range.end().isPresent(), this::fail, waits);
@@ -137,7 +139,11 @@ public final class LogCursor {
   /** An offset <em>awaits</em> the entries that it has passed while their events were missing. */
   private void readAwaitedAndOpen(KnownWriters known) {
     onAnswer(
-        AwaitedEntries.read(range.begin(), known, logs, selection.filter().keys()),
+        selection
+            .decided()
+            .read(range.begin().decided())
+            .thenCompose(
+                read -> AwaitedEntries.read(range.begin(), known, logs, selection.filter().keys())),
         awaited -> open(known, awaited));
   }
 
@@ -145,6 +151,7 @@ public final class LogCursor {
     List<Awaited> wanted =
         awaited.stream().filter(one -> selection.filter().selects(one.entry())).toList();
     selection.awaited().addAll(wanted, Verdict.IN_DOUBT); // Their verdicts must be read again.
+    positions.decide(selection.decided().inOffset());
     openedMerge =
         new LogMerge(range.end().map(FeedSnapshot::writers).orElse(known), range, positions);
     openedRows = new TakenRows(logs, selection, openedMerge, this::onAnswer);
@@ -255,7 +262,7 @@ public final class LogCursor {
       }
       hasMoved = true;
       int firstAdded = wanted.size();
-      rows.pass(taken, /* missing= */ List.of(), wanted);
+      rows.pass(taken, /* isDecided= */ false, /* missing= */ List.of(), wanted);
       room -= sizeOf(wanted.subList(firstAdded, wanted.size()));
       if (merge.ids().contains(taken.writer())) {
         reads.read(merge, taken.writer());

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -43,8 +44,11 @@ final class RowReads {
 
   private static final int PAGE_ROWS = 100;
 
-  /** The answer of a log's summaries. If {@code isForDeleted}, no unneeded row may be read. */
-  private record Plan(NeededRows needed, boolean isForDeleted) {}
+  /**
+   * The answer of a log's summaries. If it was sought for a {@code deleted} row, no unneeded row
+   * may be read.
+   */
+  private record Plan(NeededRows needed, OptionalLong deleted) {}
 
   private final LogCache logs;
   private final ReadingPositions positions;
@@ -95,7 +99,7 @@ final class RowReads {
       await(
           id,
           readSummaries(merge, id, sought),
-          needed -> plans.put(id, new Plan(needed, /* isForDeleted= */ false)));
+          needed -> plans.put(id, new Plan(needed, OptionalLong.empty())));
     } else {
       readPage(merge, id);
     }
@@ -115,7 +119,9 @@ final class RowReads {
     long next = merge.nextToRead(id);
     int rows = (int) (needed.endOfRead(next, Math.min(needed.end(), next + PAGE_ROWS)) - next);
     boolean isDense = rows > MAX_SHORT_READ;
-    if (needed.next(next) > next && merge.areAllFinal(id) && (plan.isForDeleted() || !isDense)) {
+    // If the row with an outcome is deleted, UndecidedRows drains the log.
+    boolean readsOutcome = !merge.areAllFinal(id) && plan.deleted().orElse(0) != next;
+    if (needed.next(next) > next && !readsOutcome && (plan.deleted().isPresent() || !isDense)) {
       if (merge.isDrained(id)) {
         merge.skip(id, needed.endOfSkip(next), needed.takeDependencies(next));
         steps.then(completedFuture(id), skipped -> {}); // The cursor may have to open further logs.
@@ -184,8 +190,8 @@ final class RowReads {
           if (isUsedUp) {
             needed.excludeFirst();
           }
-          plans.put(id, new Plan(needed, /* isForDeleted= */ true));
-          if (merge.ids().contains(id) && (needed.next(next) == next || !merge.areAllFinal(id))) {
+          plans.put(id, new Plan(needed, OptionalLong.of(next)));
+          if (merge.ids().contains(id) && needed.next(next) == next) {
             await(
                 id,
                 logs.queries()

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.cursor;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.selection.AwaitedEntries.Awaited;
+import io.holdfast.internal.feed.selection.OffsetPruning;
 import io.holdfast.internal.feed.selection.Repeats;
 import io.holdfast.internal.feed.selection.RowSelection;
 import io.holdfast.internal.feed.selection.WantedRow;
@@ -21,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  * alone. Not thread-safe.
  */
 final class TakenRows {
+  private record Findings(Set<Integer> repeated, Runnable prune) {}
+
   private record Held(
-      Taken taken, List<Awaited> missing, CompletableFuture<Set<Integer>> repeated) {}
+      Taken taken,
+      boolean isDecided,
+      List<Awaited> missing,
+      CompletableFuture<Findings> findings) {}
 
   private final RowSelection selection;
   private final Repeats repeats;
+  private final OffsetPruning pruning;
   private final LogMerge merge;
   private final UndecidedRows.Steps steps;
   private @Nullable Held held;
@@ -33,6 +43,7 @@ final class TakenRows {
   TakenRows(LogCache logs, RowSelection selection, LogMerge merge, UndecidedRows.Steps steps) {
     this.selection = selection;
     this.repeats = new Repeats(logs, selection);
+    this.pruning = new OffsetPruning(logs, selection);
     this.merge = merge;
     this.steps = steps;
   }
@@ -42,31 +53,48 @@ final class TakenRows {
   }
 
   /** Like {@link RowSelection#pass}, unless the row must be held. */
-  void pass(Taken taken, List<Awaited> missing, List<WantedRow> wanted) {
-    CompletableFuture<Set<Integer>> repeated =
-        repeats.in(taken, merge.numberOf(taken.writer())).toCompletableFuture();
-    held = new Held(taken, missing, repeated);
+  void pass(Taken taken, boolean isDecided, List<Awaited> missing, List<WantedRow> wanted) {
+    UsedPart used = selection.positions().usedPart();
+    if (used != null && taken.voided().contains(used.entry())) {
+      // The reader has begun this batch, so it is in its stream, whatever its writer says.
+      Set<Integer> others = new HashSet<>(taken.voided());
+      others.remove(used.entry());
+      pass(
+          new Taken(taken.writer(), taken.row(), others, taken.next()),
+          !taken.row().entries().isEmpty(),
+          missing,
+          wanted);
+      return;
+    }
+    CompletableFuture<Findings> findings =
+        repeats
+            .in(taken, merge.numberOf(taken.writer()))
+            .thenCombine(pruning.before(taken), Findings::new)
+            .toCompletableFuture();
+    held = new Held(taken, isDecided, missing, findings);
     if (!passHeld(wanted)) {
-      steps.then(repeated, found -> {});
+      steps.then(findings, found -> {});
     }
   }
 
   /** Passes the held row if its repeats are known. Returns whether it did. */
   boolean passHeld(List<WantedRow> wanted) {
     Held row = held;
-    if (row == null || !row.repeated().isDone() || row.repeated().isCompletedExceptionally()) {
+    if (row == null || !row.findings().isDone() || row.findings().isCompletedExceptionally()) {
       return false;
     }
     held = null;
     Taken taken = row.taken();
-    Set<Integer> repeated = row.repeated().getNow(Set.of());
+    Findings findings = requireNonNull(row.findings().getNow(null));
+    findings.prune().run();
+    Set<Integer> repeated = findings.repeated();
     if (!repeated.isEmpty()) {
       selection.measurements().add(Quantity.FEED_DUPLICATES, repeated.size());
       Set<Integer> leftOut = new HashSet<>(repeated);
       leftOut.addAll(taken.voided());
       taken = new Taken(taken.writer(), taken.row(), leftOut, taken.next());
     }
-    selection.pass(taken, row.missing(), merge, wanted);
+    selection.pass(taken, row.isDecided(), row.missing(), merge, wanted);
     return true;
   }
 }

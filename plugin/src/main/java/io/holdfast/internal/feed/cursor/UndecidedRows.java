@@ -256,6 +256,6 @@ final class UndecidedRows {
         missing.add(new Awaited(place, wait.writer, wait.row));
       }
     }
-    rows.pass(merge.decide(wait.writer, leftOut), missing, wanted);
+    rows.pass(merge.decide(wait.writer, leftOut), /* isDecided= */ true, missing, wanted);
   }
 }

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.ForeignOffsetException;
+import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Refuses a reader's offset that is ahead of the logs, or needs deleted rows. Thread-safe.
@@ -75,10 +77,13 @@ final class PositionChecks {
       KnownWriters known, LogPositions positions) {
     EarlierWriters earlier = new EarlierWriters(storage, known);
     boolean scansStreamsFirst = positions.streams() != null;
-    LongStream ofAwaitedEntries = positions.awaited().stream().mapToLong(EntryPlace::writer);
+    LongStream ofNamedEntries =
+        Stream.concat(
+                positions.awaited().stream(), positions.decided().stream().map(DecidedRow::last))
+            .mapToLong(EntryPlace::writer);
     return scansStreamsFirst
         ? earlier.readAll()
-        : earlier.read(LongStream.concat(positions.unfinished(known.last()), ofAwaitedEntries));
+        : earlier.read(LongStream.concat(positions.unfinished(known.last()), ofNamedEntries));
   }
 
   /** Each log must have the row before its position. Reads all at once, and judges in order. */

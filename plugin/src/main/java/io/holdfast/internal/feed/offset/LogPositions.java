@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     null} if there are only logs to read
  * @param awaited early entries that the reader has passed while their events were missing. It still
  *     needs these events if they arrive
+ * @param decided rows from which the reader has had batches that may be logged again
  */
 public record LogPositions(
     long nextWriter,
@@ -36,7 +37,8 @@ public record LogPositions(
     SortedMap<Long, Long> positions,
     @Nullable UsedPart usedPart,
     @Nullable StreamPlace streams,
-    List<EntryPlace> awaited) {
+    List<EntryPlace> awaited,
+    List<DecidedRow> decided) {
   public static final long FIRST_WRITER = 1;
 
   public LogPositions(
@@ -44,7 +46,7 @@ public record LogPositions(
       NumberRanges unread,
       SortedMap<Long, Long> positions,
       @Nullable UsedPart usedPart) {
-    this(nextWriter, unread, positions, usedPart, null, List.of());
+    this(nextWriter, unread, positions, usedPart, null, List.of(), List.of());
   }
 
   /** Creates the positions from those in all logs that are not finished. */
@@ -85,7 +87,7 @@ public record LogPositions(
 
   /** The same positions, just after an event within a row. */
   public LogPositions at(UsedPart event) {
-    return new LogPositions(nextWriter, unread, positions, event, null, awaited);
+    return new LogPositions(nextWriter, unread, positions, event, null, awaited, decided);
   }
 
   /** Whether these positions <em>name</em> the last used event: in a row, or in a stream. */
@@ -118,21 +120,27 @@ public record LogPositions(
 
   /** The same positions, with the streams to read before the logs. */
   public LogPositions withStreams(StreamPlace place) {
-    return new LogPositions(nextWriter, unread, positions, null, place, awaited);
+    return new LogPositions(nextWriter, unread, positions, null, place, awaited, decided);
   }
 
   /** The same positions, with only the logs to read. */
   public LogPositions withoutStreams() {
-    return new LogPositions(nextWriter, unread, positions, null, null, awaited);
+    return new LogPositions(nextWriter, unread, positions, null, null, awaited, decided);
   }
 
   public LogPositions awaiting(Collection<EntryPlace> entries) {
-    return new LogPositions(nextWriter, unread, positions, usedPart, streams, List.copyOf(entries));
+    return new LogPositions(
+        nextWriter, unread, positions, usedPart, streams, List.copyOf(entries), decided);
+  }
+
+  public LogPositions withDecided(List<DecidedRow> rows) {
+    return new LogPositions(nextWriter, unread, positions, usedPart, streams, awaited, rows);
   }
 
   /** Moves the positions back to the rows of awaited entries, which the reader still needs. */
   public LogPositions beforeAwaited() {
-    LogPositions before = new LogPositions(nextWriter, unread, positions, null, streams, List.of());
+    LogPositions before =
+        new LogPositions(nextWriter, unread, positions, null, streams, List.of(), List.of());
     for (EntryPlace entry : awaited) {
       before = before.withLogFrom(entry.writer(), entry.position(), /* end= */ Long.MAX_VALUE);
     }
@@ -157,6 +165,6 @@ public record LogPositions(
       earlier.put(writer, position);
     }
     NumberRanges nowUnread = needsWholeLog ? unread.with(writer, writer) : unread;
-    return new LogPositions(nextWriter, nowUnread, earlier, usedPart, streams, awaited);
+    return new LogPositions(nextWriter, nowUnread, earlier, usedPart, streams, awaited, List.of());
   }
 }

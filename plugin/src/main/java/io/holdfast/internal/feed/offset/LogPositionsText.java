@@ -2,15 +2,18 @@
 package io.holdfast.internal.feed.offset;
 
 import io.holdfast.internal.writerlog.LogRow;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Formats and parses {@link LogPositions}. In {@code 7:2.40,4-5@2.3.17@w2.38.0}, 7 is the next
  * writer, log 2 continues at row 40, and logs 4–5 are unread. That row of log 2 is used up to entry
- * 3, event 17; a {@link StreamPlace} may stand here instead. Entry 0 of its row 38 is awaited.
- * {@link FeedPosition#parse} turns the exceptions for a malformed string into one message.
+ * 3, event 17; a {@link StreamPlace} may stand here instead. Entry 0 of its row 38 is awaited. A
+ * {@link DecidedRow} is written like awaited entries, with one leading zero for its last entry and
+ * two for each exception. Earlier builds drop the zeros, which costs a repeat at most. {@link
+ * FeedPosition#parse} turns the exceptions for a malformed string into one message.
  */
 final class LogPositionsText {
 
@@ -18,6 +21,8 @@ final class LogPositionsText {
 
   /** The flags of a {@link UsedPart} are leading zeros, which earlier builds accept and drop. */
   private static final String FLAG = "0";
+
+  private static final String LEFT_OUT = FLAG + FLAG;
 
   private LogPositionsText() {}
 
@@ -42,18 +47,42 @@ final class LogPositionsText {
     if (streams != null) {
       text.append('@').append(streams);
     }
-    for (EntryPlace entry : logPositions.awaited()) {
-      text.append(AWAITED).append(entry.writer()).append('.').append(entry.position());
-      text.append('.').append(entry.index());
+    logPositions.awaited().forEach(entry -> append(text, "", entry, entry.index()));
+    for (DecidedRow row : logPositions.decided()) {
+      append(text, FLAG, row.last(), row.last().index());
+      row.leftOut().forEach(index -> append(text, LEFT_OUT, row.last(), index));
     }
     return text.toString();
+  }
+
+  private static void append(StringBuilder text, String flag, EntryPlace row, int index) {
+    text.append(AWAITED).append(flag).append(row.writer()).append('.').append(row.position());
+    text.append('.').append(index);
   }
 
   static LogPositions parse(String text) {
     String[] parts = text.split(AWAITED, -1);
     LogPositions positions = parseWithoutAwaited(parts[0]);
-    return positions.awaiting(
-        Arrays.stream(parts).skip(1).map(entry -> awaited(entry, positions)).toList());
+    List<EntryPlace> awaited = new ArrayList<>();
+    List<DecidedRow> decided = new ArrayList<>();
+    int next = 1;
+    while (next < parts.length) {
+      String part = parts[next++];
+      EntryPlace entry = awaited(part, positions);
+      if (part.startsWith(LEFT_OUT)) {
+        throw new IllegalArgumentException(part);
+      } else if (part.startsWith(FLAG)) {
+        String ofSameRow = LEFT_OUT + entry.writer() + "." + entry.position() + ".";
+        List<Integer> leftOut = new ArrayList<>();
+        while (next < parts.length && parts[next].startsWith(ofSameRow)) {
+          leftOut.add(awaited(parts[next++], positions).index());
+        }
+        decided.add(new DecidedRow(entry, leftOut));
+      } else {
+        awaited.add(entry);
+      }
+    }
+    return positions.awaiting(awaited).withDecided(List.copyOf(decided));
   }
 
   /** An awaited entry must be in a row that the reader has reached. */

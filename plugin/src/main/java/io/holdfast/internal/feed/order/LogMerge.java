@@ -147,7 +147,12 @@ public final class LogMerge {
     if (positions.of(number) >= finishOf(id).orElse(Long.MAX_VALUE)) {
       merged.finish(id);
       open.remove(id);
-      positions.finish(number);
+      if (writers.get(number).closing().isClosed()
+          && positions.of(number) > LogRow.FIRST_POSITION) {
+        positions.close(number);
+      } else {
+        positions.finish(number);
+      }
     }
   }
 

@@ -3,13 +3,16 @@ package io.holdfast.internal.feed.order;
 
 import static io.holdfast.internal.Invariant.WHOLE_FEED;
 
+import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.NumberRanges;
 import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,8 @@ public final class ReadingPositions {
   private final SortedMap<Long, Long> positions;
   private @Nullable UsedPart usedPart;
   private List<EntryPlace> awaited;
+  private List<DecidedRow> decided;
+  private final Set<Long> closed = new HashSet<>();
 
   /** These positions as they are now; {@code null} after a change, until somebody asks. */
   private @Nullable LogPositions current;
@@ -34,13 +39,16 @@ public final class ReadingPositions {
     this.positions = new TreeMap<>(begin.positions());
     this.usedPart = begin.usedPart();
     this.awaited = begin.awaited();
+    this.decided = begin.decided();
   }
 
   /** The positions between two rows. */
   public LogPositions current() {
     LogPositions now = current;
     if (now == null) {
-      now = new LogPositions(nextWriter, unread, new TreeMap<>(positions), null, null, awaited);
+      now =
+          new LogPositions(
+              nextWriter, unread, new TreeMap<>(positions), null, null, awaited, decided);
       current = now;
     }
     return now;
@@ -69,8 +77,9 @@ public final class ReadingPositions {
     return positions.getOrDefault(writer, LogRow.FIRST_POSITION);
   }
 
-  boolean isFinished(long writer) {
-    return writer < nextWriter && !unread.contains(writer) && !positions.containsKey(writer);
+  public boolean isFinished(long writer) {
+    return closed.contains(writer)
+        || (writer < nextWriter && !unread.contains(writer) && !positions.containsKey(writer));
   }
 
   /** Adds the logs of new writers, up to this one. */
@@ -96,7 +105,23 @@ public final class ReadingPositions {
     current = null;
   }
 
-  void finish(long writer) {
+  /** Replaces the {@linkplain LogPositions#decided decided} rows. */
+  public void decide(List<DecidedRow> rows) {
+    decided = rows;
+    current = null;
+  }
+
+  /** Finishes a log that others have closed. Offsets keep its position until {@link #finish}. */
+  void close(long writer) {
+    closed.add(writer);
+  }
+
+  public Set<Long> closed() {
+    return closed;
+  }
+
+  public void finish(long writer) {
+    closed.remove(writer);
     unread = unread.without(writer);
     positions.remove(writer);
     current = null;

@@ -4,27 +4,26 @@ package io.holdfast.internal.feed.selection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.DamageException;
-import io.holdfast.internal.cassandra.log.Lanes;
-import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
-import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.summary.SoughtKeys;
 import io.holdfast.internal.writerlog.BatchNote;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 
 /**
  * Tells whether a reader at some positions has delivered a batch from another row. A wrong yes
@@ -34,29 +33,26 @@ import java.util.stream.IntStream;
  * <ul>
  *   <li>An adoption always counts. {@link BatchNote}s lead to it.
  *   <li>The <em>original</em> entry, in the log of the batch's writer, counts if it is
- *       acknowledged. While it is open, it counts if it is not early, or if its event has
- *       {@linkplain BatchNote.Kind#ARRIVED arrived} in time. It never counts if it is void or
- *       awaited.
+ *       acknowledged, and not awaited.
  *   <li>In a finished log, no row counts that lies at or after the limit of a closing.
  * </ul>
  *
- * <p>So a reader may still repeat a batch that it got from an entry which others have skipped. An
- * instance serves the entries of one row, which share its reads. Thread-safe.
+ * <p>A reader keeps track of its other deliveries in {@link DecidedRows}. An instance serves the
+ * entries of one row, which share its reads. Thread-safe.
  */
 final class PassedBatches {
   private record Place(UUID log, long position) {}
-
-  private record Page(UUID log, long from, Lanes lane) {}
 
   private final LogCache logs;
   private final LogStorage storage;
   private final LogPositions positions;
   private final Map<Place, CompletionStage<List<BatchNote>>> notes = new ConcurrentHashMap<>();
   private final Map<Place, CompletionStage<List<LogRow>>> rows = new ConcurrentHashMap<>();
-  private final Map<Page, CompletionStage<List<LogRow>>> pages = new ConcurrentHashMap<>();
+  private final PassedOriginals originals;
   private final Map<UUID, CompletionStage<Long>> passedTo = new ConcurrentHashMap<>();
 
-  PassedBatches(LogCache logs, LogPositions positions) {
+  PassedBatches(LogCache logs, LogPositions positions, SoughtKeys sought) {
+    this.originals = new PassedOriginals(logs, positions.awaited(), sought);
     this.logs = logs;
     this.storage = logs.storage();
     this.positions = positions;
@@ -68,13 +64,48 @@ final class PassedBatches {
    * @param orOriginal whether to look at the original entry, too
    */
   CompletionStage<Boolean> contains(LogEntry entry, boolean orOriginal) {
+    return lookUp(entry, orOriginal, /* ifGone= */ false);
+  }
+
+  CompletionStage<Boolean> containsOrIsGone(LogEntry entry) {
+    return lookUp(entry, /* orOriginal= */ true, /* ifGone= */ true)
+        .exceptionallyCompose(
+            failure ->
+                Stages.unwrap(failure) instanceof ExpiredOffsetException
+                    ? completedFuture(false)
+                    : failedFuture(failure));
+  }
+
+  /** Whether the reader is past all noted adoptions of some batches of a row. */
+  CompletionStage<Boolean> includesAdoptions(UUID log, long position, Set<Long> batchKeys) {
+    return logs.queries()
+        .readNotes(log, LogRow.FIRST_POSITION, position + 1)
+        .thenApply(all -> adoptionsOf(batchKeys, all))
+        .thenCompose(noted -> Stages.results(noted, this::isPast))
+        .thenApply(arePassed -> !arePassed.contains(false));
+  }
+
+  private CompletionStage<Boolean> isPast(BatchNote note) {
+    return new EarlierWriters(storage, logs.writers())
+        .find(note.log())
+        .thenApply(known -> known.numberOf(note.log()).orElse(Long.MAX_VALUE))
+        .thenApply(number -> note.position() < positions.firstNeeded(number));
+  }
+
+  private static List<BatchNote> adoptionsOf(Set<Long> batchKeys, List<BatchNote> notes) {
+    return notes.stream()
+        .filter(note -> note.kind() == BatchNote.Kind.ADOPTING && batchKeys.contains(note.batch()))
+        .toList();
+  }
+
+  private CompletionStage<Boolean> lookUp(LogEntry entry, boolean orOriginal, boolean ifGone) {
     return storage
         .readBatch(entry.persistenceId(), entry.lastSequenceNr())
         .thenApply(found -> found.filter(batch -> batch.entry().isSame(entry)))
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? completedFuture(false)
+                    ? completedFuture(ifGone)
                     : notesOn(found.get())
                         .thenCompose(noted -> isInPassedRow(found.get(), noted, orOriginal)))
         .exceptionallyCompose(
@@ -87,7 +118,7 @@ final class PassedBatches {
   private CompletionStage<List<BatchNote>> notesOn(StoredBatch batch) {
     long key = BatchNote.keyOf(batch.entry());
     return notesAt(batch.writer(), batch.logPosition())
-        .thenApply(all -> all.stream().filter(note -> note.batch() == key).toList());
+        .thenApply(all -> adoptionsOf(Set.of(key), all));
   }
 
   private CompletionStage<List<BatchNote>> notesAt(UUID log, long position) {
@@ -97,93 +128,24 @@ final class PassedBatches {
 
   private CompletionStage<Boolean> isInPassedRow(
       StoredBatch batch, List<BatchNote> noted, boolean orOriginal) {
-    boolean hasArrived =
-        !batch.entry().mayBeEarly()
-            || noted.stream().anyMatch(note -> note.kind() == BatchNote.Kind.ARRIVED);
-    CompletionStage<Boolean> any =
-        orOriginal ? hasPassedOriginal(batch, hasArrived) : completedFuture(false);
+    CompletionStage<Boolean> any = orOriginal ? hasPassedOriginal(batch) : completedFuture(false);
     for (BatchNote note : noted) {
-      if (note.kind() != BatchNote.Kind.ARRIVED) {
-        any =
-            any.thenCompose(
-                found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), note));
-      }
+      any =
+          any.thenCompose(
+              found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), note));
     }
     return any;
   }
 
-  private CompletionStage<Boolean> hasPassedOriginal(StoredBatch batch, boolean hasArrived) {
-    // A reader of some lanes may have seen a voiding row that a read of all lanes finds incomplete.
-    int slice = FeedFilter.sliceOf(batch.entry().persistenceId());
-    LogSearch.Pages ofLane =
-        (log, from, maxRows) -> read(new Page(log, from, Lanes.ofSlices(slice, slice)));
-    LogSearch search = new LogSearch(storage, ofLane);
-    return passedTo(batch.writer())
-        .thenCompose(
-            end ->
-                search
-                    .find(batch)
-                    .thenCompose(
-                        found ->
-                            found.isEmpty()
-                                ? wasPassedAndDeleted(search, batch, end)
-                                : wasDelivered(batch.writer(), found.get(), end, hasArrived)));
-  }
-
-  /** The loss of a log's last row leaves no gap. Only the notes show what that row has voided. */
-  private CompletionStage<Boolean> wasDelivered(
-      UUID log, LogSearch.Found entry, long passedTo, boolean hasArrived) {
-    if (!counts(entry, passedTo, hasArrived) || isAwaited(log, entry)) {
-      return completedFuture(false);
-    }
-    return notesAt(log, entry.position())
-        .thenApply(noted -> noted.stream().noneMatch(note -> note.mayVoid(entry.index())));
-  }
-
-  /**
-   * The reader may have seen a voiding row that is lost by now, so no row may be missing or filled.
-   */
-  private static boolean counts(LogSearch.Found entry, long passedTo, boolean hasArrived) {
-    List<LogRow> read = entry.page();
-    boolean isOpen =
-        entry.outcome() == LogSearch.Outcome.OPEN
-            && passedTo <= read.get(read.size() - 1).position() + 1;
-    return entry.position() < passedTo
-        && (entry.isAcknowledged() || (isOpen && hasArrived))
-        && IntStream.range(1, read.size()).noneMatch(i -> read.get(i).mayBeFilled(read.get(i - 1)));
-  }
-
-  /**
-   * The row of a deleted entry is unknown, so the reader must have passed all that could have it.
-   */
-  private CompletionStage<Boolean> wasPassedAndDeleted(
-      LogSearch search, StoredBatch batch, long passedTo) {
-    if (passedTo <= batch.logPosition() || !positions.awaited().isEmpty()) {
-      return completedFuture(false);
-    }
-    return rowAt(batch.writer(), passedTo - 1)
-        .thenCompose(
-            last ->
-                last.isEmpty() || last.get(0).deletableTo() <= batch.logPosition()
-                    ? completedFuture(false)
-                    : search.wasInDeletedRows(batch));
+  private CompletionStage<Boolean> hasPassedOriginal(StoredBatch batch) {
+    return batch.logPosition() == StoredBatch.UNLOGGED
+        ? completedFuture(false)
+        : passedTo(batch.writer()).thenCompose(end -> originals.contains(batch, end));
   }
 
   private CompletionStage<List<LogRow>> rowAt(UUID log, long position) {
     return rows.computeIfAbsent(
         new Place(log, position), absent -> storage.readLog(log, position, 1));
-  }
-
-  private CompletionStage<List<LogRow>> read(Page page) {
-    return pages.computeIfAbsent(
-        page,
-        absent ->
-            logs.queries().read(page.log(), page.from(), page.lane()).thenApply(LogPage::rows));
-  }
-
-  private boolean isAwaited(UUID log, LogSearch.Found entry) {
-    long number = logs.writers().numberOf(log).orElse(0);
-    return positions.awaited().contains(new EntryPlace(number, entry.position(), entry.index()));
   }
 
   private CompletionStage<Boolean> hasPassedAdoption(LogEntry batch, BatchNote note) {
@@ -198,13 +160,9 @@ final class PassedBatches {
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? storage
-                        .readLogBegin(note.log())
-                        .thenApply(
-                            begin ->
-                                note.kind() == BatchNote.Kind.ADOPTED
-                                    && note.position() < begin.position())
-                    : completedFuture(found.get(0).adopted().stream().anyMatch(batch::isSame)));
+                    ? logs.queries().readKeptRow(note.log(), note.position())
+                    : completedFuture(Optional.of(found.get(0))))
+        .thenApply(row -> row.isPresent() && row.get().adopted().stream().anyMatch(batch::isSame));
   }
 
   private CompletionStage<Long> passedTo(UUID log) {

@@ -24,7 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds the entries of a row whose batches one reader has delivered before, in this run or before
  * its offset.
  *
- * <p>A batch is in several logs only if it was adopted. So {@link PassedBatches} is asked about
+ * <p>{@link DecidedRows} has the batches that the reader took without an acknowledgement. Any other
+ * batch has a second valid entry only if it was adopted. So {@link PassedBatches} is asked about
  * each adopted entry, and about an ordinary one only if an adoption may have overtaken it. The
  * reader knows the adoptions of this run. It finds the earlier ones with one read of each log's
  * notes.
@@ -59,29 +60,37 @@ public final class Repeats {
     boolean adopts = !taken.row().adopted().isEmpty();
     boolean lacksNotes =
         !adopts && writerNr <= lastEarlierWriter && !logsWithReadNotes.contains(taken.writer());
-    if (!adopts && !lacksNotes && adopted.isEmpty()) {
+    if (!adopts && !lacksNotes && adopted.isEmpty() && selection.decided().isEmpty()) {
       return completedFuture(Set.of());
     }
     Map<Integer, LogEntry> suspects = new TreeMap<>();
+    Set<Integer> repeated = ConcurrentHashMap.newKeySet();
+    UsedPart used = selection.positions().usedPart();
     taken.forEach(
         (entry, index) -> {
-          if (!entry.isState()
-              && (adopts || lacksNotes || adopted.contains(BatchNote.keyOf(entry)))
-              && selection.filter().mayBeNew(entry)) {
+          if (entry.isState() || !selection.filter().selects(entry)) {
+            return;
+          }
+          if (adopts) {
+            adopted.add(BatchNote.keyOf(entry));
+          }
+          if ((used != null && index <= used.entry()) || !selection.filter().mayBeNew(entry)) {
+            return;
+          }
+          if (selection.decided().contains(entry)) {
+            repeated.add(index);
+          } else if (lacksNotes || adopted.contains(BatchNote.keyOf(entry))) {
             suspects.put(index, entry);
           }
         });
     if (suspects.isEmpty()) {
-      return completedFuture(Set.of());
+      return completedFuture(repeated);
     }
-    PassedBatches passed = new PassedBatches(logs, selection.positions().current());
-    if (adopts) {
-      suspects.values().forEach(entry -> adopted.add(BatchNote.keyOf(entry)));
-      UsedPart used = selection.positions().usedPart();
-      return among(suspects, passed, /* orOriginal= */ used == null || used.keepsAwaited());
-    }
+    PassedBatches passed =
+        new PassedBatches(logs, selection.positions().current(), selection.filter().keys());
+    boolean orOriginal = adopts && (used == null || used.keepsAwaited());
     CompletionStage<Void> noted = lacksNotes ? readNotes(taken) : completedFuture(null);
-    return noted.thenCompose(done -> among(suspects, passed, /* orOriginal= */ false));
+    return noted.thenCompose(done -> addPassed(suspects, passed, orOriginal, repeated));
   }
 
   /** No batch of this row or a later one has a log position below the row's {@code deletableTo}. */
@@ -89,14 +98,16 @@ public final class Repeats {
     logsWithReadNotes.add(taken.writer());
     return logs.queries()
         .readNotes(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
-        .thenApply(notes -> notes.stream().filter(note -> note.kind() != BatchNote.Kind.VOIDING))
+        .thenApply(notes -> notes.stream().filter(note -> note.kind() == BatchNote.Kind.ADOPTING))
         .thenAccept(notes -> notes.forEach(note -> adopted.add(note.batch())));
   }
 
-  private CompletionStage<Set<Integer>> among(
-      Map<Integer, LogEntry> suspects, PassedBatches passed, boolean orOriginal) {
+  private CompletionStage<Set<Integer>> addPassed(
+      Map<Integer, LogEntry> suspects,
+      PassedBatches passed,
+      boolean orOriginal,
+      Set<Integer> repeated) {
     suspects.values().removeIf(entry -> !adopted.contains(BatchNote.keyOf(entry)));
-    Set<Integer> repeated = ConcurrentHashMap.newKeySet();
     return Stages.tryEach(
             suspects.entrySet(),
             one ->

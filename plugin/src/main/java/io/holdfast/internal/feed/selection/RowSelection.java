@@ -16,7 +16,9 @@ import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -32,21 +34,28 @@ public record RowSelection(
     EntryFilter filter,
     ReadingPositions positions,
     AwaitedEntries awaited,
+    DecidedRows decided,
     Clocks clocks,
     Measurements measurements) {
   /**
    * Moves the positions past a row. Awaited events come first if the row continues their streams.
    *
+   * @param isDecided whether the reader itself has judged any of the valid entries
    * @param missing the row's entries to await, because they lack events and cannot be revoked
    * @param wanted gets the events to deliver
    */
-  public void pass(Taken taken, List<Awaited> missing, LogMerge logs, List<WantedRow> wanted) {
+  public void pass(
+      Taken taken,
+      boolean isDecided,
+      List<Awaited> missing,
+      LogMerge logs,
+      List<WantedRow> wanted) {
     List<Awaited> relogged = new ArrayList<>();
     if (!awaited.isEmpty() || !missing.isEmpty()) {
       deliver(awaited.overtakenBy(taken, relogged), wanted);
       awaited.addAll(missing, Verdict.UNREVOKED);
     }
-    selectAndPass(taken, relogged, logs).ifPresent(wanted::add);
+    selectAndPass(taken, isDecided, relogged, logs).ifPresent(wanted::add);
   }
 
   /** Ends the wait for entries whose events have arrived. Each has one event, so one offset. */
@@ -54,6 +63,7 @@ public record RowSelection(
     for (Awaited one : arrived) {
       LogPositions before = positions.current();
       awaited.remove(one); // The positions list the awaited entries, so this changes them.
+      decide(one.place().writer(), one.row(), one.place().index());
       LogEntry entry = one.entry();
       if (filter.wants(entry, entry.firstSequenceNr())) {
         FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before);
@@ -68,7 +78,7 @@ public record RowSelection(
   public boolean needs(long writerNr, LogRow row, int index) {
     UsedPart used = positions.usedPart();
     return filter.selects(row.entries().get(index))
-        && (used == null || index >= used.entry())
+        && (used == null || index > used.entry())
         && !isAwaited(writerNr, row, index);
   }
 
@@ -76,18 +86,20 @@ public record RowSelection(
     return !awaited.isEmpty() && awaited.contains(new EntryPlace(writerNr, row.position(), index));
   }
 
-  /**
-   * Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. Offsets
-   * within the row still await the {@code relogged} entries, or {@link Repeats} would take them for
-   * delivered.
-   */
-  private Optional<WantedRow> selectAndPass(Taken taken, List<Awaited> relogged, LogMerge logs) {
+  /** Empty if nothing is wanted. In either case, {@code logs.pass} moves {@link #positions}. */
+  private Optional<WantedRow> selectAndPass(
+      Taken taken, boolean isDecided, List<Awaited> relogged, LogMerge logs) {
     measurements.add(Quantity.FEED_ROWS, 1);
     long writerNr = logs.numberOf(taken.writer());
     List<EntryPart> wanted = wantedParts(taken, writerNr);
-    if (wanted.isEmpty()) {
-      relogged.forEach(awaited::remove);
-      logs.pass(taken);
+    UsedPart resumed = positions.usedPart();
+    LogPositions before = wanted.isEmpty() ? null : positions.current();
+    Map<Integer, LogPositions> atEntries =
+        isDecided || !relogged.isEmpty()
+            ? passEntries(taken, writerNr, isDecided, relogged)
+            : Map.of();
+    logs.pass(taken);
+    if (before == null) {
       return Optional.empty();
     }
     if (measurements.isBound()) {
@@ -95,23 +107,55 @@ public record RowSelection(
           Quantity.FEED_DELAY,
           Math.max(0, clocks.wall().millis() - taken.row().loggedAt().toEpochMilli()));
     }
-    LogPositions before = positions.current();
-    UsedPart resumed = positions.usedPart();
     boolean keepsAwaited =
         !taken.row().adopted().isEmpty() && (resumed == null || resumed.keepsAwaited());
-    relogged.forEach(awaited::remove);
-    logs.pass(taken);
     EntryPart last = wanted.get(wanted.size() - 1);
     UsedPart lastEvent =
         new UsedPart(writerNr, last.index(), last.entry().lastSequenceNr(), keepsAwaited);
     // The offset after the row also names the event to which it belongs.
-    FeedPosition after = FeedPosition.afterRow(storeId, positions.current(), before.at(lastEvent));
+    FeedPosition after =
+        FeedPosition.afterRow(
+            storeId,
+            positions.current(),
+            atEntries.getOrDefault(last.index(), before).at(lastEvent));
     WantedRow.Offsets withinRow =
         (part, sequenceNr) -> {
           UsedPart used = new UsedPart(writerNr, part.index(), sequenceNr, keepsAwaited);
-          return FeedPosition.of(before.at(used)).in(storeId);
+          return FeedPosition.of(atEntries.getOrDefault(part.index(), before).at(used)).in(storeId);
         };
     return Optional.of(new WantedRow(withinRow, after, wanted, countCopies(taken, wanted)));
+  }
+
+  /**
+   * Ends the waits that the row's entries replace, and records the decided ones. Returns the
+   * positions at each entry. These still await what later entries log again, or {@link Repeats}
+   * would take it for delivered.
+   */
+  private Map<Integer, LogPositions> passEntries(
+      Taken taken, long writerNr, boolean isDecided, List<Awaited> relogged) {
+    Map<Integer, LogPositions> atEntries = new HashMap<>();
+    UsedPart resumed = positions.usedPart();
+    taken.forEach(
+        (entry, index) -> {
+          relogged.stream()
+              .filter(
+                  one ->
+                      one.entry().persistenceId().equals(entry.persistenceId())
+                          && one.entry().lastSequenceNr() <= entry.lastSequenceNr())
+              .forEach(awaited::remove);
+          atEntries.put(index, positions.current());
+          if (isDecided
+              && (resumed == null || index >= resumed.entry())
+              && !isAwaited(writerNr, taken.row(), index)) {
+            decide(writerNr, taken.row(), index);
+          }
+        });
+    return atEntries;
+  }
+
+  private void decide(long writerNr, LogRow row, int index) {
+    decided.add(writerNr, row, index);
+    positions.decide(decided.inOffset());
   }
 
   private List<EntryPart> wantedParts(Taken taken, long writerNr) {

@@ -2,18 +2,26 @@
 package io.holdfast.internal.feed.start;
 
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.logs.FeedSnapshot;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;
 import io.holdfast.internal.feed.paging.FeedRow;
+import io.holdfast.internal.feed.selection.DecidedRows;
+import io.holdfast.internal.writerlog.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -32,6 +40,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * @param events reads a part of the feed
  */
 public record MergedReads(
+    LogCache logs,
     String storeId,
     FeedFilter filter,
     List<Range> begin,
@@ -41,30 +50,68 @@ public record MergedReads(
 
   /** The events before the common place. */
   public Source<FeedRow, NotUsed> current() {
-    return Source.from(IntStream.range(0, begin.size()).boxed().toList())
-        .flatMapConcat(this::catchUp)
-        // Drops the failure's offset: it is that of one range only, so no reader may resume there.
-        .mapError(FeedInterruptedException.class, FeedInterruptedException::reason);
+    return catchUp(new CopyOnWriteArrayList<>(begin));
   }
 
   /** All events. The source does not end. */
   public Source<FeedRow, NotUsed> live() {
-    FeedRange rest = new FeedRange(storeId, afterEnd, Optional.empty());
-    return current().concatLazy(Source.lazySource(() -> events.apply(filter, rest)));
+    List<Range> reached = new CopyOnWriteArrayList<>(begin);
+    return catchUp(reached)
+        .concatLazy(
+            Source.lazyCompletionStageSource(
+                () ->
+                    commonPlace(reached)
+                        .thenApply(
+                            place ->
+                                events.apply(
+                                    filter, new FeedRange(storeId, place, Optional.empty())))));
+  }
+
+  /** Keeps the offset of each range's last event in {@code reached}. */
+  private Source<FeedRow, NotUsed> catchUp(List<Range> reached) {
+    return Source.from(IntStream.range(0, begin.size()).boxed().toList())
+        .flatMapConcat(index -> catchUp(index, reached))
+        // Drops the failure's offset: it is that of one range only, so no reader may resume there.
+        .mapError(FeedInterruptedException.class, FeedInterruptedException::reason);
   }
 
   /** Reads one range to the common place. In its events' offsets, only its own place moves. */
-  private Source<FeedRow, NotUsed> catchUp(int index) {
-    FeedPosition common = FeedPosition.of(afterEnd).in(storeId);
-    List<Range> ranges = new ArrayList<>(begin);
-    ranges.subList(0, index).replaceAll(done -> done.at(common));
-    SliceOffsets places = new SliceOffsets(ranges);
+  private Source<FeedRow, NotUsed> catchUp(int index, List<Range> reached) {
     Range range = begin.get(index);
     LogPositions from = range.offset().logPositions().orElseThrow();
     FeedRange toCommon = new FeedRange(storeId, from, Optional.of(end));
     return events
         .apply(filter.slices(range.min(), range.max()), toCommon)
-        .map(event -> withMergedOffset(event, places));
+        .map(
+            event -> {
+              reached.set(index, range.at(FeedPosition.of(event.offset())));
+              List<Range> places = new ArrayList<>(reached);
+              places
+                  .subList(0, index)
+                  .replaceAll(
+                      done ->
+                          done.at(
+                              FeedPosition.of(afterEnd.withDecided(decidedIn(done))).in(storeId)));
+              return withMergedOffset(event, new SliceOffsets(places));
+            });
+  }
+
+  private static List<DecidedRow> decidedIn(Range range) {
+    return range.offset().logPositions().orElseThrow().decided();
+  }
+
+  /** The common place, with the rows that any of the ranges has decided. */
+  private CompletionStage<LogPositions> commonPlace(List<Range> reached) {
+    DecidedRows all = new DecidedRows(logs, selectedBy(filter));
+    return Stages.oneByOne(
+            reached,
+            range ->
+                all.join(decidedIn(range), selectedBy(filter.slices(range.min(), range.max()))))
+        .thenApply(joined -> afterEnd.withDecided(all.inOffset()));
+  }
+
+  private static Predicate<LogEntry> selectedBy(FeedFilter filter) {
+    return entry -> filter.mayInclude(entry.persistenceId(), entry.eventTypes(), entry.tags());
   }
 
   private static FeedRow withMergedOffset(FeedRow event, SliceOffsets places) {

@@ -269,4 +269,19 @@ class FeedPositionTest {
     assertThat(last.logPositions().orElseThrow().isLastMatch()).isTrue();
     assertThat(last.beforeEvent().orElseThrow()).hasToString("2:1.7@1.0.4");
   }
+
+  @Test
+  void decidedRowsAreNotAwaited() {
+    String text = "3:1.9@w1.8.0@w02.5.3@w002.5.0@w002.5.2@w01.8.1";
+    FeedPosition offset = FeedPosition.parse(text);
+
+    assertThat(offset).hasToString(text);
+    assertThat(offset.withoutAwaited()).hasToString(text.replace("@w1.8.0", ""));
+    assertThat(offset.logPositions().orElseThrow().decided())
+        .containsExactly(
+            new DecidedRow(new EntryPlace(2, 5, 3), List.of(0, 2)),
+            new DecidedRow(new EntryPlace(1, 8, 1), List.of()));
+    assertThatThrownBy(() -> FeedPosition.parse("3@w02.5.3@w002.6.0"))
+        .hasMessageContaining("is no offset");
+  }
 }

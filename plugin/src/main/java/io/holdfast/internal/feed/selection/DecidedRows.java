@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.DamageException;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.DecidedRow;
+import io.holdfast.internal.feed.offset.EntryPlace;
+import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * The batches that one reader has delivered on its own verdict, because their writer was silent.
+ * They may be logged again: by that writer if it wakes, or by a claim. So the reader's offsets name
+ * their {@linkplain DecidedRow rows}, until {@link OffsetPruning} finds that the logs tell as much.
+ * Not thread-safe.
+ */
+public final class DecidedRows {
+  /** One row. The keys of its maps are the indexes of entries. */
+  static final class Decided {
+    final long writerNr;
+    final long position;
+    final SortedSet<Integer> selected = new TreeSet<>();
+    final SortedMap<Integer, Long> batchKeys = new TreeMap<>();
+
+    /** The delivered entries that only the offset shows. Unknown if {@link #isDeleted}. */
+    final Map<Integer, LogEntry> unproved = new TreeMap<>();
+
+    boolean isDeleted;
+
+    private Decided(long writerNr, long position) {
+      this.writerNr = writerNr;
+      this.position = position;
+    }
+
+    private DecidedRow inOffset() {
+      int last = batchKeys.lastKey();
+      return new DecidedRow(
+          new EntryPlace(writerNr, position, last),
+          selected.headSet(last).stream().filter(index -> !batchKeys.containsKey(index)).toList());
+    }
+  }
+
+  private final LogCache logs;
+  private final Predicate<LogEntry> filter;
+  private final Map<List<Long>, Decided> rows = new LinkedHashMap<>();
+  private final Set<Long> batchKeys = new HashSet<>();
+
+  public DecidedRows(LogCache logs, Predicate<LogEntry> filter) {
+    this.logs = logs;
+    this.filter = filter;
+  }
+
+  /** Reads the rows of the reader's offset. Make no other call meanwhile. */
+  public CompletionStage<Void> read(List<DecidedRow> named) {
+    return Stages.oneByOne(
+        named,
+        row ->
+            read(row, filter).thenCompose(found -> found ? completedFuture(null) : readNotes(row)));
+  }
+
+  /**
+   * Adds the rows of a reader that had a part of this one's filter. Make no other call meanwhile.
+   */
+  public CompletionStage<Void> join(List<DecidedRow> named, Predicate<LogEntry> part) {
+    return Stages.oneByOne(named, row -> read(row, part));
+  }
+
+  private CompletionStage<Boolean> read(DecidedRow named, Predicate<LogEntry> part) {
+    return logs.storage()
+        .readLog(logOf(named), named.last().position(), 1)
+        .exceptionallyCompose(
+            failure ->
+                DamageException.in(failure).isPresent()
+                    ? completedFuture(List.of())
+                    : failedFuture(failure))
+        .thenApply(
+            found -> {
+              for (LogRow row : found) {
+                IntStream.range(0, row.entries().size())
+                    .filter(index -> named.includes(index) && part.test(row.entries().get(index)))
+                    .forEach(index -> add(named.last().writer(), row, index));
+              }
+              return !found.isEmpty();
+            });
+  }
+
+  /**
+   * Retention deletes only final rows. Their void entries are noted, and the others need no proof.
+   */
+  private CompletionStage<Void> readNotes(DecidedRow named) {
+    long position = named.last().position();
+    return logs.queries()
+        .readNotes(logOf(named), position, position + 1)
+        .thenAccept(
+            notes -> {
+              for (BatchNote note : notes) {
+                if (note.kind() == BatchNote.Kind.VOID && named.includes((int) note.position())) {
+                  Decided row = rowAt(named.last().writer(), position);
+                  row.isDeleted = true;
+                  row.selected.addAll(named.leftOut());
+                  row.batchKeys.put((int) note.position(), note.batch());
+                  batchKeys.add(note.batch());
+                }
+              }
+            });
+  }
+
+  private UUID logOf(DecidedRow named) {
+    return logs.writers().get(named.last().writer()).id();
+  }
+
+  private Decided rowAt(long writerNr, long position) {
+    return rows.computeIfAbsent(
+        List.of(writerNr, position), first -> new Decided(writerNr, position));
+  }
+
+  void add(long writerNr, LogRow row, int index) {
+    List<LogEntry> entries = row.entries();
+    LogEntry entry = entries.get(index);
+    if (entry.isState() || !filter.test(entry) || !logs.storage().allowsEntriesInOffsets()) {
+      return;
+    }
+    Decided decided = rowAt(writerNr, row.position());
+    if (decided.selected.isEmpty()) {
+      IntStream.range(0, entries.size())
+          .filter(i -> filter.test(entries.get(i)))
+          .forEach(decided.selected::add);
+    }
+    decided.batchKeys.put(index, BatchNote.keyOf(entry));
+    decided.unproved.put(index, entry);
+    batchKeys.add(BatchNote.keyOf(entry));
+  }
+
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
+  boolean contains(LogEntry batch) {
+    return !batchKeys.isEmpty() && batchKeys.contains(BatchNote.keyOf(batch));
+  }
+
+  List<Decided> all() {
+    return List.copyOf(rows.values());
+  }
+
+  void remove(Decided row) {
+    rows.values().remove(row);
+    batchKeys.clear();
+    rows.values().forEach(other -> batchKeys.addAll(other.batchKeys.values()));
+  }
+
+  public List<DecidedRow> inOffset() {
+    return rows.values().stream().map(Decided::inOffset).toList();
+  }
+}

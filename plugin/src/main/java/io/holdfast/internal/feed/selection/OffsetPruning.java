@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.feed.selection;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.feed.logs.LogCache;
+import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.feed.order.ReadingPositions;
+import io.holdfast.internal.feed.selection.DecidedRows.Decided;
+import io.holdfast.internal.feed.summary.SoughtKeys;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.MergedLogs.Taken;
+import io.holdfast.internal.writerlog.RegisteredWriter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+
+/**
+ * Removes from one reader's offsets what {@link PassedBatches} can tell without it:
+ *
+ * <ul>
+ *   <li>a {@linkplain DecidedRows decided row}, once the reader has passed an acknowledgement or an
+ *       adoption of each batch;
+ *   <li>the position in a closed log, unless it is beyond the log's limit. Readers that learn of
+ *       the closing sooner never take those rows.
+ * </ul>
+ *
+ * <p>Not thread-safe.
+ */
+public final class OffsetPruning {
+  private static final CompletionStage<Runnable> NOTHING = completedFuture(() -> {});
+  private static final int MAX_ROWS_BETWEEN_CHECKS = 1_024;
+
+  private final LogCache logs;
+  private final DecidedRows decided;
+  private final ReadingPositions positions;
+  private final SoughtKeys sought;
+  private final Set<Long> passedLimits = new HashSet<>();
+
+  /** Checks become rarer while no row concerns the decided batches. */
+  private long unrelatedRows;
+
+  public OffsetPruning(LogCache logs, RowSelection selection) {
+    this.logs = logs;
+    this.sought = selection.filter().keys();
+    this.decided = selection.decided();
+    this.positions = selection.positions();
+  }
+
+  /**
+   * Call this before the reader passes a row, and do not move it meanwhile.
+   *
+   * @return the step that removes; for most rows, the stage is complete at once
+   */
+  public CompletionStage<Runnable> before(Taken taken) {
+    if (decided.isEmpty() && passedLimits.containsAll(positions.closed())) {
+      unrelatedRows = 0;
+      return NOTHING;
+    }
+    Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
+    LogPositions reached = positions.current();
+    List<CompletionStage<Void>> checks = new ArrayList<>();
+    for (long number : positions.closed()) {
+      if (!passedLimits.contains(number)) {
+        checks.add(
+            logs.storage()
+                .readLogLimit(logs.writers().get(number).id())
+                .thenAccept(limit -> removals.add(() -> finishUnlessBeyond(number, limit))));
+      }
+    }
+    unrelatedRows++;
+    if (Long.bitCount(unrelatedRows) == 1 || unrelatedRows % MAX_ROWS_BETWEEN_CHECKS == 0) {
+      PassedBatches passed = new PassedBatches(logs, reached, sought);
+      decided.all().forEach(row -> checks.add(check(row, passed, removals)));
+    }
+    if (taken.entries().values().stream().anyMatch(decided::contains)) {
+      unrelatedRows = 0;
+    }
+    return Stages.all(checks).thenApply(done -> () -> removals.forEach(Runnable::run));
+  }
+
+  private void finishUnlessBeyond(long number, long limit) {
+    boolean mayGetLimit = limit == Long.MAX_VALUE && !logs.writers().get(number).isFinished();
+    if (mayGetLimit || positions.of(number) > limit) {
+      passedLimits.add(number);
+    } else {
+      positions.finish(number);
+    }
+  }
+
+  private CompletionStage<Void> check(Decided row, PassedBatches passed, Queue<Runnable> removals) {
+    RegisteredWriter writer = logs.writers().get(row.writerNr);
+    if (writer.isFinished()
+        && positions.isFinished(row.writerNr)) { // All first adoptions are made.
+      return passed
+          .includesAdoptions(writer.id(), row.position, Set.copyOf(row.batchKeys.values()))
+          .thenAccept(
+              arePassed -> {
+                if (arePassed) {
+                  removals.add(() -> remove(row));
+                }
+              });
+    } else if (row.isDeleted) {
+      return completedFuture(null);
+    }
+    Function<LogEntry, CompletionStage<Boolean>> prove =
+        entry ->
+            passed
+                .containsOrIsGone(entry)
+                .thenApply(isProved -> isProved && removals.add(() -> proved(row, entry)));
+    // While the writer stays silent, a check costs only the reads for one entry.
+    List<LogEntry> entries = List.copyOf(row.unproved.values());
+    return prove
+        .apply(entries.get(0))
+        .thenCompose(
+            isProved ->
+                isProved
+                    ? Stages.tryEach(entries.subList(1, entries.size()), prove::apply)
+                    : completedFuture(null));
+  }
+
+  private void proved(Decided row, LogEntry entry) {
+    row.unproved.values().remove(entry);
+    if (row.unproved.isEmpty()) {
+      remove(row);
+    }
+  }
+
+  private void remove(Decided row) {
+    decided.remove(row);
+    positions.decide(decided.inOffset());
+  }
+}
