@@ -359,7 +359,7 @@ public final class Writer<R> {
    * It tells readers that the log is complete. Later writes fail.
    */
   public CompletionStage<Void> end() {
-    return log.end();
+    return log.end(() -> completedFuture(null), this::readIsLogClosed);
   }
 
   /**
@@ -368,8 +368,9 @@ public final class Writer<R> {
    * @param claim gets the streams in doubt, when this writer can store no more batches
    */
   public CompletionStage<Void> end(Function<List<String>, CompletionStage<Void>> claim) {
-    return log.end(() -> cache.awaitDoubts().thenCompose(claim));
-  }
+    return log.end(() -> cache.awaitDoubts().thenCompose(claim), this::readIsLogClosed); }
+
+private CompletionStage<Boolean> readIsLogClosed() { return log.confirm().handle((done, failure) -> isLogClosed()); }
 
   /**
    * Makes claims from this writer {@linkplain Sealing cheap}, once its log has {@linkplain #end

@@ -176,7 +176,7 @@ public final class LogRetention {
     return InstanceSlices.offsets(subscription.offsetOf(instance, progress)).stream()
         // A handler's own offset may have no positions yet, such as now(). It keeps all rows.
         .map(offset -> offset.logPositions().or(FeedPosition.BEGINNING::logPositions))
-        .map(positions -> positions.orElseThrow().beforeAwaited()) // keeps awaited entries
+        .map(positions -> positions.orElseThrow().beforeNamedEntries())
         .map(needed -> new Place(name, instance, needed, progress.map(Progress::at)))
         .toList();
   }

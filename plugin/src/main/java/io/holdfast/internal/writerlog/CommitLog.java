@@ -506,11 +506,14 @@ public final class CommitLog {
    * #close}, because then nobody knows where the log ends.
    */
   public CompletionStage<Void> end() {
-    return end(() -> completedFuture(null));
+    return end(() -> completedFuture(null), () -> completedFuture(false));
   }
 
-  /** The same, but runs a step when the log is complete. If it fails, the writer is not retired. */
-  public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement) {
+  /** The same, but runs a step when the log is complete. If it fails, the writer is not retired.
+ *
+ * @param isClosed finds out whether others have begun to close the log
+ */
+  public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement, Supplier<CompletionStage<Boolean>> isClosed) {
     CompletableFuture<Void> logEnd;
     synchronized (this) {
       if (ending == null) {
@@ -521,7 +524,7 @@ public final class CommitLog {
     endIfQuiet();
     return logEnd
         .thenCompose(quiet -> beforeRetirement.get())
-        .thenCompose(done -> registration.retire(nextPosition(), this::confirm));
+        .thenCompose(done -> registration.retire(nextPosition(), isClosed));
   }
 
   /** The seal for this log; empty unless it has {@linkplain #end ended} with all rows stored. */

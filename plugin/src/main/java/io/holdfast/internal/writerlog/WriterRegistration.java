@@ -233,12 +233,10 @@ final class WriterRegistration {
   }
 
   /**
-   * Ends the entry. Does nothing if there is none. If others may have begun to close the log, it is
+   * Ends the entry. Does nothing if there is none. If others have begun to close the log, it is
    * marked as closed: readers must then mind its limit.
-   *
-   * @param confirmation fails unless nobody closes the log
    */
-  CompletionStage<Void> retire(long end, Supplier<CompletionStage<Void>> confirmation) {
+  CompletionStage<Void> retire(long end, Supplier<CompletionStage<Boolean>> isClosed) {
     CompletableFuture<Long> registered;
     synchronized (this) {
       registered = registration;
@@ -249,18 +247,11 @@ final class WriterRegistration {
     return registered
         .thenCompose(
             own ->
-                confirmation
-                    .get()
-                    .handle((done, failure) -> failure == null)
-                    .thenCompose(
-                        isAlone ->
-                            isAlone
-                                ? storage.retire(writer, own, end, clocks.wall().instant())
-                                : storage.closeLog(writer, own, end, clocks.wall().instant())))
+                isClosed.get().thenCompose(closed -> closed ? storage.closeLog(writer, own, end, clocks.wall().instant()) : storage.retire(writer, own, end, clocks.wall().instant())))
         .thenCompose(
             hasEntry ->
                 hasEntry
                     ? completedFuture(null)
-                    : registerAgain(registered).thenCompose(again -> retire(end, confirmation)));
+                    : registerAgain(registered).thenCompose(again -> retire(end, isClosed)));
   }
 }

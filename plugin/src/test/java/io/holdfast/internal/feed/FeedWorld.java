@@ -131,8 +131,8 @@ private long quietUntil;
     }
 
 isDiskFull = false;
- if (random.nextBoolean()) { // Otherwise only readers can cause the claims that they need.
- write(); }
+write();
+if (random.nextInt(8) == 0) { after(random.nextInt(100), this::crashWithClaimer); }
     summarizeLogs();
     runUntil(2_000, () -> false);
     STREAMS.forEach(id -> SimulatedReader.readStream(this, id));
@@ -208,6 +208,12 @@ if (millis < quietUntil) { return; }
 /** Lets readers rule one entry out and deliver another, before the event arrives and is adopted. */
 void logsBesideLateEvent(SimulatedProcess sender, LogRow row) {
   if (row.entries().size() > 1 && someReadersWrite) { sender.freeze(8_000); quietUntil = millis + 8_000; }
+}
+
+/** A writer dies, and so does the node that has begun to claim its streams. */
+private void crashWithClaimer() {
+  writers.get(0).crash();
+  keyspace.streams.forEach((id, row) -> row.owners().forEach(owner -> tolerate(janitor.storage.revoke(owner.writer(), Map.of(id, owner.epoch())))));
 }
 
   private void closeLog(UUID writer) {

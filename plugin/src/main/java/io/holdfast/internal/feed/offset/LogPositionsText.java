@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * writer, log 2 continues at row 40, and logs 4–5 are unread. That row of log 2 is used up to entry
  * 3, event 17; a {@link StreamPlace} may stand here instead. Entry 0 of its row 38 is awaited. A
  * {@link DecidedRow} is written like awaited entries, with one leading zero for its last entry and
- * two for each exception. Earlier builds drop the zeros, which costs a repeat at most. {@link
+ * two for each exception. Earlier builds drop the zeros, and so read the row again. {@link
  * FeedPosition#parse} turns the exceptions for a malformed string into one message.
  */
 final class LogPositionsText {

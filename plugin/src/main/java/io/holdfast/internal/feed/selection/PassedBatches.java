@@ -68,12 +68,7 @@ final class PassedBatches {
   }
 
   CompletionStage<Boolean> containsOrIsGone(LogEntry entry) {
-    return lookUp(entry, /* orOriginal= */ true, /* ifGone= */ true)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof ExpiredOffsetException
-                    ? completedFuture(false)
-                    : failedFuture(failure));
+    return lookUp(entry, /* orOriginal= */ true, /* ifGone= */ true);
   }
 
   /** Whether the reader is past all noted adoptions of some batches of a row. */
