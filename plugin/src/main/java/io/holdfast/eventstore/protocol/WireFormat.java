@@ -240,13 +240,15 @@ final class WireFormat {
   /**
    * @param earlier the terms of unanswered attempts; {@code null} for none
    * @param after the version after which these may be stored
+   * @param reservedTo the path of the attempt's actor of that name, if it has one
    */
-  record Stamped(long term, @Nullable List<Long> earlier, @Nullable Long after) {
-    static Stamped of(Stamp stamp) {
+  record Stamped(
+      long term, @Nullable List<Long> earlier, @Nullable Long after, @Nullable String reservedTo) {
+    static Stamped of(Stamp stamp, @Nullable String reservedTo) {
       Unanswered earlier = stamp.earlier();
       return earlier.isEmpty()
-          ? new Stamped(stamp.term(), null, null)
-          : new Stamped(stamp.term(), earlier.terms(), earlier.afterVersion());
+          ? new Stamped(stamp.term(), null, null, reservedTo)
+          : new Stamped(stamp.term(), earlier.terms(), earlier.afterVersion(), reservedTo);
     }
 
     Stamp toStamp() {

@@ -145,17 +145,25 @@ final class WireMessages {
    * Adds a second entry with the same manifest, for the command within an {@link Attempt}. Its body
    * also has a stamp, which names the attempt's ticket. As the later entry, it reads both kinds.
    */
-  private static <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
+  private <M, B extends WireFormat.Write<B>> List<WireMessage<?, ?>> withAttempt(
       WireMessage<M, B> plain) {
     Class<M> type = plain.message();
     Function<Attempt, B> unstamped = sent -> plain.writer().apply(type.cast(sent.command()));
     Function<Attempt, B> writer =
-        sent -> unstamped.apply(sent).with(WireFormat.Stamped.of(sent.stamp()));
+        sent -> {
+          String reservedTo = sent.reservedTo() == null ? null : path(sent.reservedTo());
+          return unstamped.apply(sent).with(WireFormat.Stamped.of(sent.stamp(), reservedTo));
+        };
     Function<B, Object> reader =
         body -> {
           StreamCommand command = (StreamCommand) plain.reader().apply(body);
           WireFormat.Stamped stamp = body.stamp();
-          return stamp == null ? command : new Attempt(command, stamp.toStamp());
+          return stamp == null
+              ? command
+              : new Attempt(
+                  command,
+                  stamp.toStamp(),
+                  stamp.reservedTo() == null ? null : ref(stamp.reservedTo()));
         };
     Predicate<Attempt> writes =
         sent -> type.isInstance(sent.command()) && plain.writes().test(type.cast(sent.command()));
@@ -180,6 +188,18 @@ final class WireMessages {
             AttemptReply.Untraceable.class,
             AttemptReply.Untraceable::reason,
             AttemptReply.Untraceable::new),
+        new WireMessage<>(
+            "h1",
+            AttemptReply.Reserved.class,
+            Object.class,
+            reply -> Map.of(),
+            body -> new AttemptReply.Reserved()),
+        new WireMessage<>(
+            "l1",
+            AttemptReply.Displaced.class,
+            Object.class,
+            reply -> Map.of(),
+            body -> new AttemptReply.Displaced()),
         new WireMessage<>(
             "D1",
             EndTransaction.class,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
-/** The replies that only an {@link Attempt} can get. The attempt has had no effect. */
+/** The replies that only an {@link Attempt} can get. The attempt has had no effect so far. */
 public sealed interface AttemptReply {
   /**
    * The attempt had no valid ticket. Its sender sends it again with this one, if it still waits.
@@ -10,4 +10,10 @@ public sealed interface AttemptReply {
 
   /** Nobody can find out any more whether an earlier attempt was stored. */
   record Untraceable(String reason) implements AttemptReply {}
+
+  /** The stream writes a transaction's part now, and serves nobody else until that has ended. */
+  record Reserved() implements AttemptReply {}
+
+  /** Another node has taken a {@link Reserved} stream, so the transaction must begin again. */
+  record Displaced() implements AttemptReply {}
 }

@@ -204,6 +204,7 @@ final class AppendGroup implements InFlight {
   @Override
   public void send(StreamJournal journal) {
     if (part != null) {
+      part.reserved();
       journal.takePart(baseVersion, events, part, partTimeout);
     } else if (events.isEmpty()) {
       journal.confirm();
@@ -241,10 +242,13 @@ final class AppendGroup implements InFlight {
   public List<PendingCommands.Pending> withdraw(StreamReply.ToWrite reply, boolean nothingStored) {
     List<PendingCommands.Pending> withdrawn = new ArrayList<>();
     for (Answer answer : answers) {
-      if (answer.canBeDecidedAnew(nothingStored)) {
-        withdrawn.add(answer.append().withSearched(EventSearch.Result.NONE));
-      } else {
+      if (!answer.canBeDecidedAnew(nothingStored)) {
         answer.fail(reply);
+      } else if (part != null && part.overlapsLaterParts()) {
+        // It may hold later streams, so waiting for this one again could end in a deadlock.
+        answer.append().answer(new AttemptReply.Displaced());
+      } else {
+        withdrawn.add(answer.append().withSearched(EventSearch.Result.NONE));
       }
     }
     return withdrawn;

@@ -51,13 +51,13 @@ record PendingAppend(
   }
 
   static PendingAppend of(
-      StreamCommand.Prepare prepare, @Nullable Stamp stamp, ActorRef<StreamCommand> stream) {
+      StreamCommand.Prepare prepare, @Nullable Stamp stamp, TransactionPart part) {
     return of(
         prepare.events(),
         prepare.expectedVersion(),
         prepare.idsDrawnAt(),
         prepare.replyTo().narrow(),
-        new TransactionPart(prepare, stream),
+        part,
         stamp);
   }
 

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.attempt.AttemptReply;
 import io.holdfast.internal.attempt.AttemptSender;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.attempt.Ticket;
@@ -155,6 +156,7 @@ public final class ShardedStreams implements Streams {
 
     private final Map<ActorRef<StreamCommand>, Destination> waiting = new ConcurrentHashMap<>();
     private volatile @Nullable ReroutedException rerouted;
+    private volatile boolean holdsStream;
 
     TransactionAccess(OptionalLong idsMadeAt, Call call) {
       this.call = call;
@@ -163,7 +165,14 @@ public final class ShardedStreams implements Streams {
 
     @Override
     public CompletionStage<StreamReply.ToPrepare> prepare(
-        Part part, Optional<UUID> transaction, Duration timeout) {
+        Part part, Optional<UUID> transaction, Duration timeout, @Nullable Runnable onReserved) {
+      ActorRef<AttemptReply.Reserved> reservedTo =
+          onReserved == null
+              ? null
+              : requests.listener(part.streamId(), host.system().ignoreRef(), timeout, onReserved);
+      Duration maxSilence = transaction.isPresent() ? maxSilence() : null;
+      holdsStream =
+          transaction.isPresent(); // The next part follows only if this one has its stream.
       Destination target = new Destination(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
           requests.attempt(
@@ -178,8 +187,9 @@ public final class ShardedStreams implements Streams {
                   /* writes= */ false, // Only the commit changes the stream.
                   AttemptSender.Wanted.ANY,
                   /* mayAct= */ ticket -> tickets.put(part.streamId(), ticket),
-                  maxSilence(),
-                  lateReply -> transaction.ifPresent(id -> release(id, lateReply))),
+                  maxSilence,
+                  lateReply -> transaction.ifPresent(id -> release(id, lateReply)),
+                  reservedTo),
               timeout);
       return answer.whenComplete(
           (reply, failure) -> {
@@ -197,7 +207,7 @@ public final class ShardedStreams implements Streams {
      * wait is limited. The limit grows with the time spent so far, to allow for a slow node.
      */
     private @Nullable Duration maxSilence() {
-      return waiting.isEmpty() ? null : BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos);
+      return holdsStream ? BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos) : null;
     }
 
     /** Frees a stream that was prepared after the transaction had given its part up. */

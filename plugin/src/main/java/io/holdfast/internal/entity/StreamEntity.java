@@ -207,7 +207,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       if (!attempt.stamp().earlier().isEmpty()) { // It names unanswered attempts.
         keepEventsForRetries();
       }
-      return onCommand(attempt.command(), attempt.stamp());
+      return onCommand(attempt.command(), attempt);
     } else if (message instanceof OwnerAnswer answer) {
       return journal.isEndedBy(answer) ? enter(afterAnswer(answer)) : this; // It may come too late.
     } else if (message instanceof StreamCommand.EndTransaction decision) {
@@ -243,13 +243,17 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return message instanceof RequestTimer.Fired ? onTimer() : onCommand(message, null);
   }
 
-  private Behavior<Object> onCommand(Object message, @Nullable Stamp stamp) {
+  private Behavior<Object> onCommand(Object message, @Nullable Attempt attempt) {
+    Stamp stamp = attempt == null ? null : attempt.stamp();
     if (message instanceof StreamCommand.Append append) {
       return enqueue(PendingAppend.of(append, stamp));
     } else if (message instanceof StreamCommand.AppendBatch batch) {
       return enqueue(PendingAppend.of(batch, stamp));
     } else if (message instanceof StreamCommand.Prepare prepare) {
-      return enqueue(PendingAppend.of(prepare, stamp, getContext().getSelf().narrow()));
+      var reservedTo = attempt == null ? null : attempt.reservedTo();
+      TransactionPart part =
+          new TransactionPart(prepare, getContext().getSelf().narrow(), reservedTo);
+      return enqueue(PendingAppend.of(prepare, stamp, part));
     } else if (message instanceof StreamCommand.Change change) {
       return enqueue(new PendingChange(change, stamp));
     }

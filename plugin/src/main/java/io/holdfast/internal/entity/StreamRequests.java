@@ -21,6 +21,7 @@ import io.holdfast.internal.attempt.Unanswered;
 import io.holdfast.internal.failover.Failover;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OpenRequests.Request;
+import io.holdfast.internal.failover.ReroutedException;
 import io.holdfast.internal.failover.Route;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,7 @@ final class StreamRequests {
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
    * @param maxSilence how long its shard may answer no probe before it fails; null for no limit
    * @param late gets a reply that comes after the attempt was given up
+   * @param reservedTo see {@link Attempt}
    */
   record Write(
       Call call,
@@ -74,9 +76,18 @@ final class StreamRequests {
       Wanted ticket,
       Consumer<Ticket> mayAct,
       @Nullable Duration maxSilence,
-      Consumer<Object> late) {
+      Consumer<Object> late,
+      @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
     Write(Call call, int events, boolean writes, Wanted ticket, Consumer<Ticket> mayAct) {
-      this(call, events, writes, ticket, mayAct, /* maxSilence= */ null, /* late= */ reply -> {});
+      this(
+          call,
+          events,
+          writes,
+          ticket,
+          mayAct,
+          /* maxSilence= */ null,
+          /* late= */ reply -> {},
+          /* reservedTo= */ null);
     }
   }
 
@@ -160,6 +171,27 @@ final class StreamRequests {
         });
   }
 
+  /**
+   * A temporary actor that runs an action if it gets a message from a stream in time. Only an ask
+   * creates such an actor, so this asks {@code nobody}. Returns null if the system has ended.
+   */
+  <T> @Nullable ActorRef<T> listener(
+      String streamId, ActorRef<Object> nobody, Duration timeout, Runnable action) {
+    CompletableFuture<ActorRef<Object>> listener = new CompletableFuture<>();
+    try {
+      ask(nobody, listener::complete, timeout)
+          .foreach(
+              message -> {
+                replies.deliver(streamId, action);
+                return message;
+              },
+              ExecutionContext.parasitic$.MODULE$);
+    } catch (RuntimeException ended) {
+      return null;
+    }
+    return listener.thenApply(ActorRef::<T>narrow).getNow(null);
+  }
+
   /** Asks an actor directly, without a ticket. It was reached on this route before. */
   <R extends StreamReply> CompletableFuture<R> tell(
       String streamId,
@@ -208,7 +240,7 @@ final class StreamRequests {
     BiConsumer<AttemptSender.Entry, Stamp> sendStamped =
         (sent, stamp) -> {
           Function<ActorRef<Object>, Object> message =
-              replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp);
+              replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp, write.reservedTo());
           send(
               request,
               () -> askOnRoute(request, message, write.maxSilence(), timeLeft(deadline)),
@@ -291,6 +323,8 @@ final class StreamRequests {
     } else if (reply instanceof AttemptReply.Untraceable untraceable) {
       write.call().setUntraceable(); // No retry can find out whether an earlier attempt was stored.
       request.answer(new StreamReply.Unknown(untraceable.reason()));
+    } else if (reply instanceof AttemptReply.Displaced) {
+      request.fail(new ReroutedException(request.streamId()));
     } else if (!request.answer(reply)) {
       write.late().accept(reply);
     }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>In a <em>trial</em>, it asks all streams at once whether their parts fit. So most conflicts
  *       are found before anything is written, and one answer names all of them.
- *   <li>It prepares the streams one after the other, in the order of their ids. A prepared stream
- *       waits for the decision. Because all transactions have the same order, two of them never
- *       wait for each other.
+ *   <li>It <em>reserves</em> the streams one after the other, in the order of their ids. A reserved
+ *       stream writes its part, is then <em>prepared</em>, and waits for the decision. Because all
+ *       transactions have the same order, two of them never wait for each other. Only the writes
+ *       overlap, so that they can share a sync.
  *   <li>When all streams are prepared, it commits the transaction by one conditional write. Nobody
  *       else ever commits it. Streams that have waited too long, and nodes that take a stream over,
  *       abort it instead if they come first.
@@ -45,9 +47,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamTransaction {
   interface Access {
-    /** Writes a part; the reply names the waiting actor. Without a transaction, it is a trial. */
+    /**
+     * Writes a part; the reply names the waiting actor. Without a transaction, it is a trial.
+     *
+     * @param onReserved may be run before the reply, if the part will never wait for its stream
+     *     again
+     */
     CompletionStage<StreamReply.ToPrepare> prepare(
-        Part part, Optional<UUID> transaction, Duration timeout);
+        Part part, Optional<UUID> transaction, Duration timeout, @Nullable Runnable onReserved);
 
     /** Stores a decision unless there is one. Tells whether the stored one is a commit. */
     CompletionStage<Boolean> decide(UUID transaction, boolean commit);
@@ -62,9 +69,11 @@ final class StreamTransaction {
   private final List<Part> parts;
   private final UUID id;
   private final Duration prepareTimeout;
+  private final Map<String, CompletionStage<StreamReply.ToPrepare>> sent = new LinkedHashMap<>();
   private final Map<Part, ActorRef<StreamCommand>> prepared = new LinkedHashMap<>();
 
-  private long firstPreparedNanos;
+  private volatile boolean hasRefusal;
+  private long firstReservedNanos;
 
   /**
    * @param id of no other transaction
@@ -91,7 +100,8 @@ final class StreamTransaction {
   private CompletionStage<Map<String, StreamReply.ToPrepare>> runTrial() {
     Map<String, CompletionStage<StreamReply.ToPrepare>> asked = new LinkedHashMap<>();
     for (Part part : parts) {
-      asked.put(part.streamId(), prepare(part, Optional.empty(), prepareTimeout));
+      asked.put(
+          part.streamId(), prepare(part, Optional.empty(), prepareTimeout, /* onReserved= */ null));
     }
     return all(asked);
   }
@@ -122,29 +132,60 @@ final class StreamTransaction {
   }
 
   private CompletionStage<Map<String, StreamReply.ToAppend>> prepareFrom(int next) {
-    if (next == parts.size()) {
-      return commit();
+    if (next == parts.size() || hasRefusal) {
+      return all(sent).thenCompose(this::commitOrAbort);
     }
     Part part = parts.get(next);
-    return prepare(part, Optional.of(id), timeLeft())
-        .thenCompose(
-            reply -> {
-              if (!(reply instanceof StreamReply.Prepared waits) || waits.stream() == null) {
-                return abort().thenCompose(aborted -> resultAfterAbort(part, reply));
-              }
-              if (prepared.isEmpty()) {
-                firstPreparedNanos = System.nanoTime();
-              }
-              prepared.put(part, waits.stream()); // Only the reply to a trial lacks the actor.
-              return prepareFrom(next + 1);
-            });
+    CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+    Runnable onReserved = next == parts.size() - 1 ? null : () -> mayGoOn.complete(null);
+    sent.put(
+        part.streamId(),
+        prepare(part, Optional.of(id), timeLeft(), onReserved)
+            .whenComplete(
+                (reply, never) -> {
+                  if (waitingActor(reply) == null) {
+                    hasRefusal = true;
+                  }
+                  mayGoOn.complete(null);
+                }));
+    return mayGoOn.thenCompose(
+        reserved -> {
+          if (next == 0) {
+            firstReservedNanos = System.nanoTime();
+          }
+          return prepareFrom(next + 1);
+        });
+  }
+
+  private static @Nullable ActorRef<StreamCommand> waitingActor(
+      StreamReply.@Nullable ToPrepare reply) {
+    return reply instanceof StreamReply.Prepared waits ? waits.stream() : null;
+  }
+
+  private CompletionStage<Map<String, StreamReply.ToAppend>> commitOrAbort(
+      Map<String, StreamReply.ToPrepare> replies) {
+    List<Part> unprepared = new ArrayList<>();
+    for (Part part : parts) {
+      ActorRef<StreamCommand> stream = waitingActor(replies.get(part.streamId()));
+      if (stream == null) {
+        unprepared.add(part);
+      } else {
+        prepared.put(part, stream);
+      }
+    }
+    if (unprepared.isEmpty()) {
+      return commit();
+    }
+    Part refused = unprepared.get(0); // Only parts after a refused one are not sent.
+    StreamReply.ToPrepare reply = requireNonNull(replies.get(refused.streamId()));
+    return abort().thenCompose(aborted -> resultAfterAbort(refused, reply));
   }
 
   private Duration timeLeft() {
-    if (prepared.isEmpty()) {
+    if (sent.isEmpty()) {
       return prepareTimeout;
     }
-    Duration left = prepareTimeout.minusNanos(System.nanoTime() - firstPreparedNanos);
+    Duration left = prepareTimeout.minusNanos(System.nanoTime() - firstReservedNanos);
     return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
   }
 
@@ -159,9 +200,9 @@ final class StreamTransaction {
 
   /** No answer means the same as a refusal: this transaction will not be committed. */
   private CompletionStage<StreamReply.ToPrepare> prepare(
-      Part part, Optional<UUID> transaction, Duration timeout) {
+      Part part, Optional<UUID> transaction, Duration timeout, @Nullable Runnable onReserved) {
     return access
-        .prepare(part, transaction, timeout)
+        .prepare(part, transaction, timeout, onReserved)
         .exceptionally(
             failure -> {
               Throwable cause = Stages.unwrap(failure);
@@ -223,7 +264,7 @@ final class StreamTransaction {
     return String.format(
         Locale.ROOT,
         "one of them has moved, or has waited too long: the commit came after %,d ms, and a stream waits %,d ms",
-        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstPreparedNanos),
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstReservedNanos),
         prepareTimeout.toMillis());
   }
 

@@ -5,6 +5,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.AttemptReply;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Queued. It ends here if it is refused, or if it is a trial, which {@link #fits} answers.
+ *   <li>{@link #reserved}: its write has begun, and the transaction may go on to its next stream.
  *   <li>{@link #prepared}: its events are written, and the stream waits for the decision.
  *   <li>{@linkplain #decide Decided}: the journal learns of the commit or the abort.
  *   <li>{@linkplain #end Ended}: the sender of the decision gets the write's outcome.
@@ -27,6 +29,7 @@ final class TransactionPart {
   private final @Nullable UUID transaction;
   private final ActorRef<StreamReply.ToPrepare> replyTo;
   private final ActorRef<StreamCommand> stream;
+  private final @Nullable ActorRef<AttemptReply.Reserved> reservedTo;
   private final long arrivedNanos = System.nanoTime();
   private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
   private volatile boolean hasSaidPrepared;
@@ -34,10 +37,14 @@ final class TransactionPart {
   /** Gets an answer when this stream has acted on the decision. */
   private @Nullable ActorRef<StreamReply.ToAppend> decisionReplyTo;
 
-  TransactionPart(StreamCommand.Prepare command, ActorRef<StreamCommand> stream) {
+  TransactionPart(
+      StreamCommand.Prepare command,
+      ActorRef<StreamCommand> stream,
+      @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
     this.transaction = command.transaction().orElse(null);
     this.replyTo = command.replyTo();
     this.stream = stream;
+    this.reservedTo = reservedTo;
   }
 
   /** The transaction; {@code null} for a trial, which only asks whether the events fit. */
@@ -58,6 +65,17 @@ final class TransactionPart {
   /** Whether the stream has said that it is prepared, or has heard a decision. */
   boolean hasBegun() {
     return hasSaidPrepared || decisionReplyTo != null;
+  }
+
+  void reserved() {
+    if (reservedTo != null) {
+      reservedTo.tell(new AttemptReply.Reserved());
+    }
+  }
+
+  /** Whether the transaction goes on to later streams as soon as this one is {@link #reserved}. */
+  boolean overlapsLaterParts() {
+    return reservedTo != null;
   }
 
   void fits() {

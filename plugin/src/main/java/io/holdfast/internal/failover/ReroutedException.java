@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 public final class ReroutedException extends TimeoutException {
   private static final long serialVersionUID = 1L;
 
-  ReroutedException(String streamId) {
+  public ReroutedException(String streamId) {
     super("stream '%s' has moved before it answered".formatted(streamId));
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -56,6 +57,7 @@ final class BatchWrite<R> {
   private final Fence fence;
   private final CommitLog log;
   private final int maxBatchSize;
+  private final PreparedParts prepared = new PreparedParts();
 
   BatchWrite(
       FenceStorage<R> storage,
@@ -90,16 +92,20 @@ final class BatchWrite<R> {
    */
   CompletionStage<Void> prepare(
       CachedStream stream, Batch<R> part, Supplier<CompletionStage<Decision>> decision) {
+    UUID transaction = requireNonNull(part.transaction());
     Acknowledgement logAfterCommit =
         (entry, copy, stored, passFence) ->
             stored
                 .thenCompose(rows -> passFence.get())
-                .thenCompose(passed -> decision.get())
                 .thenCompose(
-                    decided ->
-                        decided == Decision.COMMIT
-                            ? log.append(entry, copy, /* fenced= */ completedFuture(null))
-                            : failedFuture(aborted(part)));
+                    passed ->
+                        prepared.onDecision(
+                            transaction,
+                            decision,
+                            decided ->
+                                decided == Decision.COMMIT
+                                    ? log.append(entry, copy, /* fenced= */ completedFuture(null))
+                                    : failedFuture(aborted(part))));
     return placeAndWrite(stream, part, logAfterCommit);
   }
 

@@ -64,7 +64,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    * bids are not compared. Comparing the epoch alone is not enough: the owner may have deleted
    * events meanwhile, and the claimer may have computed its new head from those events.
    *
-   * @param next the new row; its {@code checkedBy} is ignored
+   * @param next the new row; if it has no {@code checkedBy}, the stored one stays
    */
   CompletionStage<RowUpdate> replaceRow(
       String persistenceId, StreamOwnership next, StreamOwnership previous);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -124,21 +125,28 @@ final class RowChange {
    */
   CompletionStage<Void> check(
       CachedStream stream, UUID transaction, Supplier<CompletionStage<Decision>> decision) {
-    return storeOwnerIfWonByBid(stream)
-        .thenRun(stream::beginWrite) // puts the stream in doubt
-        .thenCompose(done -> storage.recordCheck(stream.persistenceId, transaction, stream.epoch()))
-        .thenCompose(update -> requireApplied(stream, update))
-        .thenCompose(update -> decision.get().thenApply(decided -> update))
-        .thenCompose(update -> endWrite(stream, stream.tenure(), stream.content(), update))
-        .thenApply(ended -> null);
+    stream.beginWrite(); // puts the stream in doubt
+    return bidding
+        .createIfNew(stream)
+        .thenCompose(tenure -> checkAsOwner(tenure, stream, transaction, decision));
   }
 
-  /** Conditions cannot see bids, so an empty change first stores the winner as the owner. */
-  private CompletionStage<CachedStream> storeOwnerIfWonByBid(CachedStream stream) {
-    return stream.tenure().isClaimed()
-        ? completedFuture(stream)
-        : record(
-            stream, stream.highestSequenceNr(), stream.deletedTo(), stream.content().properties());
+  private CompletionStage<Void> checkAsOwner(
+      Tenure tenure,
+      CachedStream stream,
+      UUID transaction,
+      Supplier<CompletionStage<Decision>> decision) {
+    String id = stream.persistenceId;
+    StreamContent content = stream.content();
+    CompletionStage<RowUpdate> recorded =
+        tenure.isClaimed()
+            ? storage.recordCheck(id, transaction, tenure.epoch())
+            : storeWinner(id, tenure, content, transaction);
+    return recorded
+        .thenCompose(update -> requireApplied(stream, update))
+        .thenCompose(update -> decision.get().thenApply(decided -> update))
+        .thenCompose(update -> endWrite(stream, Tenure.byClaim(tenure.epoch()), content, update))
+        .thenApply(ended -> null);
   }
 
   /** Records a change in the stream's row, and then in memory. A new stream is created first. */
@@ -154,7 +162,12 @@ final class RowChange {
 
   private CompletionStage<CachedStream> recordAsOwner(
       Tenure tenure, CachedStream stream, StreamContent changed) {
-    return updateRow(stream.persistenceId, tenure, changed.deletedTo(), changed.properties())
+    String id = stream.persistenceId;
+    CompletionStage<RowUpdate> recorded =
+        tenure.isClaimed()
+            ? storage.recordChange(id, changed.deletedTo(), changed.properties(), tenure.epoch())
+            : storeWinner(id, tenure, changed, /* checkedBy= */ null);
+    return recorded
         .thenCompose(update -> requireApplied(stream, update))
         .thenCompose(update -> endWrite(stream, Tenure.byClaim(tenure.epoch()), changed, update));
   }
@@ -193,21 +206,19 @@ final class RowChange {
   }
 
   /**
-   * If the writer owns the stream by a bid, this write also stores it as the owner, in the same
-   * epoch. No other attempt can meet its condition afterwards, so it never counts as repeated.
+   * Conditions cannot see bids, so a winner's first change or check also stores it as the owner, in
+   * the same epoch. No other attempt can meet its condition afterwards, so it never counts as
+   * repeated.
    */
-  private CompletionStage<RowUpdate> updateRow(
-      String persistenceId, Tenure tenure, long deleteTo, @Nullable String properties) {
-    long epoch = tenure.epoch();
-    StreamOwnership wonByBid = tenure.wonRow();
-    return wonByBid == null
-        ? storage.recordChange(persistenceId, deleteTo, properties, epoch)
-        : storage
-            .takeOwnership(
-                persistenceId,
-                new StreamOwnership(writer, epoch, wonByBid.head(), deleteTo, properties),
-                wonByBid)
-            .thenApply(RowUpdate::once);
+  private CompletionStage<RowUpdate> storeWinner(
+      String persistenceId, Tenure tenure, StreamContent content, @Nullable UUID checkedBy) {
+    StreamOwnership won = requireNonNull(tenure.wonRow());
+    StreamOwnership owned =
+        new StreamOwnership(
+            writer, tenure.epoch(), won.head(), content.deletedTo(), content.properties());
+    return storage
+        .takeOwnership(persistenceId, owned.withCheckBy(checkedBy), won)
+        .thenApply(RowUpdate::once);
   }
 
   /**

@@ -380,6 +380,22 @@ class StreamProtocolSerializerTest {
         .hasToString("{\"reason\":\"gone\"}");
   }
 
+  @Test
+  void writesTheMessagesOfAReservedStream() throws IOException {
+    StreamCommand.Prepare part =
+        messages().values().stream()
+            .filter(StreamCommand.Prepare.class::isInstance)
+            .map(StreamCommand.Prepare.class::cast)
+            .findFirst()
+            .orElseThrow();
+    Attempt attempt =
+        new Attempt(part, new Stamp(7, Unanswered.NONE, null), part.replyTo().unsafeUpcast());
+    assertThat(fields(attempt, "P1").get("stamp").get("reservedTo"))
+        .isEqualTo(fields(part, "P1").get("replyTo"));
+    assertThat(fields(new AttemptReply.Reserved(), "h1")).hasToString("{}");
+    assertThat(fields(new AttemptReply.Displaced(), "l1")).hasToString("{}");
+  }
+
   private JsonNode fields(Object message, String manifest) throws IOException {
     byte[] bytes = SerializationExtension.get(system).serialize(message).get();
     assertThat(serializer.manifest(message)).isEqualTo(manifest);

@@ -279,6 +279,27 @@ class StreamEntityTest {
         new OwnerAnswer.Failed(request.correlation(), new StreamTakenException("taken", effect)));
   }
 
+  @Test
+  void aPartReservesItsStreamInItsTurnAndNeverWaitsForItAgain() throws Exception {
+    append("a", ExpectedVersion.any());
+    var part =
+        new StreamCommand.Prepare(
+            List.of(Answers.event("b")),
+            ExpectedVersion.any(),
+            OptionalLong.of(0),
+            Optional.of(UUID.randomUUID()),
+            client.narrow());
+    stream.unsafeUpcast().tell(new Attempt(part, Answers.WAITING, client.narrow()));
+    answerWithVersion(request(OwnerRequest.Recover.class), 10);
+    OwnerRequest write = request(OwnerRequest.Append.class);
+    answer(write, new OwnerAnswer.Appended(write.correlation(), SizeBound.NONE));
+    reply(StreamReply.Appended.class);
+    reply(AttemptReply.Reserved.class);
+
+    answerTaken(request(OwnerRequest.TakePart.class), Effect.NONE);
+    reply(AttemptReply.Displaced.class);
+  }
+
   /** A stand-in has written versions 11 and 12. */
   @Test
   void decidesAnewWhatHadNoEffectWhenTheStreamWasTaken() throws Exception {

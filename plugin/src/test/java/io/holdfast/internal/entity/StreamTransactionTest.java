@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,7 +52,7 @@ class StreamTransactionTest {
       implements StreamTransaction.Access {
     @Override
     public CompletionStage<StreamReply.ToPrepare> prepare(
-        Part part, Optional<UUID> transaction, Duration timeout) {
+        Part part, Optional<UUID> transaction, Duration timeout, @Nullable Runnable onReserved) {
       return CompletableFuture.completedFuture(
           (part.events().isEmpty() ? ofChecked : ofWritten).remove());
     }
@@ -110,7 +111,10 @@ class StreamTransactionTest {
         new StreamTransaction.Access() {
           @Override
           public CompletionStage<StreamReply.ToPrepare> prepare(
-              Part part, Optional<UUID> transaction, Duration timeout) {
+              Part part,
+              Optional<UUID> transaction,
+              Duration timeout,
+              @Nullable Runnable onReserved) {
             return CompletableFuture.completedFuture(new StreamReply.Prepared(stream));
           }
 
@@ -153,7 +157,10 @@ class StreamTransactionTest {
         new StreamTransaction.Access() {
           @Override
           public CompletionStage<StreamReply.ToPrepare> prepare(
-              Part part, Optional<UUID> transaction, Duration timeout) {
+              Part part,
+              Optional<UUID> transaction,
+              Duration timeout,
+              @Nullable Runnable onReserved) {
             if (transaction.isEmpty()) {
               return CompletableFuture.completedFuture(FITS);
             }

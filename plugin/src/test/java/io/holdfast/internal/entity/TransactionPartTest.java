@@ -25,7 +25,8 @@ class TransactionPartTest {
             OptionalLong.empty(),
             transaction,
             TestInbox.<StreamReply.ToPrepare>create().getRef()),
-        TestInbox.<StreamCommand>create().getRef());
+        TestInbox.<StreamCommand>create().getRef(),
+        /* reservedTo= */ null);
   }
 
   @Test

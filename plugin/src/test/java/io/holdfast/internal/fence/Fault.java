@@ -209,6 +209,8 @@ enum Fault {
   READER_WITHOUT_DECISION,
   /** A stream that a transaction only checks keeps no record of it. */
   CHECK_NOT_RECORDED,
+  /** The write that stores the winner of a bid leaves out its check. */
+  WINNER_STORED_WITHOUT_CHECK,
   /** A claimer does not notice that a transaction has checked the stream meanwhile. */
   CLAIM_MISSES_CHECK,
   /** The caller is told that a transaction is committed before its parts are logged. */

@@ -80,7 +80,7 @@ class FencingSearchTest {
         Bounds.of(2, 1, 1).withReplicas().withPartReads(1),
         Bounds.of(2, 1, 1).withReplicas().withRejections(1),
         Bounds.of(2, 1, 0).withParts(1).withReader().withQuietWriter(),
-        Bounds.of(2, 1, 1).withChecks(1),
+        Bounds.of(2, 1, 1).withChecks(2),
         Bounds.of(2, 2, 1).withEarlyBirths().withQuietWriter().forgetful());
   }
 
@@ -449,7 +449,7 @@ class FencingSearchTest {
 
   static List<Bounds> largerBounds() {
     return List.of(
-        resent(2, 1).withChecks(2),
+        resent(2, 1).withChecks(3),
         rivals().withChecks(1),
         rivals().withReader().withQuietWriter(),
         rivals().withFeed(1).withFailures(1),
@@ -688,7 +688,7 @@ class FencingSearchTest {
             Fault.OWN_EFFECT_TAKEN_FOR_REFUSAL, resent(2, 1).withDeletions(1).withClaimingWriter()),
         Arguments.of(
             Fault.EPOCH_KEPT_AFTER_RESEND, resent(1, 2).withDeletions(2).withClaimingWriter()),
-        Arguments.of(Fault.EPOCH_KEPT_AFTER_RESEND, resent(2, 1).withChecks(2)),
+        Arguments.of(Fault.EPOCH_KEPT_AFTER_RESEND, resent(2, 1).withChecks(3)),
         Arguments.of(Fault.EPOCH_TAKEN_FOR_OWN_CLAIM, resent(3, 1)),
         Arguments.of(Fault.DECISION_REPLACED, resent(2, 0).withParts(1)),
         Arguments.of(Fault.DAMAGE_TAKEN_FOR_UNACKNOWLEDGED, damaged()),
@@ -706,8 +706,9 @@ class FencingSearchTest {
         Arguments.of(Fault.DECISION_REPLACED, once.withParts(1)),
         Arguments.of(Fault.DECISION_EXPIRES, once.withParts(1).withWeek()),
         Arguments.of(Fault.READER_WITHOUT_DECISION, once.withParts(1).withReader()),
-        Arguments.of(Fault.CHECK_NOT_RECORDED, once.withChecks(1)),
-        Arguments.of(Fault.CLAIM_MISSES_CHECK, once.withChecks(1)),
+        Arguments.of(Fault.CHECK_NOT_RECORDED, once.withChecks(2)),
+        Arguments.of(Fault.WINNER_STORED_WITHOUT_CHECK, once.withChecks(1)),
+        Arguments.of(Fault.CLAIM_MISSES_CHECK, once.withChecks(2)),
         Arguments.of(Fault.ANSWER_BEFORE_LOG, Bounds.of(1, 1, 0).withParts(1).withFeed(1)));
   }
 

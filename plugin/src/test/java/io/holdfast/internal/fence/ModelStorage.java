@@ -799,10 +799,12 @@ final class ModelStorage {
     public Boolean takeEffect() {
       StreamOwnership now = ownership;
       if (isApplied(now)) {
+        UUID storedCheck = now == null ? null : now.checkedBy();
+        boolean setsCheck = next.checkedBy() != null && fault != Fault.WINNER_STORED_WITHOUT_CHECK;
         claimRow(
             now != null && fault == Fault.CLAIM_MISSES_DELETION
                 ? now.takenBy(next.owner(), next.epoch(), next.head())
-                : next.withCheckBy(now == null ? null : now.checkedBy()));
+                : next.withCheckBy(setsCheck ? next.checkedBy() : storedCheck));
         return true;
       }
       return false;

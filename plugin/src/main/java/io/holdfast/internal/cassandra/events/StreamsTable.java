@@ -139,14 +139,18 @@ public final class StreamsTable {
       DEFINITION.statement(
           "UPDATE %s.streams USING TIMESTAMP ? SET contested = ? WHERE persistence_id = ?");
 
+  private static final String SET_OWNER =
+      "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ?,"
+          + " checked_by = ? WHERE persistence_id = ?";
+
+  /** The position of the new {@code checked_by} among the values of {@link #SET_OWNER}. */
+  private static final int NEW_CHECK = 5;
+
   private static final TableStatement TAKE_FIRST =
-      DEFINITION.statement(
-          "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ?"
-              + " WHERE persistence_id = ? IF owner = null");
+      DEFINITION.statement(SET_OWNER + " IF owner = null");
   private static final TableStatement TAKE =
       DEFINITION.statement(
-          "UPDATE %s.streams SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ? WHERE persistence_id = ?"
-              + " IF epoch = ? AND deleted_to = ? AND properties = ? AND checked_by = ?");
+          SET_OWNER + " IF epoch = ? AND deleted_to = ? AND properties = ? AND checked_by = ?");
   private static final TableStatement RECORD_CHANGE =
       DEFINITION.statement(
           "UPDATE %s.streams SET deleted_to = ?, properties = ? WHERE persistence_id = ?"
@@ -242,42 +246,52 @@ public final class StreamsTable {
   /** Stores the next owner, unless a conditional write has changed the previous row. */
   public CompletionStage<RowUpdate> take(
       String persistenceId, StreamOwnership next, StreamOwnership previous) {
-    return previous.claimedEpoch() == 0
-        ? update(
-            () -> "create stream '%s'".formatted(persistenceId),
-            TAKE_FIRST,
-            next.owner(),
-            next.epoch(),
-            next.head(),
-            next.deletedTo(),
-            next.properties(),
-            persistenceId)
-        : update(
-            () -> "claim stream '%s'".formatted(persistenceId),
-            TAKE,
-            next.owner(),
-            next.epoch(),
-            next.head(),
-            next.deletedTo(),
-            next.properties(),
-            persistenceId,
-            previous.claimedEpoch(),
-            previous.deletedTo(),
-            previous.properties(),
-            previous.checkedBy());
+    boolean isFirst = previous.claimedEpoch() == 0;
+    BoundStatement take =
+        isFirst
+            ? statements
+                .get(TAKE_FIRST)
+                .bind(
+                    next.owner(),
+                    next.epoch(),
+                    next.head(),
+                    next.deletedTo(),
+                    next.properties(),
+                    next.checkedBy(),
+                    persistenceId)
+            : statements
+                .get(TAKE)
+                .bind(
+                    next.owner(),
+                    next.epoch(),
+                    next.head(),
+                    next.deletedTo(),
+                    next.properties(),
+                    next.checkedBy(),
+                    persistenceId,
+                    previous.claimedEpoch(),
+                    previous.deletedTo(),
+                    previous.properties(),
+                    previous.checkedBy());
+    return update(
+        () -> "%s stream '%s'".formatted(isFirst ? "create" : "claim", persistenceId),
+        next.checkedBy() == null ? take.unset(NEW_CHECK) : take);
   }
 
   public CompletionStage<RowUpdate> recordChange(
       String persistenceId, long deletedTo, @Nullable String properties, long expectedEpoch) {
     Supplier<String> operation = () -> "record a change of stream '%s'".formatted(persistenceId);
-    return update(operation, RECORD_CHANGE, deletedTo, properties, persistenceId, expectedEpoch);
+    return update(
+        operation,
+        statements.get(RECORD_CHANGE).bind(deletedTo, properties, persistenceId, expectedEpoch));
   }
 
   /** Records that a transaction relies on the stream's version, without appending to it. */
   public CompletionStage<RowUpdate> recordCheck(
       String persistenceId, UUID transaction, long expectedEpoch) {
     Supplier<String> operation = () -> "record a check of stream '%s'".formatted(persistenceId);
-    return update(operation, RECORD_CHECK, transaction, persistenceId, expectedEpoch);
+    return update(
+        operation, statements.get(RECORD_CHECK).bind(transaction, persistenceId, expectedEpoch));
   }
 
   /**
@@ -339,10 +353,9 @@ public final class StreamsTable {
                 row.getLong(LISTED_TOKEN)));
   }
 
-  private CompletionStage<RowUpdate> update(
-      Supplier<String> operation, TableStatement statement, @Nullable Object... values) {
+  private CompletionStage<RowUpdate> update(Supplier<String> operation, BoundStatement statement) {
     return requests
-        .sendUntilCertain(statements.get(statement).bind(values), operation)
+        .sendUntilCertain(statement, operation)
         .thenApply(
             answer -> new RowUpdate(answer.result().wasApplied(), answer.mayFollowOwnAttempt()));
   }
