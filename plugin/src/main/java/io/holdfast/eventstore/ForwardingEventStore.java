@@ -77,10 +77,11 @@ public abstract class ForwardingEventStore implements EventStore {
   }
 
   /**
-   * Whether the waiting commands of a busy stream may share an append; false by default. {@link
-   * #onAppend} still sees each command alone, but overrides of the other append methods do not see
-   * it. If {@code onAppend} does not pass a command on at once, with the same stream, condition and
-   * number of events, the shared append is rejected, and its commands are tried in smaller groups.
+   * Whether the waiting commands of a busy stream may share an append or a commit; false by
+   * default. {@link #onAppend} still sees each command alone, but overrides of the other append
+   * methods do not see it. If {@code onAppend} does not pass a command on at once, with the same
+   * stream, condition and number of events, the shared append is rejected, and its commands are
+   * tried in smaller groups.
    *
    * <p>A wrapper below this one that is no {@code ForwardingEventStore} gets the events of all
    * commands in one batch. Return true only if that does no harm.

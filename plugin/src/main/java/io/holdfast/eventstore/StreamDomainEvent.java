@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the event's metadata
  * @param tags the event's tags; may be empty
  * @param transactionId what the events of one {@link EventStore#appendAll} have in common, in all
- *     its streams; {@code null} for events of other appends
+ *     its streams; {@code null} for events of other appends. Transactions that share a commit are
+ *     one such call
  * @param subject the id of the {@linkplain Subjects subject} for whom the payload is encrypted in
  *     storage; {@code null} if it is not
  */

@@ -48,7 +48,7 @@ record CommandDelivery(
     Answer accepted = answerTo(command, Input.accepted(target, payload));
     return processes
         .inTransaction(accepted)
-        .and(serviceOf(command).command(target, payload))
+        .and(serviceOf(command).command(target, payload).withSharedCommit())
         .withId(command.id())
         .withMetadata(command.metadata())
         .tryHandle()

@@ -4,6 +4,7 @@ package io.holdfast.workflows;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import java.time.Instant;
 import java.util.List;
@@ -26,8 +27,14 @@ import java.util.function.Supplier;
  * so their envelopes count as such notes.
  */
 final class Outbox {
-  /** Calls that wait for their process or their target do not count. */
+  /** Calls that wait for their process do not count, and all sends to one target count as one. */
   private static final int MAX_CALLS = 256;
+
+  /**
+   * Enough to fill the next shared commit while one is in flight. Further sends can still be given
+   * up.
+   */
+  private static final int MAX_SENDS_TO_TARGET = 2 * AppendToStreams.MAX_STREAMS;
 
   /** A process may answer each refusal with the next command, until a deadline stops it. */
   private static final int MAX_ROUNDS = 20;
@@ -38,10 +45,8 @@ final class Outbox {
   private final Host host;
   private final Runnable worked;
   private final Lanes calls;
-
-  /** Transactions bypass the queues of command services, and would conflict with each other. */
+  private final SharedTurns callsByStream;
   private final Lanes byStream;
-
   private final Lanes byProcess;
 
   /**
@@ -61,7 +66,8 @@ final class Outbox {
     this.host = host;
     this.worked = worked;
     this.calls = new Lanes(MAX_CALLS, host.executor());
-    this.byStream = new Lanes(1, host.executor());
+    this.callsByStream = new SharedTurns(calls);
+    this.byStream = new Lanes(MAX_SENDS_TO_TARGET, host.executor());
     this.byProcess = new Lanes(1, host.executor());
   }
 
@@ -208,8 +214,12 @@ final class Outbox {
       return message.withheld(() -> calls.run("", () -> processes.take(message)));
     }
     Supplier<CompletionStage<Boolean>> send =
-        () -> calls.run("", () -> unlessOver(goesOn, () -> delivery.send(message)));
-    return message.withheld(() -> byStream.run(delivery.targetStreamOf(message), send));
+        () -> unlessOver(goesOn, () -> delivery.send(message));
+    return message.withheld(
+        () -> {
+          String target = delivery.targetStreamOf(message);
+          return byStream.run(target, () -> callsByStream.run(target, send));
+        });
   }
 
   private CompletionStage<Boolean> counted(CompletionStage<Boolean> write) {

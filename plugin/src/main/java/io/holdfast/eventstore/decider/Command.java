@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.internal.eventstore.StoreView;
@@ -15,18 +17,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call that waits for its decision.
  *
- * @param view the caller's store, with its timeout and wrappers
+ * @param sources by stream id. The first one's store appends all events
  * @param decision returns the new events by stream id
  * @param tag marks the events of a command that has an id; see {@link CommandIds}
  * @param <S> the type of the state of all its streams
  */
 record Command<S>(
-    CommandService<?, ?, ?> service,
-    StoreView view,
+    Map<String, Source> sources,
+    Scope.Factory<S> newScope,
     Function<S, Map<String, ? extends List<?>>> decision,
     @Nullable String tag,
     EventMetadata metadata,
     Reply<S, ?> reply) {
+
+  /** The service of one stream, and the caller's store for it, with its timeout and wrappers. */
+  record Source(CommandService<?, ?, ?> service, StoreView view) {
+    /** Call it on the caller's thread, to keep its span on other threads. */
+    static Source of(CommandService<?, ?, ?> service) {
+      return new Source(service, StoreView.of(service.store));
+    }
+
+    /** Whether all commands of the service have one state for a stream, and so are rivals. */
+    boolean foldsWholeStream() {
+      return service.decider instanceof WholeStream<?, ?, ?>;
+    }
+
+    private boolean isLike(Source other) {
+      return service.decidesLike(other.service) && view.sendsLike(other.view);
+    }
+  }
 
   /**
    * Completes the caller's stage. {@code accepted} makes the result from the state and each
@@ -73,8 +92,31 @@ record Command<S>(
     }
   }
 
-  /** Whether two commands of one queue may share an append: options, store and timeout agree. */
-  boolean fits(Command<S> other) {
-    return service.decidesLike(other.service) && view.sendsLike(other.view);
+  Source source(String streamId) {
+    return requireNonNull(sources.get(streamId));
+  }
+
+  StoreView view() {
+    return sources.values().iterator().next().view();
+  }
+
+  int maxAttempts() {
+    return sources.values().iterator().next().service().maxAttempts;
+  }
+
+  boolean isTransaction() {
+    return sources.size() > 1;
+  }
+
+  /**
+   * Whether two commands that wait for this stream may share an append: options, store and timeout
+   * agree.
+   */
+  boolean fits(Command<?> other, String streamId) {
+    return isTransaction() == other.isTransaction()
+        && source(streamId).foldsWholeStream()
+        && source(streamId).isLike(other.source(streamId))
+        && (!isTransaction()
+            || (maxAttempts() == other.maxAttempts() && view().sendsLike(other.view())));
   }
 }

@@ -2,6 +2,7 @@
 package io.holdfast.eventstore.decider;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.SharedThreads;
@@ -12,13 +13,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +35,11 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, command 1 opens the stream's {@link Line}, and runs alone. Commands 2 and 3
  * arrive during its append. When it has ended, the line waits for the lock, and runs them as one
  * group. When nothing waits any more, the line closes, and releases the lock.
+ *
+ * <p>A transaction {@linkplain Commands#withSharedCommit may wait here}, too. It shares a group
+ * only with other transactions. Such a group takes the locks of all its streams itself.
  */
-final class CommandQueue<S> {
+final class CommandQueue {
   static final int MAX_WAITING = 10_000;
   private static final int MAX_GROUP = 1_000;
   private static final int GROUPS_WITH_LOCK = 8;
@@ -42,18 +47,15 @@ final class CommandQueue<S> {
   /** A rival gives up after ten attempts, each as long as two appends. This lets it in earlier. */
   private static final int EVENTS_WITHOUT_LOCK = 8;
 
-  /** A queued command. A group decides on the state in the {@code newScope} of its first entry. */
-  private final class Entry {
-    final Command<S> command;
-    final Supplier<Scope<S>> newScope;
+  private static final class Entry {
+    final Command<?> command;
     boolean hasTimer;
     boolean hasTimedOut;
     int maxGroup; // The size of a group that begins with this command.
     @Nullable Throwable sharedFailure; // Of the last group that was divided.
 
-    Entry(Command<S> command, Supplier<Scope<S>> newScope) {
+    Entry(Command<?> command) {
       this.command = command;
-      this.newScope = newScope;
       this.maxGroup = command.view().sender() == null ? 1 : MAX_GROUP;
     }
   }
@@ -62,8 +64,8 @@ final class CommandQueue<S> {
   @GuardedBy("lines")
   private final Map<String, Line> lines = new HashMap<>();
 
-  void submit(String streamId, Command<S> command, Supplier<Scope<S>> newScope) {
-    Entry entry = new Entry(command, newScope);
+  void submit(String streamId, Command<?> command) {
+    Entry entry = new Entry(command);
     Runnable start;
     synchronized (lines) {
       Line line = lines.get(streamId);
@@ -84,7 +86,7 @@ final class CommandQueue<S> {
     private final Destination destination;
     private final StreamLock lock;
     private final Deque<Entry> waiting = new ArrayDeque<>();
-    private volatile @Nullable Group<S> running;
+    private volatile @Nullable Group running;
     private int groupsWithLock;
 
     /** When the decisions of a group have last counted. */
@@ -98,10 +100,10 @@ final class CommandQueue<S> {
 
     /** Queues a command, or refuses it. Returns an action to run after leaving the monitor. */
     Runnable offer(Entry entry) {
-      Group<S> group = running;
+      Group group = running;
       if (group != null && group.isCalling()) {
         // The group's own decider sends this command. If it were queued, both might wait for ever.
-        return () -> Handling.alone(entry.command, entry.newScope);
+        return () -> Handling.alone(entry.command);
       } else if (waiting.size() >= MAX_WAITING) {
         String message =
             String.format(
@@ -171,24 +173,29 @@ final class CommandQueue<S> {
     }
 
     void run(List<Entry> entries) {
-      List<Command<S>> commands = entries.stream().map(entry -> entry.command).toList();
-      Group<S> group;
+      List<Command<?>> commands = entries.stream().<Command<?>>map(entry -> entry.command).toList();
+      Group group;
       try {
-        group = new Group<>(entries.get(0).newScope.get(), commands);
+        group = new Group(commands);
       } catch (Throwable thrown) {
         ended(entries, Group.failed(commands, thrown), /* hasAppendedEnough= */ false);
         return;
       }
       running = group;
-      Folding<?, ?> stream = group.scope.streams().values().iterator().next(); // the only one
+      if (group.first().isTransaction()) {
+        lock.release();
+        Handling.withOwnLocks(group, end -> ended(entries, end, /* hasAppendedEnough= */ false));
+        return;
+      }
+      Folding<?, ?> stream = group.streams.values().iterator().next(); // the only one
       // A single caller's line closes after each command, so the versions count its events.
-      Consumer<Group.End<S>> onEnd =
+      Consumer<Group.End> onEnd =
           end -> ended(entries, end, stream.hasAppendedMultipleOf(EVENTS_WITHOUT_LOCK));
-      new Handling<>(group, Map.of(streamId, lock), onEnd).start(); // Decides, appends, retries.
+      new Handling(group, Map.of(streamId, lock), onEnd).start(); // Decides, appends, retries.
     }
 
     /** Requeues the commands that need a new decision, answers the others, and goes on. */
-    private void ended(List<Entry> entries, Group.End<S> end, boolean hasAppendedEnough) {
+    private void ended(List<Entry> entries, Group.End end, boolean hasAppendedEnough) {
       running = null;
       if (end.hasProgressed()) {
         progressNanos = System.nanoTime();
@@ -200,7 +207,8 @@ final class CommandQueue<S> {
       }
       boolean anyWaits = queueAgain(entriesOf(entries, end.undecided()));
       boolean isBusy = entries.size() > 1 || anyWaits;
-      CompletableFuture<Void> turn = askForLockIfDue(isBusy || hasAppendedEnough);
+      boolean hadOwnLocks = entries.get(0).command.isTransaction();
+      CompletableFuture<Void> turn = askForLockIfDue(!hadOwnLocks && (isBusy || hasAppendedEnough));
       boolean isClosed = !isBusy && turn.isDone() && closeIfEmpty();
       // The replies come first, so that their callers' next commands are in the next group.
       end.replies().forEach(Runnable::run);
@@ -241,7 +249,7 @@ final class CommandQueue<S> {
 
     /** The entries of these commands. Both lists have the same order. */
     @SuppressWarnings("ReferenceEquality")
-    private List<Entry> entriesOf(List<Entry> entries, List<Command<S>> commands) {
+    private List<Entry> entriesOf(List<Entry> entries, List<Command<?>> commands) {
       List<Entry> found = new ArrayList<>();
       for (Entry entry : entries) {
         if (found.size() < commands.size() && entry.command == commands.get(found.size())) {
@@ -262,26 +270,42 @@ final class CommandQueue<S> {
       return true;
     }
 
-    /** Runs the first waiting command, with all others that may share its append. */
     private void runNextGroup() {
-      List<Entry> entries = new ArrayList<>();
+      List<Entry> entries = List.of();
       while (entries.isEmpty()) { // Commands may expire right after closeIfEmpty() saw them.
         if (closeIfEmpty()) {
           return;
         }
         synchronized (lines) {
-          Iterator<Entry> each = waiting.iterator();
-          while (each.hasNext()
-              && (entries.isEmpty() || entries.size() < entries.get(0).maxGroup)) {
-            Entry entry = each.next();
-            if (entries.isEmpty() || entry.command.fits(entries.get(0).command)) {
-              entries.add(entry);
-              each.remove();
-            }
-          }
+          entries = takeGroup();
         }
       }
       run(entries);
+    }
+
+    /** Takes the first waiting command, with all others that may share its append. */
+    private List<Entry> takeGroup() {
+      Entry first = waiting.poll();
+      if (first == null) {
+        return List.of();
+      }
+      List<Entry> entries = new ArrayList<>(List.of(first));
+      Set<String> streams = new HashSet<>(first.command.sources().keySet());
+      Iterator<Entry> each = waiting.iterator();
+      while (each.hasNext()
+          && entries.size() < first.maxGroup
+          && streams.size() < AppendToStreams.MAX_STREAMS) {
+        Entry entry = each.next();
+        Set<String> own = entry.command.sources().keySet();
+        if (entry.command.fits(first.command, streamId)
+            && streams.size() + own.size() - 1 <= AppendToStreams.MAX_STREAMS
+            && own.stream().allMatch(id -> id.equals(streamId) || !streams.contains(id))) {
+          entries.add(entry);
+          streams.addAll(own);
+          each.remove();
+        }
+      }
+      return entries;
     }
   }
 }

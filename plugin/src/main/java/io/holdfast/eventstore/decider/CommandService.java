@@ -9,7 +9,6 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
-import io.holdfast.internal.eventstore.StoreView;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +68,7 @@ public final class CommandService<C, S, E> {
   final StateCache<S> states;
   final @Nullable SnapshotKeeper<S> snapshots;
 
-  private final CommandQueue<S> queue;
+  final CommandQueue queue;
 
   /** The stream for an id that a caller gives. */
   private final UnaryOperator<String> streamIds;
@@ -80,7 +79,7 @@ public final class CommandService<C, S, E> {
       int maxAttempts,
       StateCache<S> states,
       @Nullable SnapshotKeeper<S> snapshots,
-      CommandQueue<S> queue,
+      CommandQueue queue,
       UnaryOperator<String> streamIds) {
     this.store = requireNonNull(store, "store");
     this.decider = requireNonNull(decider, "decider");
@@ -126,7 +125,7 @@ public final class CommandService<C, S, E> {
         DEFAULT_MAX_ATTEMPTS,
         new StateCache<>(DEFAULT_CACHED_STATES),
         null,
-        new CommandQueue<>(),
+        new CommandQueue(),
         streamIds);
   }
 
@@ -144,7 +143,7 @@ public final class CommandService<C, S, E> {
         DEFAULT_MAX_ATTEMPTS,
         new StateCache<>(0),
         null,
-        new CommandQueue<>(),
+        new CommandQueue(),
         UnaryOperator.identity());
   }
 
@@ -396,17 +395,19 @@ public final class CommandService<C, S, E> {
     requireNonNull(metadata, "metadata");
     try {
       String id = streamIds.apply(givenId);
-      StoreView view = StoreView.of(store); // Keeps the caller's span and timeout on other threads.
       String tag = commandId == null ? null : CommandIds.tag(id, commandId);
       Command<S> pending =
           new Command<>(
-              this, view, state -> Map.of(id, decide(command, state)), tag, metadata, reply);
-      Supplier<Scope<S>> streamToFold =
-          () -> Scope.of(id, new Folding<>(this, view.store(), id, () -> decider.model(command)));
+              Map.of(id, Command.Source.of(this)),
+              Scope.factory(this, id, () -> decider.model(command)),
+              state -> Map.of(id, decide(command, state)),
+              tag,
+              metadata,
+              reply);
       if (decider instanceof WholeStream<?, ?, ?>) { // The adapter of a plain Decider.
-        queue.submit(id, pending, streamToFold);
+        queue.submit(id, pending);
       } else {
-        Handling.alone(pending, streamToFold);
+        Handling.alone(pending);
       }
     } catch (Throwable thrown) {
       reply.fail(thrown);
@@ -451,10 +452,7 @@ public final class CommandService<C, S, E> {
 
   private SeveralStreams<S> stream(String streamId, Supplier<DecisionModel<S>> initial) {
     String id = streamIds.apply(requireNonNull(streamId, "streamId"));
-    return new SeveralStreams<>(
-        this,
-        Set.of(id),
-        () -> Scope.of(id, new Folding<>(this, StoreView.of(store).store(), id, initial)));
+    return new SeveralStreams<>(Map.of(id, this), Scope.factory(this, id, initial));
   }
 
   /** For {@link #load}: folds the stream as the service's decider does, and decides no events. */

@@ -33,7 +33,7 @@ public final class Commands {
   private final @Nullable String commandId;
   private final EventMetadata metadata;
 
-  private record Part(String streamId, Function<Object, List<?>> decision) {}
+  private record Part(String streamId, Function<Object, List<?>> decision, boolean isBusy) {}
 
   private Commands(
       SeveralStreams<List<Object>> streams,
@@ -48,7 +48,7 @@ public final class Commands {
 
   @SuppressWarnings("unchecked") // Each part gets the state of its own stream.
   static <S> Commands of(String streamId, SeveralStreams<S> stream, Function<S, List<?>> decision) {
-    Part part = new Part(streamId, state -> decision.apply((S) state));
+    Part part = new Part(streamId, state -> decision.apply((S) state), /* isBusy= */ false);
     return new Commands(
         stream.map(Collections::<Object>singletonList), List.of(part), null, EventMetadata.empty());
   }
@@ -96,6 +96,30 @@ public final class Commands {
   }
 
   /**
+   * Marks the stream of the first of these commands as busy. Transactions that wait for it on this
+   * node are then decided in order, and up to 19 of them share one commit. Each stays atomic and
+   * gets its own result, but their events have the same {@link
+   * io.holdfast.eventstore.StreamDomainEvent#transactionId}.
+   *
+   * <pre>{@code
+   * orders.command("17", place).and(items.command("5", sell).withSharedCommit()).handle();
+   * }</pre>
+   *
+   * <p>They wait and share as the commands of a {@link CommandService} do. Two transactions share
+   * no commit if they have a further stream in common. If several streams are marked, the first one
+   * counts.
+   */
+  public Commands withSharedCommit() {
+    Part busy = new Part(parts.get(0).streamId(), parts.get(0).decision(), /* isBusy= */ true);
+    return new Commands(
+        streams, concat(List.of(busy), parts.subList(1, parts.size())), commandId, metadata);
+  }
+
+  private @Nullable String busyStream() {
+    return parts.stream().filter(Part::isBusy).map(Part::streamId).findFirst().orElse(null);
+  }
+
+  /**
    * Decides the commands, and appends their events. If another writer was faster on any of the
    * streams, all commands are decided again.
    *
@@ -104,12 +128,13 @@ public final class Commands {
    */
   public CompletionStage<DecidedAll<List<Object>>> handle() {
     return streams.start(
-        this::decide, commandId, metadata, Command.Reply.throwing(DecidedAll::new));
+        this::decide, commandId, metadata, busyStream(), Command.Reply.throwing(DecidedAll::new));
   }
 
   /** Like {@link #handle}, but a refusal is a value, as in {@link CommandService#tryHandle}. */
   public CompletionStage<CommandResult<DecidedAll<List<Object>>>> tryHandle() {
-    return streams.start(this::decide, commandId, metadata, Command.Reply.asValue(DecidedAll::new));
+    return streams.start(
+        this::decide, commandId, metadata, busyStream(), Command.Reply.asValue(DecidedAll::new));
   }
 
   private Map<String, List<?>> decide(List<Object> states) {

@@ -347,6 +347,18 @@ final class Folding<S, E> {
     return batch;
   }
 
+  /**
+   * Returns an action that drops the events that are decided after this call. See {@link #goesOn}.
+   */
+  Runnable savepoint() {
+    DecisionModel<S> model = afterDecisions;
+    int events = decidedEvents;
+    return () -> {
+      afterDecisions = model;
+      decidedEvents = events;
+    };
+  }
+
   /** The result of a decision without events. */
   AppendBatchResult noEvents() {
     return new AppendBatchResult(List.of(), folded.version() + decidedEvents);

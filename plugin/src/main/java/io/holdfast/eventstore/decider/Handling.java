@@ -34,20 +34,23 @@ import org.jspecify.annotations.Nullable;
  *       StreamLock} of each stream, in the order of their ids, and starts over.
  * </ol>
  *
+ * <p>A transaction takes its locks first, because a late conflict aborts it, and each stream that
+ * it has written must then be claimed again.
+ *
  * <p>Several streams are read at different moments, so their states may never have existed
  * together. An append notices this, because it checks all streams at one moment. A decision without
  * an append counts only after a read that has found nothing new in any stream: when that read
  * began, all states existed together.
  */
-final class Handling<S> {
+final class Handling {
   private static final Backoff BACKOFF = Backoff.ofMillis(10, 500);
 
-  private final Group<S> group;
+  private final Group group;
   private final Collection<Folding<?, ?>> streams;
   private final List<String> commandIdTags; // On the events of earlier calls of the same commands.
   private final int maxAttempts;
   private final Map<String, StreamLock> locks;
-  private final Consumer<Group.End<S>> ended;
+  private final Consumer<Group.End> ended;
 
   /** How often the streams were read to their ends. Each read begins an attempt that counts. */
   private int reads;
@@ -61,46 +64,56 @@ final class Handling<S> {
   private boolean hasEnded;
 
   /** The locks are sorted by stream id; the caller releases them. Calls {@code ended} once. */
-  Handling(Group<S> group, Map<String, StreamLock> locks, Consumer<Group.End<S>> ended) {
+  Handling(Group group, Map<String, StreamLock> locks, Consumer<Group.End> ended) {
     this.group = group;
-    this.streams = group.scope.streams().values();
+    this.streams = group.streams.values();
     this.commandIdTags = group.tags();
-    this.maxAttempts = group.first().service().maxAttempts;
+    this.maxAttempts = group.first().maxAttempts();
     this.locks = locks;
     this.ended = ended;
   }
 
   /** Handles a command that passes no queue. */
-  static <S> void alone(Command<S> command, Supplier<Scope<S>> begin) {
-    Scope<S> scope = begin.get();
+  static void alone(Command<?> command) {
+    withOwnLocks(
+        new Group(List.of(command)),
+        end -> {
+          assert end.undecided().isEmpty() : "a single command rests on no other";
+          end.replies().forEach(Runnable::run);
+        });
+  }
+
+  /** Handles a group, and releases its locks before it calls {@code ended}. */
+  static void withOwnLocks(Group group, Consumer<Group.End> ended) {
     Map<String, StreamLock> locks = new TreeMap<>();
-    // On a shared stream, the lock would hold up commands that are no rivals.
-    if (command.service().decider instanceof WholeStream<?, ?, ?>) {
-      scope
-          .streams()
-          .keySet()
-          .forEach(
-              id -> locks.put(id, new StreamLock(new Destination(command.view().store(), id))));
+    for (Command<?> command : group.commands) {
+      for (String id : command.sources().keySet()) {
+        // On a shared stream, the lock would hold up commands that are no rivals.
+        if (command.source(id).foldsWholeStream()) {
+          locks.put(id, new StreamLock(new Destination(command.view().store(), id)));
+        }
+      }
     }
-    new Handling<>(
-            new Group<>(scope, List.of(command)),
-            locks,
-            end -> {
-              assert end.undecided().isEmpty() : "a single command rests on no other";
-              locks.values().forEach(StreamLock::release);
-              end.replies().forEach(Runnable::run);
-            })
-        .start();
+    Consumer<Group.End> release = end -> locks.values().forEach(StreamLock::release);
+    new Handling(group, locks, release.andThen(ended)).start();
   }
 
   /** Call this once. */
   void start() {
-    run(this::beginWithCache);
+    if (group.first().isTransaction()) {
+      ask(this::lock, locked -> beginWithCache(), this::fail);
+    } else {
+      run(this::beginWithCache);
+    }
+  }
+
+  private CompletionStage<Void> lock() {
+    return StreamLock.acquireAll(locks.values(), group.first().view().timeout());
   }
 
   private void beginWithCache() {
     boolean canUseCache = true;
-    for (var stream : group.scope.streams().entrySet()) {
+    for (var stream : group.streams.entrySet()) {
       StreamLock lock = locks.get(stream.getKey());
       Folding<?, ?> folding = stream.getValue();
       folding.include(commandIdTags); // Its reads must also find the events of earlier calls.
@@ -158,7 +171,7 @@ final class Handling<S> {
   }
 
   private void appended(Map<String, AppendBatchResult> appended) {
-    for (var stream : group.scope.streams().entrySet()) {
+    for (var stream : group.streams.entrySet()) {
       AppendBatchResult events = appended.get(stream.getKey());
       if (events != null) {
         stream.getValue().append(events); // to the state in memory
@@ -171,7 +184,11 @@ final class Handling<S> {
     boolean isRejected = failure instanceof RejectedException;
     boolean isUnavailable = failure instanceof UnavailableException;
     mayBeStored = !(isRejected || isUnavailable || failure instanceof ConcurrencyException);
-    if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
+    boolean isEarlyConflict =
+        failure instanceof ConcurrencyException && reads < Math.min(2, maxAttempts);
+    if (group.first().isTransaction() && group.isShared() && !isEarlyConflict) {
+      fail(failure); // A stream of just one transaction may be the cause.
+    } else if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
       decide(); // The batch was too large, or one of its commands is invalid.
     } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
       read(); // The cached state may be outdated, so this attempt does not count.
@@ -209,12 +226,9 @@ final class Handling<S> {
   private void readWithLocks() {
     if (holdsAllLocks()) {
       read();
-      return;
+    } else {
+      ask(this::lock, locked -> read(), this::fail);
     }
-    // Hold no later lock while waiting for an earlier one. acquire() releases the first itself.
-    locks.values().stream().skip(1).forEach(StreamLock::release);
-    CompletionStage<Void> turn = Stages.oneByOne(locks.values(), StreamLock::acquire);
-    ask(() -> turn, locked -> read(), this::fail);
   }
 
   /** The backoff is random up to this value, so that rivals do not collide again. */
@@ -245,10 +259,10 @@ final class Handling<S> {
   }
 
   private void fail(Throwable failure) {
-    end(mayBeStored ? group.notStored(failure) : group.failed(failure));
+    end(mayBeStored ? group.notStored(failure) : Group.failed(group.commands, failure));
   }
 
-  private void end(Group.End<S> end) {
+  private void end(Group.End end) {
     if (!hasEnded) {
       hasEnded = true;
       try {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.Objects.requireNonNull;
+
+import io.holdfast.eventstore.EventStore;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +27,37 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
     Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
   }
 
+  /** Makes the scope of a command, for one {@link Group}. */
+  interface Factory<S> {
+    /**
+     * @param sources the command's streams
+     * @param ofGroup the streams of the group's earlier commands, which it shares. Its others are
+     *     added
+     */
+    Scope<S> open(Map<String, Command.Source> sources, Map<String, Folding<?, ?>> ofGroup);
+  }
+
+  @SuppressWarnings(
+      "unchecked") // Commands share a stream only if they have the same decider for it.
+  static <S> Factory<S> factory(
+      CommandService<?, S, ?> service, String streamId, Supplier<DecisionModel<S>> initial) {
+    return (sources, ofGroup) -> {
+      EventStore store = requireNonNull(sources.get(streamId)).view().store();
+      Folding<?, ?> stream =
+          ofGroup.computeIfAbsent(streamId, id -> new Folding<>(service, store, id, initial));
+      return of(streamId, (Folding<S, ?>) stream);
+    };
+  }
+
   static <S> Scope<S> of(String streamId, Folding<S, ?> stream) {
     return new Scope<>(Map.of(streamId, stream), stream::mark, stream::show);
+  }
+
+  /** See {@link Folding#savepoint}. */
+  Runnable savepoint() {
+    List<Runnable> ofStreams = new ArrayList<>(streams.size());
+    streams.values().forEach(stream -> ofStreams.add(stream.savepoint()));
+    return () -> ofStreams.forEach(Runnable::run);
   }
 
   <R> Scope<R> map(Function<S, R> convert) {

@@ -7,15 +7,12 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.internal.eventstore.Destination;
-import io.holdfast.internal.eventstore.StoreView;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,14 +36,20 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the type of the states together
  */
 public final class SeveralStreams<S> {
-  private final CommandService<?, ?, ?> service; // that of the first stream
-  private final Set<String> ids;
-  private final Supplier<Scope<S>> newScope; // A scope folds the states for one decision.
+  private final Map<String, CommandService<?, ?, ?>> services; // by stream id, in order
+  private final Scope.Factory<S> newScope; // A scope folds the states for one decision.
 
-  SeveralStreams(CommandService<?, ?, ?> service, Set<String> ids, Supplier<Scope<S>> newScope) {
-    this.service = service;
-    this.ids = ids;
+  SeveralStreams(Map<String, CommandService<?, ?, ?>> services, Scope.Factory<S> newScope) {
+    this.services = services;
     this.newScope = newScope;
+  }
+
+  private String firstId() {
+    return services.keySet().iterator().next();
+  }
+
+  private CommandService<?, ?, ?> firstService() {
+    return services.values().iterator().next();
   }
 
   /** Whether these may be the same store, with its serializer and its keys, or views of it. */
@@ -55,11 +58,12 @@ public final class SeveralStreams<S> {
   }
 
   private Destination destination() {
-    return new Destination(service.store, ids.iterator().next());
+    return new Destination(firstService().store, firstId());
   }
 
   <R> SeveralStreams<R> map(Function<S, R> convert) {
-    return new SeveralStreams<>(service, ids, () -> newScope.get().map(convert));
+    return new SeveralStreams<>(
+        services, (sources, ofGroup) -> newScope.open(sources, ofGroup).map(convert));
   }
 
   /**
@@ -72,16 +76,19 @@ public final class SeveralStreams<S> {
    */
   public <T, R> SeveralStreams<R> and(SeveralStreams<T> others, BiFunction<S, T, R> join) {
     requireNonNull(join, "join");
-    service.requireSameStreams(others.service.store);
-    Set<String> all = new LinkedHashSet<>(ids);
-    for (String id : others.ids) {
-      if (!all.add(id)) {
+    firstService().requireSameStreams(others.firstService().store);
+    Map<String, CommandService<?, ?, ?>> all = new LinkedHashMap<>(services);
+    all.putAll(others.services);
+    for (String id : others.services.keySet()) {
+      if (services.containsKey(id)) {
         throw new IllegalArgumentException(
             "a decision names stream '%s' twice; each stream has one state".formatted(id));
       }
     }
     return new SeveralStreams<>(
-        service, all, () -> newScope.get().and(others.newScope.get(), join));
+        all,
+        (sources, ofGroup) ->
+            newScope.open(sources, ofGroup).and(others.newScope.open(sources, ofGroup), join));
   }
 
   /** Decides on events without metadata; see the other {@code decide}. */
@@ -106,20 +113,34 @@ public final class SeveralStreams<S> {
       Function<S, Map<String, ? extends List<?>>> decision, EventMetadata metadata) {
     requireNonNull(decision, "decision");
     requireNonNull(metadata, "metadata");
-    return start(decision, null, metadata, Command.Reply.throwing(DecidedAll::new));
+    return start(
+        decision,
+        /* commandId= */ null,
+        metadata,
+        /* busyStream= */ null,
+        Command.Reply.throwing(DecidedAll::new));
   }
 
-  /** Handles a decision alone, outside the services' queues. A command's id becomes a tag. */
+  /**
+   * Handles a decision in the queue of the busy stream, or else alone. A command's id becomes a
+   * tag.
+   */
   <R> CompletionStage<R> start(
       Function<S, Map<String, ? extends List<?>>> decision,
       @Nullable String commandId,
       EventMetadata metadata,
+      @Nullable String busyStream,
       Command.Reply<S, R> reply) {
     try {
-      String tag = commandId == null ? null : CommandIds.tag(ids.iterator().next(), commandId);
-      Handling.alone(
-          new Command<>(service, StoreView.of(service.store), decision, tag, metadata, reply),
-          newScope);
+      String tag = commandId == null ? null : CommandIds.tag(firstId(), commandId);
+      Map<String, Command.Source> sources = new LinkedHashMap<>();
+      services.forEach((id, service) -> sources.put(id, Command.Source.of(service)));
+      Command<S> command = new Command<>(sources, newScope, decision, tag, metadata, reply);
+      if (busyStream == null) {
+        Handling.alone(command);
+      } else {
+        command.source(busyStream).service().queue.submit(busyStream, command);
+      }
     } catch (Throwable thrown) {
       reply.fail(thrown);
     }

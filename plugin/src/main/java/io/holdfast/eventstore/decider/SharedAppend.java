@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
@@ -13,46 +15,50 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
- * Sends the events of several commands as one batch. Each command passes its own wrappers, below
- * which its events are only collected. If a wrapper refuses or delays a command, or changes its
- * stream, condition or number of events, nothing is sent. The append then counts as rejected, so
- * the {@link Group} is halved until that command is alone.
+ * Sends the events of several commands as one append, with one batch for each stream. Each command
+ * passes its own wrappers, below which its events are only collected. If a wrapper refuses or
+ * delays a command, or changes its streams, conditions or numbers of events, nothing is sent. The
+ * append then counts as rejected, so the {@link Group} is halved until that command is alone.
  */
 final class SharedAppend {
-  private final String streamId;
-  private final ExpectedVersion expected;
-  private final List<NewEvent<?>> events = new ArrayList<>();
-  private final List<CompletionStage<?>> parts = new ArrayList<>();
-  private final CompletableFuture<AppendBatchResult> whole = new CompletableFuture<>();
+  private record Batch(ExpectedVersion expected, List<NewEvent<?>> events) {}
 
-  SharedAppend(String streamId, ExpectedVersion expected) {
-    this.streamId = streamId;
-    this.expected = expected;
-  }
+  /** The place of a command's events in the batch of a stream. */
+  private record Share(String streamId, int from, int events) {}
+
+  private final Map<String, Batch> batches = new LinkedHashMap<>();
+  private final List<CompletionStage<?>> parts = new ArrayList<>();
+  private final CompletableFuture<Map<String, AppendBatchResult>> whole = new CompletableFuture<>();
 
   /** Adds a command's events. If its wrappers end with a failure, {@code failed} gets it. */
-  void add(StoreView view, List<NewEvent<?>> own, Consumer<Throwable> failed) {
+  void add(StoreView view, List<AppendBatchInput> own, Consumer<Throwable> failed) {
     if (whole.isDone()) {
       return;
     }
-    int from = events.size();
+    List<Share> shares =
+        own.stream()
+            .map(one -> new Share(one.streamId(), collectedFor(one).size(), one.events().size()))
+            .toList();
     CompletableFuture<AppendToStreams> passed = new CompletableFuture<>();
     CompletionStage<AppendAllOutcome> outcome =
         view.intercept(
-            new AppendBatchInput(streamId, own, expected),
+            new AppendToStreams(own, Map.of()),
             input -> {
               passed.complete(input);
-              return whole.thenApply(stored -> outcomeOf(shareOf(stored, from, own.size())));
+              return whole.thenApply(stored -> outcomeOf(stored, shares));
             });
     AppendToStreams input = passed.getNow(AppendToStreams.of());
-    if (!fits(input, own.size())) {
+    if (!fits(input, own)) {
+      String streamId = own.get(0).streamId();
       whole.completeExceptionally(
           new RejectedException(
               streamId,
@@ -60,7 +66,7 @@ final class SharedAppend {
                   .formatted(streamId)));
       return;
     }
-    events.addAll(input.batches().get(0).events());
+    input.batches().forEach(batch -> collectedFor(batch).addAll(batch.events()));
     parts.add(
         outcome
             .thenAccept(AppendAllOutcome::orThrow)
@@ -71,30 +77,60 @@ final class SharedAppend {
                 }));
   }
 
-  private boolean fits(AppendToStreams input, int count) {
-    if (input.batches().size() != 1 || !input.checks().isEmpty()) {
-      return false;
-    }
-    AppendBatchInput batch = input.batches().get(0);
-    return batch.streamId().equals(streamId)
-        && batch.expectedVersion().equals(expected)
-        && batch.events().size() == count;
+  private List<NewEvent<?>> collectedFor(AppendBatchInput batch) {
+    return batches
+        .computeIfAbsent(
+            batch.streamId(), first -> new Batch(batch.expectedVersion(), new ArrayList<>()))
+        .events();
+  }
+
+  private static boolean fits(AppendToStreams passed, List<AppendBatchInput> own) {
+    return passed.checks().isEmpty()
+        && passed.batches().size() == own.size()
+        && IntStream.range(0, own.size()).allMatch(i -> fits(passed.batches().get(i), own.get(i)));
+  }
+
+  private static boolean fits(AppendBatchInput passed, AppendBatchInput own) {
+    return passed.streamId().equals(own.streamId())
+        && passed.expectedVersion().equals(own.expectedVersion())
+        && passed.events().size() == own.events().size();
   }
 
   /** Completes when the wrappers of all commands have seen the outcome. */
-  CompletionStage<AppendBatchResult> send(EventStore sender) {
+  CompletionStage<Map<String, AppendBatchResult>> send(EventStore sender) {
     if (!whole.isDone()) {
+      List<AppendBatchInput> all = new ArrayList<>();
+      batches.forEach(
+          (id, batch) -> all.add(new AppendBatchInput(id, batch.events(), batch.expected())));
       var unused =
-          CompletableFuture.completedFuture(new AppendBatchInput(streamId, events, expected))
-              .thenCompose(sender::appendBatch)
+          CompletableFuture.completedFuture(sender) // If it throws, the stage fails.
+              .thenCompose(store -> sendTo(store, all))
               .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
     }
     return Stages.all(parts).thenCompose(seen -> whole);
   }
 
-  private AppendAllOutcome outcomeOf(AppendBatchResult share) {
-    return new AppendAllOutcome.Stored(
-        Map.of(streamId, new AppendOutcome.Appended(share.events(), share.currentVersion())));
+  /** Makes a transaction only for several batches. */
+  static CompletionStage<Map<String, AppendBatchResult>> sendTo(
+      EventStore store, List<AppendBatchInput> batches) {
+    AppendBatchInput first = batches.get(0);
+    return batches.size() > 1
+        ? store.appendAll(new AppendToStreams(batches, Map.of()))
+        : store.appendBatch(first).thenApply(appended -> Map.of(first.streamId(), appended));
+  }
+
+  private static AppendAllOutcome outcomeOf(
+      Map<String, AppendBatchResult> stored, List<Share> shares) {
+    Map<String, AppendOutcome.Stored> streams = new LinkedHashMap<>();
+    for (Share share : shares) {
+      if (share.events() > 0) {
+        AppendBatchResult own =
+            shareOf(requireNonNull(stored.get(share.streamId())), share.from(), share.events());
+        streams.put(
+            share.streamId(), new AppendOutcome.Appended(own.events(), own.currentVersion()));
+      }
+    }
+    return new AppendAllOutcome.Stored(streams);
   }
 
   static AppendBatchResult shareOf(AppendBatchResult whole, int from, int events) {

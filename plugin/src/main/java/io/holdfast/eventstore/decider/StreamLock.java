@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.AdvisoryLock;
 import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -37,12 +43,36 @@ final class StreamLock {
 
   /** Waits for the lock, behind all who wait already. Never fails. */
   CompletionStage<Void> acquire() {
-    return send(/* wanted= */ true)
+    return acquire(MAX_WAIT);
+  }
+
+  private CompletionStage<Void> acquire(Duration maxWait) {
+    return Stages.limited(
+            maxWait, send(/* wanted= */ true).toCompletableFuture(), SharedThreads.workers())
+        .exceptionally(late -> 0L)
         .thenAccept(
             reached -> {
               version = reached;
               grantedNanos = System.nanoTime();
             });
+  }
+
+  /**
+   * Waits for locks in the order of their streams' ids. One time limit covers them all. Never
+   * fails.
+   */
+  static CompletionStage<Void> acquireAll(
+      Collection<StreamLock> sorted, Optional<Duration> callersTimeout) {
+    // Hold no later lock while waiting for an earlier one. acquire() releases the first itself.
+    sorted.stream().skip(1).forEach(StreamLock::release);
+    Duration limit = callersTimeout.filter(own -> own.compareTo(MAX_WAIT) < 0).orElse(MAX_WAIT);
+    long beganNanos = System.nanoTime();
+    return Stages.oneByOne(
+        sorted,
+        lock -> {
+          Duration left = limit.minusNanos(System.nanoTime() - beganNanos);
+          return left.isNegative() ? completedFuture(null) : lock.acquire(left);
+        });
   }
 
   /** Whether the lock is certainly still held. The actor does not report the end of a lease. */

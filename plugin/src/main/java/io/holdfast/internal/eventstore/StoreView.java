@@ -2,7 +2,6 @@
 package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.AppendAllOutcome;
-import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
@@ -61,13 +60,13 @@ public record StoreView(
 
   /** Passes one command's append through the wrappers, and then to {@code last}. */
   public CompletionStage<AppendAllOutcome> intercept(
-      AppendBatchInput batch, ForwardingEventStore.Append last) {
+      AppendToStreams append, ForwardingEventStore.Append last) {
     ForwardingEventStore.Append chain = last;
     for (ForwardingEventStore wrapper : wrappers) {
       ForwardingEventStore.Append next = chain;
       chain = input -> AppendOutcomes.around(wrapper, input, next);
     }
-    return chain.send(AppendToStreams.of(batch));
+    return chain.send(append);
   }
 
   /** Whether both have a sender, and it makes no difference which one sends an append. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.it.eventstore.CommandQueueSimulation.Bug;
 import io.holdfast.it.eventstore.CommandQueueSimulation.States;
 import io.holdfast.it.fixtures.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -16,8 +17,20 @@ class CommandQueueSimulationTest {
   @ParameterizedTest
   @EnumSource(States.class)
   void agreesWithASequentialModel(States states) {
+    run(states, RUNS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(States.class)
+  @Tag("slow")
+  @Tag("searches")
+  void theSameHoldsWithManySeeds(States states) {
+    run(states, 60);
+  }
+
+  private static void run(States states, int runs) {
     long seed = Seeds.next();
-    for (int run = 0; run < RUNS; run++) {
+    for (int run = 0; run < runs; run++) {
       new CommandQueueSimulation(seed + run, states, Bug.NONE).run();
     }
   }
