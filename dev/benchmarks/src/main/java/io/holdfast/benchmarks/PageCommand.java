@@ -7,6 +7,7 @@ import io.holdfast.benchmarks.latency.LatencyPage;
 import io.holdfast.benchmarks.report.GeneratedPart;
 import io.holdfast.benchmarks.report.Results;
 import io.holdfast.benchmarks.report.Tables;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -49,18 +50,26 @@ final class PageCommand implements Callable<Integer> {
                 text.append("### " + title(name) + "\n\n" + Tables.markdown(variants) + "\n");
               }
             });
-    // The busy stream has its own part, so that a run of only its cases keeps the other figures.
-    String busy = LatencyPage.busyMarkdown(results);
-    if (busy.isEmpty() || !GeneratedPart.BUSY.isIn(page)) {
-      GeneratedPart.FIGURES.replace(page, text + busy);
-    } else {
-      GeneratedPart.BUSY.replace(page, busy);
-      if (!text.isEmpty()) {
-        GeneratedPart.FIGURES.replace(page, text.toString());
-      }
+    // Some cases have their own parts, so that a run of only these keeps the other figures.
+    boolean hasBusy = writeOrAppend(GeneratedPart.BUSY, LatencyPage.busyMarkdown(results), text);
+    boolean hasTransactions =
+        writeOrAppend(GeneratedPart.TRANSACTIONS, LatencyPage.transactionsMarkdown(results), text);
+    if (!text.isEmpty() || !(hasBusy || hasTransactions)) {
+      GeneratedPart.FIGURES.replace(page, text.toString());
     }
     System.out.println("Written: " + page);
     return 0;
+  }
+
+  /** Returns whether the table went into its own part. A page may lack that part. */
+  private boolean writeOrAppend(GeneratedPart part, String table, StringBuilder main)
+      throws IOException {
+    if (table.isEmpty() || !part.isIn(page)) {
+      main.append(table);
+      return false;
+    }
+    part.replace(page, table);
+    return true;
   }
 
   /** The name and the description of a case. Scenarios of other benchmarks describe themselves. */

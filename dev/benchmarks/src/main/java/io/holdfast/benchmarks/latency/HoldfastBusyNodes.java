@@ -15,7 +15,6 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -25,24 +24,6 @@ import org.apache.pekko.stream.javadsl.Sink;
 
 /** A cluster of Holdfast. Each node has a {@link CommandService} with the default settings. */
 final class HoldfastBusyNodes implements BusyNodes {
-  /** Counts sales, and never refuses one. The command is the event to store. */
-  private static final class Sales implements Decider<Written, Long, Written> {
-    @Override
-    public Long initialState() {
-      return 0L;
-    }
-
-    @Override
-    public List<Written> decide(Written sale, Long sold) {
-      return List.of(sale);
-    }
-
-    @Override
-    public Long evolve(Long sold, Written sale) {
-      return sold + 1;
-    }
-  }
-
   private final StoreCluster cluster;
   private final List<CommandService<Written, Long, Written>> services;
 
@@ -50,7 +31,9 @@ final class HoldfastBusyNodes implements BusyNodes {
     this.cluster = cluster;
     services =
         IntStream.range(0, nodes)
-            .mapToObj(node -> CommandService.of(cluster.store(node), new Sales(), Written.class))
+            .mapToObj(
+                node ->
+                    CommandService.of(cluster.store(node), new Counting<Written>(), Written.class))
             .toList();
   }
 

@@ -6,13 +6,14 @@ import io.holdfast.benchmarks.harness.Measurement;
 import io.holdfast.benchmarks.load.ClosedLoop;
 import io.holdfast.benchmarks.load.Use;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The loads of {@link LatencyCommand}. Each client waits for each answer. It has its own stream,
- * except in the busy cases.
+ * except in the busy cases and in some transactions.
  */
 enum LatencyCase {
   CLIENTS_1(1),
@@ -61,7 +62,24 @@ enum LatencyCase {
   /** The clients are spread over three nodes. */
   BUSY_NODES(null, Use.COMMAND, 64),
   /** The yardstick: appends at any version instead of commands. */
-  BUSY_APPENDS(null, Use.APPEND, 64);
+  BUSY_APPENDS(null, Use.APPEND, 64),
+  /** The yardstick of the transactions: a command with one event. */
+  COMMAND_1(1),
+  /** A transaction of commands to two warm streams. */
+  TRANSFER_1(1),
+  FIVE_STREAMS_1(1),
+  /** A new account with a unique key. */
+  SIGN_UP_1(1),
+  /** The same with personal data, for which a key is created. */
+  ENCRYPTED_SIGN_UP_1(1),
+  /** Transfers between random pairs of eight streams. */
+  TRANSFER_16(16),
+  /** Transactions of the client's own stream and one item. */
+  SALE_64(64),
+  /** The same with shared commits. */
+  SHARED_SALE_64(64),
+  /** A burst of new orders, whose processes each send a command to one item. */
+  SEND_64(64);
 
   final @Nullable Handover handover;
   final Use use;
@@ -85,6 +103,11 @@ enum LatencyCase {
   /** Whether it belongs to {@link BusyBenchmark}. */
   boolean isBusy() {
     return name().startsWith("BUSY_");
+  }
+
+  /** Whether it belongs to {@link TransactionBenchmark}. */
+  boolean isOfTransactions() {
+    return EnumSet.range(COMMAND_1, SEND_64).contains(this);
   }
 
   /** The nodes of a busy case. */

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "latency",
     description =
-        "The latency of durable appends, of cold streams, of a replayed log and of a busy stream, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
+        "The latency of durable appends, of cold streams, of a replayed log, of transactions and of a busy stream, and the time until a handler has them, beside both peers and the bare driver. It starts a server of the installed PostgreSQL.",
     mixinStandardHelpOptions = true)
 public final class LatencyCommand implements Callable<Integer> {
   @Mixin private final CassandraOptions cassandra = new CassandraOptions();
@@ -57,6 +57,9 @@ public final class LatencyCommand implements Callable<Integer> {
       names = "--busy",
       description = "Short for the cases busy-1, busy-64, busy-nodes and busy-appends.")
   private boolean busyStream;
+
+  @Option(names = "--transactions", description = "Short for the cases from command-1 to send-64.")
+  private boolean transactions;
 
   @Option(
       names = "--only",
@@ -112,7 +115,7 @@ public final class LatencyCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "200",
       description =
-          "Streams of a cold case with one client; 64 clients use five times as many (default: ${DEFAULT-VALUE}).")
+          "Streams of a cold case with one client; 64 clients use five times as many, also in send-64 (default: ${DEFAULT-VALUE}).")
   private int streams;
 
   @Option(
@@ -141,7 +144,9 @@ public final class LatencyCommand implements Callable<Integer> {
     RunOptions.require("--commands", commands, 1, 100_000);
     List<LatencyCase> chosen = cases();
     List<LatencyCase> warm =
-        chosen.stream().filter(load -> !load.isCold() && !load.isBusy()).toList();
+        chosen.stream()
+            .filter(load -> !load.isCold() && !load.isBusy() && !load.isOfTransactions())
+            .toList();
     List<LatencyCase> busy = chosen.stream().filter(LatencyCase::isBusy).toList();
     List<LatencyCase> cold = chosen.stream().filter(LatencyCase::isCold).toList();
     Set<JobSubject> subjects = subjects();
@@ -174,6 +179,8 @@ public final class LatencyCommand implements Callable<Integer> {
       if (!busy.isEmpty()) {
         measureBusy(busy, sites, meter);
       }
+      measureTransactions(
+          chosen.stream().filter(LatencyCase::isOfTransactions).toList(), sites, meter);
       run.report(
           "latency",
           results,
@@ -195,6 +202,9 @@ public final class LatencyCommand implements Callable<Integer> {
     Set<LatencyCase> named = new LinkedHashSet<>(cases);
     if (busyStream) {
       Stream.of(LatencyCase.values()).filter(LatencyCase::isBusy).forEach(named::add);
+    }
+    if (transactions) {
+      Stream.of(LatencyCase.values()).filter(LatencyCase::isOfTransactions).forEach(named::add);
     }
     List<LatencyCase> chosen =
         new ArrayList<>(named.isEmpty() ? EnumSet.allOf(LatencyCase.class) : named);
@@ -274,6 +284,28 @@ public final class LatencyCommand implements Callable<Integer> {
         }
       }
       measure(subjects, List.of(loads), meter);
+    }
+  }
+
+  private void measureTransactions(List<LatencyCase> loads, List<Site> sites, DatabaseMeter meter)
+      throws Exception {
+    Map<String, LatencyBenchmark> subjects = new LinkedHashMap<>();
+    try (Workers workers = new Workers(jvmOptions)) {
+      for (Site site : sites) {
+        if (!TransactionBenchmark.casesOf(site.subject(), loads).isEmpty()) {
+          String name = site.subject().toString();
+          var start = new TransactionBenchmark.Start(site.another("tx"), 5 * streams);
+          WarmWorker.Calls worker =
+              workers
+                  .start(name, site.subject().classPath(baseline), WarmWorker.Calls.class, start)
+                  .remote();
+          subjects.put(
+              name, warmUp(name, new TransactionBenchmark(site.subject(), worker, meter), loads));
+        }
+      }
+      if (!subjects.isEmpty()) {
+        measure(subjects, loads.stream().map(List::of).toList(), meter);
+      }
     }
   }
 

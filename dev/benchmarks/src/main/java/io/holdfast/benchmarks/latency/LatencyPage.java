@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Condenses the results of {@link LatencyCommand} for the documentation. */
 public final class LatencyPage {
@@ -39,7 +41,7 @@ public final class LatencyPage {
   public static String markdown(Results results) {
     Map<String, Map<String, Map<String, List<Double>>>> cases =
         new LinkedHashMap<>(results.scenarios());
-    cases.keySet().removeIf(name -> !shows(name) || isBusy(name));
+    cases.keySet().removeIf(name -> !shows(name) || isBusy(name) || isOfTransactions(name));
     if (cases.isEmpty()) {
       return "";
     }
@@ -81,9 +83,24 @@ public final class LatencyPage {
 
   /** The table of the busy stream, and its goals. Empty if the results have only other cases. */
   public static String busyMarkdown(Results results) {
+    String table = rates(results, LatencyPage::isBusy);
+    return table.isEmpty() ? "" : table + BusyGoals.markdown(results);
+  }
+
+  /** Empty if the results have only other cases. */
+  public static String transactionsMarkdown(Results results) {
+    return rates(results, LatencyPage::isOfTransactions);
+  }
+
+  private static boolean isOfTransactions(String scenario) {
+    return Stream.of(LatencyCase.values())
+        .anyMatch(load -> load.isOfTransactions() && scenario.endsWith(INFIX + load));
+  }
+
+  private static String rates(Results results, Predicate<String> isShown) {
     Map<String, Map<String, Map<String, List<Double>>>> cases =
         new LinkedHashMap<>(results.scenarios());
-    cases.keySet().removeIf(name -> !isBusy(name));
+    cases.keySet().removeIf(isShown.negate());
     if (cases.isEmpty()) {
       return "";
     }
@@ -92,12 +109,13 @@ public final class LatencyPage {
     cases.forEach(
         (name, measured) ->
             text.append(row(name, columns(subjects, measured), LatencyPage::rateAndPercentiles)));
-    return text + "\n" + BusyGoals.markdown(results);
+    return text + "\n";
   }
 
   private static String rateAndPercentiles(Map<String, List<Double>> figures) {
     String rate = median(figures, Figures.REQUEST_RATE);
-    return rate.isEmpty() ? "" : rate + "; " + percentiles(figures, "");
+    String latency = percentiles(figures, "");
+    return rate.isEmpty() || latency.isEmpty() ? rate : rate + "; " + latency;
   }
 
   private static List<String> subjects(Map<String, Map<String, Map<String, List<Double>>>> cases) {

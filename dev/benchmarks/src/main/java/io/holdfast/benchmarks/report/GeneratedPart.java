@@ -13,6 +13,8 @@ public final class GeneratedPart {
   /** The results of the busy stream. */
   public static final GeneratedPart BUSY = new GeneratedPart("busy");
 
+  public static final GeneratedPart TRANSACTIONS = new GeneratedPart("transactions");
+
   private final String beginMark;
   private final String endMark;
 
