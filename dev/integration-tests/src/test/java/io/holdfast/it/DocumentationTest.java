@@ -42,8 +42,7 @@ import org.xml.sax.InputSource;
  *       Holdfast.
  *   <li>Each block of XML or JSON parses; each block names its language.
  *   <li>Each link leads to a file that is there, and to a heading that this file has.
- *   <li>The README's table of documentation, which is also the menu of the website, has each page,
- *       apart from the pointers that error messages of releases name.
+ *   <li>The README's table of documentation, which is also the menu of the website, has each page.
  * </ul>
  */
 class DocumentationTest {
@@ -149,7 +148,6 @@ class DocumentationTest {
     assertThat(new Page(readme.file(), table).localLinks())
         .containsAll(
             pages()
-                .filter(page -> !page.text().startsWith("# Moved\n"))
                 .map(Page::toString)
                 .filter(page -> page.matches("docs/(?!decisions/\\d).+"))
                 .toList());

@@ -9,7 +9,7 @@ final class ForeignKeyException extends Exception {
 
   ForeignKeyException(Exception failure) {
     super(
-        "streams have no common order, so a row of another stream may come later (docs/read-models.md, \"Foreign keys\"): "
+        "streams have no common order, so a row of another stream may come later (docs/guide/read-models.md, \"Foreign keys\"): "
             + failure,
         failure);
   }

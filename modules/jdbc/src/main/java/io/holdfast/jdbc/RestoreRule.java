@@ -185,7 +185,7 @@ final class RestoreRule {
     failOnFaultOrRestore(fault, hasPgRestore);
     if (needsResume) {
       throw new OutageException(
-          "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/read-models.md, \"Restores\")",
+          "somebody else has created Holdfast's tables anew, and a restore may still be filling other tables. When it has ended, call resume() or run 'holdfast subscriptions resume' (docs/operations/sql-databases.md, \"Restores\")",
           null);
     } else if (!evidence.tables().equals(found)) {
       // The repair of the last faulty table may have ended between tables() and fault().

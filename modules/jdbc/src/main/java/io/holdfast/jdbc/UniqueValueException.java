@@ -7,7 +7,7 @@ final class UniqueValueException extends Exception {
 
   UniqueValueException(Exception failure) {
     super(
-        "streams have no common order, so another stream may give up this value later. If several streams share the values of this key, replace it with an index without UNIQUE (docs/read-models.md, \"Unique values\"): "
+        "streams have no common order, so another stream may give up this value later. If several streams share the values of this key, replace it with an index without UNIQUE (docs/guide/read-models.md, \"Unique values\"): "
             + failure,
         failure);
   }

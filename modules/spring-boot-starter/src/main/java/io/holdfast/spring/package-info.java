@@ -13,7 +13,7 @@
  *
  * <p>A decider with {@link io.holdfast.spring.Aggregate} handles commands, and a bean that is an
  * {@link io.holdfast.spring.EventSubscription} handles events. {@link
- * io.holdfast.spring.HoldfastTest} is a test slice. {@code docs/spring-boot.md} has a whole
+ * io.holdfast.spring.HoldfastTest} is a test slice. {@code docs/guide/spring-boot.md} has a whole
  * application.
  */
 @NullMarked

@@ -201,7 +201,7 @@ public final class LostBatches {
         batch.persistenceId(),
         ("the last batch of '%s', events %s to %s, %s."
                 + " Run 'nodetool repair --full' on every node, or restore the rows from a backup. If they are lost for good,"
-                + " run 'holdfast repair --stopped --give-up-events ID' (docs/recovery.md, Damaged streams)")
+                + " run 'holdfast repair --stopped --give-up-events ID' (docs/operations/recovery.md, Damaged streams)")
             .formatted(
                 batch.persistenceId(), batch.firstSequenceNr(), batch.lastSequenceNr(), what));
   }

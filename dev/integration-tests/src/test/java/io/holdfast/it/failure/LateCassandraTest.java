@@ -158,7 +158,7 @@ class LateCassandraTest {
                         "disk-full",
                         "The disks of these Cassandra nodes are almost full: 127.0.0.1. Add disk space, or remove"
                             + " Cassandra's old snapshots. Deleting events does not help: a deletion is a write, too"
-                            + " (docs/operations.md, Full disks)"));
+                            + " (docs/operations/cassandra.md, Full disks)"));
   }
 
   private static boolean logged(ListAppender<ILoggingEvent> log, String text) {

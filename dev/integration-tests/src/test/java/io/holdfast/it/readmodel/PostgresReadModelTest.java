@@ -371,7 +371,8 @@ class PostgresReadModelTest extends ReadModelContract {
 
     get(model.rebuild(FeedOffset.streamsFirst(), EffectLog::clear));
     assertThat(awaitError(model, "duplicate key"))
-        .contains("no common order", "without UNIQUE", "docs/read-models.md, \"Unique values\"");
+        .contains(
+            "no common order", "without UNIQUE", "docs/guide/read-models.md, \"Unique values\"");
     log.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(2).code());
     assertComplete(model);
     assertThat(log.count("users WHERE email = 'address2' AND id LIKE '%|a'")).isEqualTo(1);
@@ -428,7 +429,7 @@ class PostgresReadModelTest extends ReadModelContract {
     JdbcReadModel model = start();
 
     get(model.rebuild(FeedOffset.streamsFirst(), EffectLog::clear));
-    awaitError(model, "|order", "docs/read-models.md, \"Foreign keys\"");
+    awaitError(model, "|order", "docs/guide/read-models.md, \"Foreign keys\"");
     followsRecipe.set(true);
     assertComplete(model);
     assertThat(log.count("invoices JOIN customers ON id = customer WHERE name = 'Ada'"))

@@ -1080,7 +1080,7 @@ abstract class ReadModelContract {
     log.execute("CREATE TABLE orders (id INT, FOREIGN KEY (id) REFERENCES customers (id))");
     builder.onFailure(FailurePolicy.retryForever());
     failAtOneEvent(connection -> EffectLog.execute(connection, "INSERT INTO orders VALUES (1)"));
-    awaitError(start(), "|bad'", "no common order", "docs/read-models.md, \"Foreign keys\"");
+    awaitError(start(), "|bad'", "no common order", "docs/guide/read-models.md, \"Foreign keys\"");
   }
 
   @Test
@@ -1089,7 +1089,7 @@ abstract class ReadModelContract {
     log.execute("CREATE TABLE seats (nr INT UNIQUE); INSERT INTO seats VALUES (1)");
     assertParks(
         connection -> EffectLog.execute(connection, "INSERT INTO seats VALUES (1)"),
-        "docs/read-models.md, \"Unique values\"");
+        "docs/guide/read-models.md, \"Unique values\"");
   }
 
   @Test

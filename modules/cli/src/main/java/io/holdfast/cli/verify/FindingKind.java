@@ -34,7 +34,7 @@ public enum FindingKind {
       "event",
       "The row is not as Holdfast wrote it. If it does not match its checksum, reads of the stream"
           + " fail there. A row of an earlier build has no checksum, and is read as it is.",
-      "Compare the event with a backup, and restore it (docs/recovery.md, Damaged streams)."),
+      "Compare the event with a backup, and restore it (docs/operations/recovery.md, Damaged streams)."),
   EPOCHS_OUT_OF_ORDER(
       Level.DAMAGE,
       Subject.STREAM,
@@ -145,7 +145,7 @@ public enum FindingKind {
           + " the subject's key. The event cannot be read.",
       Remedy.nodetoolOrElse("subject_keys")
           + "restore 'subject_keys' from the latest backup, without emptying it first"
-          + " (docs/erasure.md, Keys in backups)."),
+          + " (docs/operations/keys.md, Keys in backups)."),
   OFFSET_BEYOND_LOG(
       Level.DAMAGE,
       Subject.SUBSCRIPTION,
@@ -248,7 +248,7 @@ public enum FindingKind {
   private static final class Remedy {
     static final String RESTORE_EVENTS =
         nodetoolOrElse("events")
-            + "restore the partition from a backup (docs/recovery.md, Damaged streams). If a stream's"
+            + "restore the partition from a backup (docs/operations/recovery.md, Damaged streams). If a stream's"
             + " last events are lost for good, run `holdfast repair --stopped --give-up-events ID`.";
     static final String DISCARD_SNAPSHOT =
         "stop all nodes of Holdfast, and run `holdfast repair --stopped`. It deletes the snapshot if"

@@ -11,7 +11,7 @@ import java.util.Optional;
 final class Damage {
   private static final String REMEDY =
       "Nothing was skipped. Repair the table events with 'nodetool repair --full' on every node and read again;"
-          + " if that does not help, restore the partition from a backup (docs/recovery.md, Damaged streams)";
+          + " if that does not help, restore the partition from a backup (docs/operations/recovery.md, Damaged streams)";
 
   private Damage() {}
 
@@ -28,7 +28,7 @@ final class Damage {
     return new DamageException(
         persistenceId,
         ("event %s of '%s' was changed after it was written: %s. Nothing was skipped. Restore the row from a backup"
-                + " (docs/recovery.md, Damaged streams)")
+                + " (docs/operations/recovery.md, Damaged streams)")
             .formatted(sequenceNr, persistenceId, how));
   }
 
@@ -58,7 +58,7 @@ final class Damage {
         : new DamageException(
             persistenceId,
             ("%s. The rows in partition %s are left of a batch that was never acknowledged; an earlier build did not clear them. Delete them with consistency ALL, and read again: %s"
-                    + " (docs/recovery.md, Damaged streams)")
+                    + " (docs/operations/recovery.md, Damaged streams)")
                 .formatted(what, lower, deletion.get()));
   }
 

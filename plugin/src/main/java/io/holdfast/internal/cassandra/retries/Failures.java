@@ -38,7 +38,7 @@ public final class Failures {
   /** The remedy for a full disk. Cassandra's guardrail refuses deletions like other writes. */
   public static final String FULL_DISK_REMEDY =
       "Add disk space, or remove Cassandra's old snapshots. Deleting events does not help:"
-          + " a deletion is a write, too (docs/operations.md, Full disks)";
+          + " a deletion is a write, too (docs/operations/cassandra.md, Full disks)";
 
   // Reason codes in the binary protocol.
   private static final int READ_TOO_MANY_TOMBSTONES = 1;

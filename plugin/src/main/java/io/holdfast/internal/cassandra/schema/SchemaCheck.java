@@ -166,7 +166,7 @@ public final class SchemaCheck {
     warnings.add(
         ("table %s.%s was truncated at %s. %s, Cassandra may apply earlier conditional writes"
                 + " again, which can delete or hide events. Stop all nodes, make a backup, and"
-                + " restore it with `holdfast prepare-restore`: docs/recovery.md, \"Restore\"")
+                + " restore it with `holdfast prepare-restore`: docs/operations/recovery.md, \"Restore\"")
             .formatted(settings.keyspace(), truncation.table(), truncation.at(), period));
   }
 
@@ -201,7 +201,7 @@ public final class SchemaCheck {
       warnings.add(
           ("keyspace %s has one replica of each row (%s), though %s Cassandra nodes are up: while"
                   + " one of them is down, its streams are unavailable, and what it loses is lost. How"
-                  + " to raise it: docs/operations.md, \"Replication\"")
+                  + " to raise it: docs/operations/cassandra.md, \"Replication\"")
               .formatted(settings.keyspace(), live, nodes));
     }
     // With one more replica, each new quorum still overlaps each old one. Other changes are unsafe.

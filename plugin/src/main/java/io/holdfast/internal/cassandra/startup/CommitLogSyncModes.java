@@ -60,7 +60,7 @@ public record CommitLogSyncModes(SortedMap<String, String> byNode) {
         : Optional.of(
             ("Cassandra has commitlog_sync = %s: it acknowledges writes before they are on disk, so a crash or a power"
                     + " loss can lose acknowledged events. Set commitlog_sync to batch or group in cassandra.yaml"
-                    + " (docs/operations.md, Durability)")
+                    + " (docs/operations/cassandra.md, Durability)")
                 .formatted(String.join(", ", unsynced)));
   }
 

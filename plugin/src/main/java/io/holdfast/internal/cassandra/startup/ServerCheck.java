@@ -52,7 +52,7 @@ record ServerCheck(
     if (problem.isPresent()) {
       throw new IllegalStateException(
           problem.get()
-              + ". Use Apache Cassandra 4.1 or later (docs/upgrading.md, Tested versions)");
+              + ". Use Apache Cassandra 4.1 or later (docs/operations/upgrading.md, Tested versions)");
     }
   }
 

@@ -46,7 +46,7 @@ public final class ForeignAnnotations {
       return;
     }
     String message =
-        "%s has Jackson %s's @%s, which a serializer for Jackson %s ignores; use %s, or add the same annotation from %s.databind.annotation. Either may change the JSON of the class: see 'Jackson 3' in docs/serialization.md"
+        "%s has Jackson %s's @%s, which a serializer for Jackson %s ignores; use %s, or add the same annotation from %s.databind.annotation. Either may change the JSON of the class: see 'Jackson 3' in docs/guide/serialization.md"
             .formatted(
                 type.getName(),
                 own.other().number,
