@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,11 @@ record Command<S>(
 
   boolean isTransaction() {
     return sources.size() > 1;
+  }
+
+  /** False if the failure of a shared commit may concern only another transaction's stream. */
+  boolean isHitBy(UnavailableException ofGroup) {
+    return !isTransaction() || sources.containsKey(ofGroup.streamId());
   }
 
   /**

@@ -167,8 +167,8 @@ final class CommandQueue {
           .command
           .reply()
           .fail(
-              earlier instanceof UnavailableException
-                  ? earlier
+              earlier instanceof UnavailableException outage && entry.command.isHitBy(outage)
+                  ? outage
                   : new UnavailableException(streamId, message, earlier));
     }
 

@@ -73,8 +73,8 @@ final class Group {
   /** The decisions so far, in the order of their commands. */
   private final List<Step> steps = new ArrayList<>();
 
-  /** The failures of the wrappers in a shared append, by the index of the step. */
-  private final Map<Integer, Throwable> wrapperFailures = new ConcurrentHashMap<>();
+  /** What wrappers or models have thrown after the append, by the index of the step. */
+  private final Map<Integer, Throwable> lateFailures = new ConcurrentHashMap<>();
 
   private int maxSteps; // how many commands may be decided; halve() lowers it
 
@@ -108,7 +108,7 @@ final class Group {
   /** Decides the commands anew. Returns whether there are events to append. */
   boolean decide() {
     steps.clear();
-    wrapperFailures.clear();
+    lateFailures.clear();
     streams.values().forEach(Folding::dropDecisions);
     Set<String> tagsInAppend = new HashSet<>();
     deciding = Thread.currentThread();
@@ -188,7 +188,7 @@ final class Group {
       Step step = steps.get(i);
       if (step.hasEvents()) {
         shared.add(
-            step.command().view(), batchesOf(step), failure -> wrapperFailures.put(index, failure));
+            step.command().view(), batchesOf(step), failure -> lateFailures.put(index, failure));
       }
     }
     return shared.send(requireNonNull(first().view().sender()));
@@ -201,6 +201,19 @@ final class Group {
       batches.add(new AppendBatchInput(id, events, requireNonNull(streams.get(id)).unchanged()));
     }
     return batches;
+  }
+
+  /** Adds stored events to a stream's state. If its model throws, only their commands fail. */
+  void fold(String streamId, AppendBatchResult appended) {
+    try {
+      requireNonNull(streams.get(streamId)).append(appended);
+    } catch (Throwable thrown) {
+      for (int i = 0; i < steps.size(); i++) {
+        if (steps.get(i).events().containsKey(streamId)) {
+          lateFailures.putIfAbsent(i, thrown);
+        }
+      }
+    }
   }
 
   /** Ends a group whose decisions count. Each command gets its share of the appended events. */
@@ -218,7 +231,7 @@ final class Group {
             .put(own.getKey(), isShared ? SharedAppend.shareOf(whole, from, events) : whole);
         taken.put(own.getKey(), from + events);
       }
-      Throwable failure = wrapperFailures.get(i);
+      Throwable failure = lateFailures.get(i);
       replies.add(
           failure == null ? step.reply().get() : () -> step.command().reply().fail(failure));
     }

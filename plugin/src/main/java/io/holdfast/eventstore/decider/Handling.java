@@ -171,10 +171,10 @@ final class Handling {
   }
 
   private void appended(Map<String, AppendBatchResult> appended) {
-    for (var stream : group.streams.entrySet()) {
-      AppendBatchResult events = appended.get(stream.getKey());
+    for (String streamId : group.streams.keySet()) {
+      AppendBatchResult events = appended.get(streamId);
       if (events != null) {
-        stream.getValue().append(events); // to the state in memory
+        group.fold(streamId, events);
       }
     }
     end(group.stored(appended));

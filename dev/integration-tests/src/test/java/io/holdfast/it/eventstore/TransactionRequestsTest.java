@@ -1,23 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.eventstore;
 
+import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.DamagedDataException;
+import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ForwardingEventStore;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
+import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Commands;
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.DecisionModel;
+import io.holdfast.eventstore.decider.ModelDecider;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlGate.Request;
+import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
@@ -28,9 +38,13 @@ import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -188,6 +202,89 @@ class TransactionRequestsTest {
                 .isEqualTo(outcome.equals("sold") ? 1 : 0));
     assertThat(get(store.getStreamVersion("item"))).isEqualTo(STOCK);
     assertThat(REQUESTS).filteredOn(DECISION).hasSizeLessThan(12);
+  }
+
+  /** Its model does not accept the event, which shows only after the append. */
+  private static final class BrokenModel implements ModelDecider<Sold, Integer, Sold> {
+    @Override
+    public DecisionModel<Integer> model(Sold sale) {
+      return DecisionModel.of(EventQuery.all(), String.class, 0, (count, text) -> count + 1);
+    }
+
+    @Override
+    public List<Sold> decide(Sold sale, Integer count) {
+      return List.of(sale);
+    }
+
+    @Override
+    public Set<String> tags(Sold sale) {
+      return Set.of();
+    }
+  }
+
+  @Test
+  void aBrokenModelFailsOnlyItsOwnTransaction() throws IOException {
+    Commands busy = sell("lamp").withSharedCommit();
+    var models = CommandService.of(store, new BrokenModel());
+    gate.holdRequests(DECISION);
+    var first = sell("lamp-first").and(busy).handle();
+    var broken = models.command("lamp-broken", new Sold()).and(busy).handle();
+    var sound = sell("lamp-sound").and(busy).handle();
+    await().until(() -> gate.heldAnswers() > 0);
+    gate.releaseAnswers();
+
+    get(first);
+    assertThat(failure(broken, RuntimeException.class)).isInstanceOf(ClassCastException.class);
+    assertThat(get(sound).state()).containsExactly(STOCK - 1, STOCK - 3);
+  }
+
+  /** Lets a test answer the reads of some streams, and holds all appends. */
+  private static final class Stalling extends ForwardingEventStore {
+    private final Map<String, CompletableFuture<ReadStreamResult>> reads;
+
+    Stalling(EventStore delegate, Map<String, CompletableFuture<ReadStreamResult>> reads) {
+      super(delegate);
+      this.reads = reads;
+    }
+
+    @Override
+    public ForwardingEventStore withDelegate(EventStore view) {
+      return new Stalling(view, reads);
+    }
+
+    @Override
+    public boolean allowsSharedAppends() {
+      return true;
+    }
+
+    @Override
+    public CompletionStage<ReadStreamResult> readStream(
+        String streamId, ReadStreamOptions options, long pageBytes) {
+      CompletionStage<ReadStreamResult> given = reads.get(streamId);
+      return given == null ? super.readStream(streamId, options, pageBytes) : given;
+    }
+
+    @Override
+    public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams input, Append next) {
+      return new CompletableFuture<>();
+    }
+  }
+
+  /** The last three fail as a group. Then "stalled" runs alone, and "sound" waits behind it. */
+  @Test
+  void aTimeoutDoesNotReportTheDamageOfAnotherTransaction() {
+    CompletableFuture<ReadStreamResult> read = new CompletableFuture<>();
+    EventStore stalling =
+        new Stalling(store.withTimeout(Duration.ofSeconds(2)), Map.of("damaged", read));
+    var service = CommandService.of(stalling, new Item(), Sold.class);
+    Commands busy = service.command("desk", new Sold()).withSharedCommit();
+    var pending =
+        Stream.of("damaged", "stalled", "sound", "damaged")
+            .map(id -> service.command(id, new Sold()).and(busy).handle())
+            .toList();
+    read.completeExceptionally(new DamagedDataException("damaged", "an event is missing", null));
+
+    assertThat(failure(pending.get(2), UnavailableException.class).streamId()).isEqualTo("desk");
   }
 
   @Test
