@@ -44,6 +44,28 @@ public final class Nodetool {
       importFiles(node, words.get(2), words.get(3), Set.of(last));
     } else if (line.matches("repair -full \\w+")) {
       repair(node, last);
+    } else if (line.matches("flush \\w+")) {
+      invoke(
+          node,
+          STORAGE,
+          "forceKeyspaceFlush",
+          new Object[] {last, new String[0]},
+          String.class.getName(),
+          String[].class.getName());
+    } else if (line.matches("garbagecollect -g CELL \\w+")) {
+      Object[] values = {"CELL", 1, last, new String[0]};
+      String text = String.class.getName();
+      assertThat(
+              invoke(
+                  node,
+                  STORAGE,
+                  "garbageCollect",
+                  values,
+                  text,
+                  "int",
+                  text,
+                  String[].class.getName()))
+          .isEqualTo(0);
     } else if (line.equals("disablegossip")) {
       invoke(node, STORAGE, "stopGossiping", new Object[0]);
     } else if (line.matches("removenode \\S+")) {

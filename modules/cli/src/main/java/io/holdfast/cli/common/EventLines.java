@@ -2,6 +2,7 @@
 package io.holdfast.cli.common;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.cloudevents.PayloadTypes;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
@@ -60,10 +61,8 @@ public final class EventLines {
     // A compressed payload has its original content type in the parameter "content".
     String contentType =
         stored.isJson() ? stored.contentType() : stored.parameter("content").orElseThrow();
-    if (!contentType.equals(SerializedPayload.JSON)) {
-      metadata = metadata.with(CONTENT_TYPE, contentType);
-    }
-    return cloudEvent(row, data.id(), data.type(), payload, metadata);
+    return cloudEvent(
+        row, data.id(), data.type(), payload, PayloadTypes.naming(contentType, metadata));
   }
 
   private ObjectNode asJsonOrBytes(EventRow row, EventData data) {

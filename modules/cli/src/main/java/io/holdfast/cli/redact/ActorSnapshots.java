@@ -56,7 +56,8 @@ final class ActorSnapshots {
       plan.leave(place, "it is damaged, and may have the secret; run `holdfast repair`");
     } else if (hasSecret(cleaned(latest))) {
       plan.leave(
-          place, "it is not in a string value of JSON; use --binary, or let the actor delete it");
+          place,
+          "it is encoded, or not in a string value of JSON; use --binary, or let the actor delete it");
     } else if (isInRows || hasSecret(latest)) {
       plan.change(
           Plan.Kind.ACTOR_SNAPSHOT,

@@ -80,7 +80,7 @@ final class EventRedaction {
       if (secret.isIn(row)) { // New checksums would hide the damage.
         plan.leave(
             "event %s of '%s'".formatted(EventRows.sequenceNr(row), id),
-            "it is damaged; run `holdfast verify`, and follow its advice");
+            "it is damaged; run `nodetool repair -full`, and then `holdfast verify`");
       }
     }
   }
@@ -98,7 +98,9 @@ final class EventRedaction {
     if (isInNames(clean)) {
       plan.leave(place, "ids, types and tags cannot be changed; truncate or delete the stream");
     } else if (hasSecret(clean)) {
-      plan.leave(place, "it is not in a string value of JSON; use --binary, or --stream and --at");
+      plan.leave(
+          place,
+          "it is encoded, or not in a string value of JSON; use --binary, or --stream and --at");
     }
   }
 

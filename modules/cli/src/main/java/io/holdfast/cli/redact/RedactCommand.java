@@ -63,6 +63,10 @@ public final class RedactCommand extends KeyspaceCommand {
         report = RedactionReport.of(/* applied= */ false, plan.changes(), plan.remedies(), secret);
       }
     }
+    if (!secret.isGiven()) {
+      tell(
+          "Other events, such as those of processes, were not searched. For that, add --secret-file.");
+    }
     print(report, report::print);
     boolean isGone = report.remaining().isEmpty() && (apply || report.changes().isEmpty());
     return isGone ? ExitCode.FINE : ExitCode.NEGATIVE;

@@ -10,11 +10,6 @@ import io.holdfast.cli.common.Json;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.internal.serialization.StoredJson;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -22,17 +17,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Finds and replaces a string in stored bytes, also behind gzip and JSON's escapes. Immutable. */
+/** Finds and replaces a string in stored bytes, also behind {@link Encodings}. Immutable. */
 final class Secret {
   /** Is found nowhere. */
   static final Secret NONE = new Secret(List.of(), "", false);
 
   private static final int MIN_LENGTH = 4;
+  private static final int MAX_NESTED_ENCODINGS = 8;
   private static final Pattern JSON_STRING =
       Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")(?<colon>\\s*+:)?");
 
@@ -42,6 +36,7 @@ final class Secret {
   /** The same in UTF-8, with a character for each byte. */
   private final List<String> encodedForms;
 
+  private final Pattern base64;
   private final String replacement;
   private final boolean changesBinary;
 
@@ -49,6 +44,7 @@ final class Secret {
     this.forms = forms;
     this.encodedForms =
         forms.stream().map(form -> new String(form.getBytes(UTF_8), ISO_8859_1)).toList();
+    this.base64 = Encodings.base64(forms.stream().mapToInt(String::length).min().orElse(0));
     this.replacement = replacement;
     this.changesBinary = changesBinary;
   }
@@ -75,7 +71,7 @@ final class Secret {
   }
 
   boolean isIn(String text) {
-    return forms.stream().anyMatch(text::contains);
+    return isIn(ByteString.fromString(text));
   }
 
   boolean isIn(Row row) {
@@ -91,15 +87,26 @@ final class Secret {
   }
 
   boolean isIn(ByteString stored) {
-    ByteString bytes = unzipped(stored).orElse(stored);
+    return isGiven() && isIn(stored, MAX_NESTED_ENCODINGS);
+  }
+
+  private boolean isIn(ByteString bytes, int levels) {
     String raw = bytes.decodeString(ISO_8859_1);
-    return encodedForms.stream().anyMatch(raw::contains)
-        || (raw.contains("\\")
-            && Json.isValid(bytes)
-            && JSON_STRING
-                .matcher(bytes.utf8String())
-                .results()
-                .anyMatch(string -> isIn(unquoted(string.group(1)))));
+    if (encodedForms.stream().anyMatch(raw::contains)) {
+      return true;
+    } else if (levels == 0) {
+      return false;
+    } else if (Encodings.unzippedParts(bytes).anyMatch(part -> isIn(part, levels - 1))) {
+      return true;
+    }
+    String text = bytes.utf8String();
+    String unescaped = Encodings.unescaped(text);
+    return unescaped.equals(text)
+        ? base64
+            .matcher(text)
+            .results()
+            .anyMatch(part -> isIn(Encodings.fromBase64(part.group()), levels - 1))
+        : isIn(ByteString.fromString(unescaped), levels - 1);
   }
 
   String removeFrom(String text) {
@@ -116,10 +123,10 @@ final class Secret {
     if (!isIn(bytes)) {
       return bytes;
     }
-    Optional<ByteString> content = unzipped(bytes);
+    Optional<ByteString> content = Encodings.unzipped(bytes);
     if (content.isPresent()) {
       ByteString clean = removeFrom(content.get());
-      return clean.equals(content.get()) ? bytes : zipped(clean);
+      return clean.equals(content.get()) ? bytes : Encodings.zipped(clean);
     } else if (Json.isValid(bytes)) {
       return ByteString.fromString(removeFromValues(bytes.utf8String()));
     } else if (!changesBinary) {
@@ -142,35 +149,24 @@ final class Secret {
       String text = unquoted(string.group(1));
       if (string.group("colon") == null && isIn(text)) {
         string.appendReplacement(
-            clean, Matcher.quoteReplacement('"' + escaped(removeFrom(text)) + '"'));
+            clean, Matcher.quoteReplacement('"' + escaped(removeFromValue(text)) + '"'));
       }
     }
     return string.appendTail(clean).toString();
   }
 
+  /** A value may itself be JSON, or a byte array. */
+  private String removeFromValue(String value) {
+    String rest = removeFrom(value);
+    if (Json.isValid(ByteString.fromString(rest))) {
+      return removeFromValues(rest);
+    }
+    return Encodings.byteArray(rest)
+        .map(bytes -> removeFrom(bytes).encodeBase64().utf8String())
+        .orElse(rest);
+  }
+
   private static String unquoted(String literal) {
     return StoredJson.tree(ByteString.fromString(literal)).asText();
-  }
-
-  /** Both Holdfast and Pekko's Jackson serializers compress large payloads with gzip. */
-  private static Optional<ByteString> unzipped(ByteString bytes) {
-    if (bytes.size() < 2 || bytes.apply(0) != 0x1f || bytes.apply(1) != (byte) 0x8b) {
-      return Optional.empty();
-    }
-    try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(bytes.toArrayUnsafe()))) {
-      return Optional.of(ByteString.fromArrayUnsafe(gzip.readAllBytes()));
-    } catch (IOException otherBytes) {
-      return Optional.empty();
-    }
-  }
-
-  private static ByteString zipped(ByteString content) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
-      gzip.write(content.toArrayUnsafe());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return ByteString.fromArrayUnsafe(bytes.toByteArray());
   }
 }

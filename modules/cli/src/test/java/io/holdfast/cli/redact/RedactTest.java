@@ -255,6 +255,26 @@ class RedactTest {
   }
 
   @Test
+  @Tag("essential")
+  void removesAKeyAlsoFromByteArraysAndNestedJson() throws Exception {
+    String key = "k3y=Zq81";
+    try (Application node = start()) {
+      for (Object body : List.of(key, key.getBytes(UTF_8), "[\"k3y\\u003dZq81\"]")) {
+        get(node.store().append(AppendEventInput.of("Call|1", "Set", Map.of("body", body))));
+      }
+    }
+    String secret = option("secret-file", key);
+    assertThat(assertCode(1, tool.run("redact", secret, "--apply", "-y")).out())
+        .containsPattern("REMAINS in +event 2 of 'Call\\|1'.*--binary");
+
+    assertCode(0, tool.run("redact", secret, "--binary", "--apply", "-y"));
+
+    assertThat(tablesWith("Zq81")).isEmpty();
+    assertThat(tablesWith(ByteString.fromString(key).encodeBase64().utf8String())).isEmpty();
+    assertCode(0, tool.run("verify"));
+  }
+
+  @Test
   void replacesOneEventAndReportsWhatItCannotChange() throws Exception {
     try (Application node = start()) {
       node.append("Card|1", 9);

@@ -3,6 +3,8 @@ package io.holdfast.cli.redact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.serialization.CompressingEventSerializer;
+import io.holdfast.serialization.JsonEventSerializer;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,30 @@ class SecretTest {
     assertThat(cleaned(SECRET, "\"pä\\\\\\\"ss/$1\""))
         .as("JSON in a string")
         .isEqualTo("\"$0\\\"\"");
+  }
+
+  @Test
+  void replacesEscapesInNestedJson() {
+    assertThat(cleaned(Secret.of("a=b/c", "*", false), "[\"[\\\"a\\\\u003Db\\\\/c\\\"]\"]"))
+        .isEqualTo("[\"[\\\"*\\\"]\"]");
+  }
+
+  @Test
+  void findsBase64ButChangesOnlyWholeValues() {
+    Secret secret = Secret.of("hunter2", "-", true);
+    assertThat(cleaned(secret, "\"YW5uOmh1bnRlcjI=\"")).isEqualTo("\"YW5uOioqKioqKio=\"");
+    assertThat(cleaned(secret, "\"Basic YW5uOmh1bnRlcjI=\""))
+        .isEqualTo("\"Basic YW5uOmh1bnRlcjI=\"");
+  }
+
+  @Test
+  void findsACompressedPayloadAmongOtherBytes() {
+    ByteString other = ByteString.fromString("other fields");
+    ByteString payload =
+        CompressingEventSerializer.of(JsonEventSerializer.create())
+            .serialize("T", "hunter2".repeat(500))
+            .bytes();
+    assertThat(Secret.of("hunter2", "-", false).isIn(other.concat(payload).concat(other))).isTrue();
   }
 
   @Test

@@ -126,6 +126,7 @@ class StreamImportTest {
   }
 
   @Test
+  @Tag("essential")
   void noWayBackUpcastsAnEventTwice() throws Exception {
     Upcaster toCents =
         euros ->
@@ -144,27 +145,44 @@ class StreamImportTest {
                     .build())
             .start();
     get(billing.append(AppendEventInput.of("Bill|1", new Charged(1250))));
+    assertEachWayKeepsTheAmount(billing, "Bill|1", 1250);
+
+    // This event has version 1, but has inherited the metadata of an imported one.
+    append(
+        "Bill|2",
+        payload(SerializedPayload.JSON, "{\"amount\":7}"),
+        "{\"datacontenttype\":\"application/json; schema=2\"}");
+    assertEachWayKeepsTheAmount(billing, "Bill|2", 700);
+  }
+
+  private void assertEachWayKeepsTheAmount(EventStore billing, String id, long cents)
+      throws Exception {
     StreamDomainEvent<?> served =
-        get(PayloadTypes.toExport(node.store(), "Bill|1").runWith(Sink.head(), node.system()));
+        get(PayloadTypes.toExport(node.store(), id).runWith(Sink.head(), node.system()));
+    String export = export(id, id);
 
-    importing(0, export("Bill|1", "Bill|tool"));
-    importAsTheSample(export("Bill|1", "Bill|sample"));
+    importing(0, renamed(export, id, id + "tool"));
+    importAsTheSample(renamed(export, id, id + "sample"));
     importAsTheSample(
-        renamed(new CloudEventWriter(Json.MAPPER).write(served).toString(), "Bill|1", "Bill|http"));
+        renamed(new CloudEventWriter(Json.MAPPER).write(served).toString(), id, id + "http"));
 
-    for (String id : List.of("Bill|tool", "Bill|sample", "Bill|http")) {
-      assertThat((Object) get(billing.readStream(id)).events().get(0).payload())
-          .as(id)
-          .isEqualTo(new Charged(1250));
+    for (String way : List.of("", "tool", "sample", "http")) {
+      assertThat((Object) get(billing.readStream(id + way)).events().get(0).payload())
+          .as(id + way)
+          .isEqualTo(new Charged(cents));
     }
-    importAsTheSample(export("Bill|1", "Bill|sample"));
+    importAsTheSample(renamed(export, id, id + "sample"));
   }
 
   private void append(String id, SerializedPayload payload, @Nullable String metadata)
       throws Exception {
     var data =
         new EventData(
-            "e\t" + Objects.hash(payload, metadata), "T", payload, metadata, Set.of("ä", "b"));
+            "e\t" + Objects.hash(payload, metadata),
+            "Charged",
+            payload,
+            metadata,
+            Set.of("ä", "b"));
     assertThat(
             get(
                 StreamActors.start(node.system())

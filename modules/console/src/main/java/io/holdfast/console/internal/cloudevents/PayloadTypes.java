@@ -30,11 +30,11 @@ public final class PayloadTypes {
     try {
       if (isBinary(event)) {
         return new SerializedPayload(
-            declared(event).orElse("application/octet-stream"),
+            declared(event.metadata()).orElse("application/octet-stream"),
             ByteString.fromArrayUnsafe(event.payload().binaryValue()));
       }
       return new SerializedPayload(
-          jsonType(event).contentType(),
+          jsonType(event.metadata()).contentType(),
           ByteString.fromArrayUnsafe(Json.MAPPER.writeValueAsBytes(event.payload())));
     } catch (IOException e) {
       throw new IllegalArgumentException("its data cannot be stored: " + e.getMessage(), e);
@@ -46,14 +46,14 @@ public final class PayloadTypes {
         && Attributes.isBase64(event.payload());
   }
 
-  private static Optional<String> declared(NewEvent<?> event) {
-    return Optional.ofNullable(event.metadata().entries().get(Attributes.CONTENT_TYPE))
+  private static Optional<String> declared(EventMetadata metadata) {
+    return Optional.ofNullable(metadata.entries().get(Attributes.CONTENT_TYPE))
         .map(Object::toString);
   }
 
   /** Other systems also have types such as {@code text/xml}, or a URL as their {@code schema}. */
-  private static SerializedPayload jsonType(NewEvent<?> event) {
-    return declared(event)
+  private static SerializedPayload jsonType(EventMetadata metadata) {
+    return declared(metadata)
         .map(type -> new SerializedPayload(type, ByteString.emptyByteString()))
         .filter(empty -> empty.isJson() && empty.problem().isEmpty())
         .orElse(SerializedPayload.json(1, ByteString.emptyByteString()));
@@ -61,7 +61,7 @@ public final class PayloadTypes {
 
   /** The event for an append that keeps its schema version. */
   static NewEvent<?> toAppend(NewEvent<JsonNode> event) {
-    return jsonType(event).schemaVersion() == 1 || isBinary(event)
+    return jsonType(event.metadata()).schemaVersion() == 1 || isBinary(event)
         ? event
         : new NewEvent<>(
             event.id(),
@@ -80,15 +80,18 @@ public final class PayloadTypes {
         .map(PayloadTypes::withContentType);
   }
 
+  /** An entry with another schema version gives way, because an import would believe it. */
+  public static EventMetadata naming(String storedType, EventMetadata metadata) {
+    return storedType.equals(SerializedPayload.JSON) && jsonType(metadata).schemaVersion() == 1
+        ? metadata
+        : metadata.with(Attributes.CONTENT_TYPE, storedType);
+  }
+
   private static StreamDomainEvent<?> withContentType(StreamDomainEvent<?> event) {
     if (!(event.payload() instanceof StoredPayload.OfStream stored)) {
       return event;
     }
     String type = stored.content().payload().contentType();
-    EventMetadata metadata =
-        type.equals(SerializedPayload.JSON)
-            ? event.metadata()
-            : event.metadata().with(Attributes.CONTENT_TYPE, type);
     return new StreamDomainEvent<>(
         event.id(),
         event.streamId(),
@@ -96,7 +99,7 @@ public final class PayloadTypes {
         event.version(),
         event.timestamp(),
         requireNonNull(stored.object()),
-        metadata,
+        naming(type, event.metadata()),
         event.tags());
   }
 }
