@@ -37,33 +37,63 @@ public final class LatencyPage {
     return scenario.startsWith(PREFIX);
   }
 
-  /** One table, and a plot of its first row. Empty if the results have only other cases. */
+  /**
+   * Per sync delay, a table and a plot of its first row. Empty if the results have only other
+   * cases.
+   */
   public static String markdown(Results results) {
-    Map<String, Map<String, Map<String, List<Double>>>> cases =
-        new LinkedHashMap<>(results.scenarios());
-    cases.keySet().removeIf(name -> !shows(name) || isBusy(name) || isOfTransactions(name));
-    if (cases.isEmpty()) {
-      return "";
+    return perDelay(
+        results,
+        name -> shows(name) && !isBusy(name) && !isOfTransactions(name),
+        LatencyPage::latencies);
+  }
+
+  /** Gives {@code table} the shown cases of each sync delay, by their names. */
+  private static String perDelay(
+      Results results,
+      Predicate<String> isShown,
+      Function<Map<String, Map<String, Map<String, List<Double>>>>, String> table) {
+    List<String> shown = results.scenarios().keySet().stream().filter(isShown).toList();
+    StringBuilder text = new StringBuilder();
+    for (int millis : shown.stream().map(LatencyPage::delayMillis).distinct().toList()) {
+      String prefix = scenario(millis, "");
+      Map<String, Map<String, Map<String, List<Double>>>> cases = new LinkedHashMap<>();
+      results
+          .scenarios()
+          .forEach(
+              (name, measured) -> {
+                if (shown.contains(name) && name.startsWith(prefix)) {
+                  cases.put(name.substring(prefix.length()), measured);
+                }
+              });
+      text.append("With " + millis + " ms added to each disk sync:\n\n").append(table.apply(cases));
     }
+    return text.toString();
+  }
+
+  private static String latencies(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
     StringBuilder text = header("median ms (p99)", subjects);
     cases.forEach(
         (name, measured) -> {
           List<Map<String, List<Double>>> columns = columns(subjects, measured);
-          text.append(row(name, columns, figures -> percentiles(figures, "")));
+          text.append(row(label(name), columns, figures -> percentiles(figures, "")));
           text.append(
               row(
-                  name + ", until the handler",
+                  CaseLabels.of(name) + ": until the handler has the event",
                   columns,
                   figures -> percentiles(figures, "handler ")));
           if (name.endsWith(LatencyCase.REPLAY.toString())) {
             text.append(
-                row(name + ", mean", columns, figures -> median(figures, Figures.MEAN_MILLIS)));
+                row(
+                    CaseLabels.of(name) + ": mean",
+                    columns,
+                    figures -> median(figures, Figures.MEAN_MILLIS)));
           }
           if (name.endsWith("-64")) {
             text.append(
                 row(
-                    name + ", " + Figures.REQUEST_RATE,
+                    CaseLabels.of(name) + ": " + Figures.REQUEST_RATE,
                     columns,
                     figures -> median(figures, Figures.REQUEST_RATE)));
           }
@@ -71,25 +101,24 @@ public final class LatencyPage {
               || name.endsWith(LatencyCase.CLIENTS_200.toString())) {
             text.append(
                 row(
-                    name + ", " + Figures.APPEND_RATE,
+                    CaseLabels.of(name) + ": " + Figures.APPEND_RATE,
                     columns,
                     figures -> median(figures, Figures.APPEND_RATE)));
           }
         });
     Map.Entry<String, Map<String, Map<String, List<Double>>>> first =
         cases.entrySet().iterator().next();
-    return text + "\n" + plot(first.getKey(), subjects, first.getValue());
+    return text + "\n" + plot(CaseLabels.of(first.getKey()), subjects, first.getValue());
   }
 
-  /** The table of the busy stream, and its goals. Empty if the results have only other cases. */
+  /** Empty if the results have only other cases. */
   public static String busyMarkdown(Results results) {
-    String table = rates(results, LatencyPage::isBusy);
-    return table.isEmpty() ? "" : table + BusyGoals.markdown(results);
+    return perDelay(results, LatencyPage::isBusy, LatencyPage::rates);
   }
 
   /** Empty if the results have only other cases. */
   public static String transactionsMarkdown(Results results) {
-    return rates(results, LatencyPage::isOfTransactions);
+    return perDelay(results, LatencyPage::isOfTransactions, LatencyPage::rates);
   }
 
   private static boolean isOfTransactions(String scenario) {
@@ -97,18 +126,17 @@ public final class LatencyPage {
         .anyMatch(load -> load.isOfTransactions() && scenario.endsWith(INFIX + load));
   }
 
-  private static String rates(Results results, Predicate<String> isShown) {
-    Map<String, Map<String, Map<String, List<Double>>>> cases =
-        new LinkedHashMap<>(results.scenarios());
-    cases.keySet().removeIf(isShown.negate());
-    if (cases.isEmpty()) {
-      return "";
-    }
+  private static String label(String name) {
+    return CaseLabels.of(name) + " (`" + name + "`)";
+  }
+
+  private static String rates(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     List<String> subjects = subjects(cases);
     StringBuilder text = header("requests/s; median ms (p99)", subjects);
     cases.forEach(
         (name, measured) ->
-            text.append(row(name, columns(subjects, measured), LatencyPage::rateAndPercentiles)));
+            text.append(
+                row(label(name), columns(subjects, measured), LatencyPage::rateAndPercentiles)));
     return text + "\n";
   }
 

@@ -21,7 +21,7 @@ class BusyPageTest {
   private final Results results = new Results();
 
   @Test
-  void writesTheGoalsAndKeepsTheOtherFigures() throws IOException {
+  void keepsTheOtherFiguresAndLeavesTheGoalsToTheReport() throws IOException {
     add("busy-appends", "holdfast", Figures.REQUEST_RATE, 1_000, 2_000, 1_000);
     add("busy-64", "holdfast", Figures.REQUEST_RATE, 900, 1_800, 900);
     add("busy-64", "peer-cassandra", Figures.REQUEST_RATE, 100, 100, 100);
@@ -32,6 +32,9 @@ class BusyPageTest {
 
     assertThat(written(FIGURES + "<!-- busy: begin -->\n<!-- busy: end -->\n"))
         .startsWith(FIGURES)
+        .contains("(`busy-nodes`) | 300 |")
+        .doesNotContain("goal");
+    assertThat(BusyGoals.markdown(results))
         .contains(
             "one node : plain appends | 0.90 | 0.80 | met |",
             "three nodes : plain appends | 0.30 | 0.40 | missed |",
@@ -48,8 +51,22 @@ class BusyPageTest {
     add("busy-64", "holdfast", Figures.P99_MILLIS, 40);
 
     assertThat(written(FIGURES))
-        .contains("| sync + 4 ms: busy-64 | 900; 20.0 (40.0) |")
+        .contains(
+            "With 4 ms added",
+            "| commands from one node, 64 clients (`busy-64`) | 900; 20.0 (40.0) |")
         .doesNotContain("\nold\n");
+  }
+
+  @Test
+  void describesEachCaseInWords() throws IOException {
+    for (LatencyCase load : LatencyCase.values()) {
+      add(load.toString(), "holdfast", Figures.REQUEST_RATE, 900);
+      add(load.toString(), "holdfast", Figures.P50_MILLIS, 20);
+    }
+
+    assertThat(written(FIGURES))
+        .contains("| first command to an actor after a restart, 64 clients (`stop-actor-64`) |")
+        .doesNotContain("sync + ");
   }
 
   private void add(String load, String subject, String figure, double... rounds) {
