@@ -53,13 +53,15 @@ class SupportCommandsTest {
   private final FeedFilter filter = FeedFilter.all().entityType(name);
   private final JdbcDataSource database = new JdbcDataSource();
   private final Set<String> broken = ConcurrentHashMap.newKeySet();
+  private volatile CompletableFuture<Void> mayCommit = completedFuture(null);
 
   @BeforeAll
   static void startNode() {
     tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
     node =
         Application.start(
-            ConfigFactory.parseString("holdfast.subscription.heartbeat-interval = 500 ms")
+            ConfigFactory.parseString(
+                    "holdfast.subscription.heartbeat-interval = 500 ms, holdfast.subscription.max-attempts = 2")
                 .withFallback(CASSANDRA.config()),
             tool.keyspace());
   }
@@ -116,6 +118,7 @@ class SupportCommandsTest {
                     throw new IllegalStateException("no customer");
                   }
                   execute(connection, "INSERT INTO seen (event) VALUES ('%s')".formatted(label));
+                  get(mayCommit);
                 })
             .start(node.system())
             .subscription()
@@ -197,6 +200,70 @@ class SupportCommandsTest {
     broken.clear();
     assertThat(run(ExitCode.FINE, "parked replay --all")).contains("Handled: 2");
     assertThat(rows()).containsExactly("b1", "a1", "a2");
+  }
+
+  @Test
+  void retryForeverParksBehindAFailedEventOnlyAfterASkip() throws Exception {
+    broken.add("a1");
+    DurableSubscription earlier = start(model().onFailure(FailurePolicy.parkStream()));
+    await().until(() -> get(earlier.parked()).size() == 2);
+    get(earlier.awaitCaughtUp(Patience.LIMIT));
+    get(earlier.stop());
+    DurableSubscription model = start(model());
+    node.append(name + "|a", 1);
+    node.append(name + "|b", 1);
+
+    awaitError(model, "no room");
+    assertThat(rows()).containsExactly("b1");
+
+    // The instance may park the event by itself as soon as it learns of the request.
+    tool.run("subscriptions", "skip", "--yes", name);
+    get(model.awaitCaughtUp(Patience.LIMIT));
+    get(model.stop());
+    node.append(name + "|a", 1);
+    get(start(model()).awaitCaughtUp(Patience.LIMIT));
+    broken.clear();
+    run(ExitCode.NEGATIVE, "parked replay --stream %s|a --event 3".formatted(name));
+    run(ExitCode.FINE, "parked replay --all");
+    assertThat(rows()).containsExactly("b1", "b2", "a1", "a2", "a3", "a4");
+  }
+
+  @Test
+  void refusesToRebuildEmptiedTablesWhileATransactionIsOpen() throws Exception {
+    mayCommit = new CompletableFuture<>();
+    DurableSubscription model = start(model());
+    awaitError(model, "has not completed");
+    get(model.pause());
+    try {
+      assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied --wait 3"))
+          .contains("not paused yet");
+    } finally {
+      mayCommit.complete(null);
+    }
+
+    run(ExitCode.FINE, "subscriptions pause");
+    execute("DELETE FROM seen");
+    run(ExitCode.FINE, "subscriptions rebuild --emptied");
+    run(ExitCode.FINE, "subscriptions resume");
+    assertComplete(model);
+  }
+
+  @Test
+  void aRebuildAppliesASkippedEventOnce() throws Exception {
+    broken.add("a1");
+    DurableSubscription model =
+        start(model().onRebuild(connection -> execute(connection, "DELETE FROM seen")));
+    awaitError(model, "no customer");
+    run(ExitCode.FINE, "subscriptions skip");
+    get(model.awaitCaughtUp(Patience.LIMIT));
+    broken.clear();
+
+    run(ExitCode.WRONG_USE, "subscriptions rebuild --from 0123456789abcdef:2:1.5");
+    assertThat(rows()).containsExactly("b1");
+    run(ExitCode.FINE, "subscriptions rebuild");
+
+    assertComplete(model);
+    assertThat(get(model.parked())).isEmpty();
   }
 
   @Test

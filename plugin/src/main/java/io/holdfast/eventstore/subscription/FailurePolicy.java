@@ -24,8 +24,8 @@ public final class FailurePolicy {
    * Retries the event until it is handled, also after a {@link ParkEventException}. All later
    * events of its instance wait. The subscription recovers from an outage of any length by itself.
    * Only a {@linkplain DurableSubscription#acceptRollback rollback} or an operator's {@code
-   * holdfast subscriptions skip} parks an event. Later events of a parked event's stream are parked
-   * behind it, as under {@link #parkStream()}.
+   * holdfast subscriptions skip} parks an event. Once an operator has used that command, later
+   * events of a parked event's stream are parked behind it, as under {@link #parkStream()}.
    */
   public static FailurePolicy retryForever() {
     return new FailurePolicy(0);

@@ -67,6 +67,7 @@ public record Build(
    * @param storesOffsets whether the handler stores them; null if an earlier release has written
    *     this
    * @param request the row of the request that nodes should look at; 0 if there is none
+   * @param hasSkips whether an operator has asked for a skip. An earlier release forgets that
    */
   public record Stored(
       Build build,
@@ -77,10 +78,11 @@ public record Build(
       boolean hasLedger,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean refusesSkipping,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean storesOffsets,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int request) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int request,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasSkips) {
 
     /** The same build after an operator's change. */
-    public Stored with(UUID newToken, BuildHistory newLineage, int newRequest) {
+    public Stored with(UUID newToken, BuildHistory newLineage, int newRequest, boolean isSkip) {
       return new Stored(
           build,
           node,
@@ -90,7 +92,8 @@ public record Build(
           hasLedger,
           refusesSkipping,
           storesOffsets,
-          newRequest);
+          newRequest,
+          hasSkips || isSkip);
     }
 
     /** Whether the other build is a step back, and so must wait until this one has no nodes. */

@@ -122,6 +122,6 @@ public record BuildHistory(List<String> order, List<Build> awaited) {
     }
     UUID token = SubscriptionStore.newOwner(); // Makes concurrent conditional writes fail.
     BuildHistory history = stored.lineage().accepting(stored.build());
-    return stored.with(token, history, stored.request());
+    return stored.with(token, history, stored.request(), /* isSkip= */ false);
   }
 }

@@ -223,7 +223,8 @@ public final class BuildElection {
             local.progress().listsParked(),
             local.refusesSkipping(),
             local.progress().storesOffsets(),
-            /* request= */ 0); // A waiting operator announces the request again.
+            /* request= */ 0, // A waiting operator announces the request again.
+            local.storedBuild(before).filter(Stored::hasSkips).isPresent());
     return local
         .store()
         .setBuild(local.name(), before.build(), next.text())

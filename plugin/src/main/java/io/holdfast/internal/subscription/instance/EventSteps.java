@@ -11,6 +11,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.PassedOffsets;
+import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.EventHandling;
@@ -298,7 +299,9 @@ final class EventSteps {
     // An operator may exceed the limit of parked events.
     OptionalInt othersParked =
         skipped.isPresent() ? OptionalInt.of(0) : queues.countBeside(event.get(0));
-    return new WaitRule(local.handling().policy(), local.settings(), othersParked);
+    boolean hasSkips =
+        local.storedBuild(local.definition()).filter(Build.Stored::hasSkips).isPresent();
+    return new WaitRule(local.handling().policy(), local.settings(), othersParked, hasSkips);
   }
 
   private CompletionStage<InstanceInput> carryOut(

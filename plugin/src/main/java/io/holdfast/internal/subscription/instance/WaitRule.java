@@ -17,8 +17,11 @@ import java.util.stream.IntStream;
  * policy but {@code parkEvent}, no event overtakes a parked one of its stream. A pure function.
  *
  * @param parked how many other events the instance has parked; empty if they cannot be counted
+ * @param hasSkips whether an operator has asked for a skip. Until then, {@code retryForever} parks
+ *     nothing behind a failed event, such as one that an earlier policy has parked
  */
-record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt parked) {
+record WaitRule(
+    FailurePolicy policy, SubscriptionSettings settings, OptionalInt parked, boolean hasSkips) {
   /** Under {@code parkStream}, the other streams wait for no more backoff than this. */
   private static final Duration MAX_HOLD = Duration.ofSeconds(1);
 
@@ -51,7 +54,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
       return new ReplayFirst(first);
     } else if (whyFirstWaits instanceof WaitReason.NewerBuild) {
       return defer(behindFirst, whyFirstWaits.text());
-    } else if (hasRoomToWait()) {
+    } else if (hasSkips ? hasRoomToWait() : hasRoomUnder(policy)) {
       return new Park(behindFirst);
     }
     String noRoom =
@@ -87,7 +90,7 @@ record WaitRule(FailurePolicy policy, SubscriptionSettings settings, OptionalInt
         : new Hold(error);
   }
 
-  /** An event that only waits has not failed, so it is parked under every policy. */
+  /** An event that only waits has not failed, so it can be parked under every policy. */
   private boolean hasRoomToWait() {
     boolean retriesForever = policy.maxParked() == 0; // It has no room, so borrows parkStream's.
     return hasRoomUnder(retriesForever ? FailurePolicy.parkStream() : policy);

@@ -80,6 +80,12 @@ record OperatorChanges(
   }
 
   CompletionStage<Outcome> interrupt() {
+    if (!hasCurrentNode()) {
+      String text =
+          "The interrupt of subscription '%s' is stored. Nodes of release 186bd455 or earlier follow it without confirming it; see holdfast subscriptions list."
+              .formatted(nodes.name());
+      return changes().interrupt().thenApply(done -> new Outcome(false, text));
+    }
     return changes()
         .interrupt()
         .thenCompose(
@@ -203,16 +209,33 @@ record OperatorChanges(
 
   CompletionStage<Outcome> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
     SubscriptionChanges.checkRebuild(before, isEmptied);
-    return nodes
-        .ask(
-            new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), isEmptied),
-            Object.class)
+    Request request = new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), isEmptied);
+    CompletionStage<Void> checked = isEmptied ? requirePaused() : completedFuture(null);
+    return checked
+        .thenCompose(done -> nodes.ask(request, Object.class))
         .thenApply(
             committed ->
                 new Outcome(
                     true,
                     "Read model '%s' begins again%s. Its tables are incomplete until it has caught up."
                         .formatted(nodes.name(), before.paused() ? " when you resume it" : "")));
+  }
+
+  /**
+   * A transaction in flight would commit into the emptied tables, and its events would apply twice.
+   * Waiting for the pause would not help, because the tables are emptied already.
+   */
+  private CompletionStage<Void> requirePaused() {
+    return nodes
+        .notFollowing(running, (number, report) -> shows(report, State.PAUSED))
+        .thenAccept(
+            busy -> {
+              if (!busy.isEmpty()) {
+                throw new IllegalArgumentException(
+                    "the instances %s have not paused yet, so its tables may get new rows. Repeat holdfast subscriptions pause until it succeeds, empty the tables again, and rebuild it"
+                        .formatted(busy));
+              }
+            });
   }
 
   CompletionStage<Skipped> skip(OptionalInt chosen) {

@@ -104,9 +104,10 @@ final class RequestSender {
    * overwrite that, so it is repeated until a node makes an offer.
    */
   private CompletionStage<Boolean> announce(Subscription definition) {
+    boolean isSkip = asked.request() instanceof Request.Skip;
     return Build.Stored.in(definition)
         .filter(build -> build.request() != number)
-        .map(build -> build.with(ids.get(), build.lineage(), number))
+        .map(build -> build.with(ids.get(), build.lineage(), number, isSkip))
         .map(next -> store.setBuild(name, definition.build(), next.text()))
         .orElse(completedFuture(false));
   }

@@ -79,7 +79,9 @@ final class SimulatedRequests {
                     rows.rows.setBuild(
                         rows.name,
                         definition.build(),
-                        build.with(world.newId(), build.lineage(), old.number()).text())));
+                        build
+                            .with(world.newId(), build.lineage(), old.number(), /* isSkip= */ false)
+                            .text())));
   }
 
   /** Sees each attempt to write a request's row. */
