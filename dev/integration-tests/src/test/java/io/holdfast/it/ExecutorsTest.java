@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
  * loader than the application, and on two cores it starts a thread for each task.
  */
 class ExecutorsTest {
-  private static final Set<String> UNCHECKED = Set.of("io.holdfast.console.internal.http", "io.holdfast.kafka", "io.holdfast.workflows");
+  private static final Set<String> UNCHECKED =
+      Set.of("io.holdfast.console.internal.http", "io.holdfast.kafka", "io.holdfast.workflows");
   private static final Pattern ASYNC =
       Pattern.compile(
           "((run|supply|complete|handle|whenComplete)|(then|exceptionally|runAfter)\\w*|\\w+Either)Async");

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it;
 
-import io.holdfast.console.HoldfastConsole;
 import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.holdfast.console.HoldfastConsole;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.jdbc.JdbcReadModel;
@@ -32,7 +32,8 @@ final class LibraryCalls {
                             InMemoryEventStore.class,
                             EmbeddedCassandra.class,
                             JdbcReadModel.class,
-                            KafkaPublisher.class, HoldfastConsole.class,
+                            KafkaPublisher.class,
+                            HoldfastConsole.class,
                             ProcessManager.class,
                             EventSubscription.class)
                         .map(type -> type.getProtectionDomain().getCodeSource().getLocation())

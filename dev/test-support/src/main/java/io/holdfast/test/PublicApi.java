@@ -69,7 +69,8 @@ public final class PublicApi {
   /** The API of the module that has this class, whose tests run. */
   public static PublicApi ofModuleWith(Class<?> type)
       throws IOException, ClassNotFoundException, URISyntaxException {
-    return new PublicApi("io.holdfast", "internal", "console.internal", "embedded.child", "spring.metadata")
+    return new PublicApi(
+            "io.holdfast", "internal", "console.internal", "embedded.child", "spring.metadata")
         .read(
             Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()),
             type.getClassLoader());

@@ -79,7 +79,7 @@ public record ReleasedSuite(
         List<String> command = new ArrayList<>(java);
         command.add(output.resolve(i + ".properties").toString());
         Path renamed = output.resolve("renamed");
-command.add((Files.exists(renamed) ? renamed : release.testClassesOf(module)).toString());
+        command.add((Files.exists(renamed) ? renamed : release.testClassesOf(module)).toString());
         command.addAll(List.of(classes.get(i), ONLY_TESTS, slowClasses, list.toString()));
         jvms.add(start(command, output.resolve(i + ".log")));
       }

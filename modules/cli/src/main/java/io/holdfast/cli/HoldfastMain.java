@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli;
 
-import io.holdfast.cli.console.ConsoleCommand;
 import io.holdfast.cli.common.ConnectionOptions;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.Printable;
+import io.holdfast.cli.console.ConsoleCommand;
 import io.holdfast.cli.copy.CopyCommand;
 import io.holdfast.cli.importing.ImportCommands;
 import io.holdfast.cli.redact.RedactCommand;

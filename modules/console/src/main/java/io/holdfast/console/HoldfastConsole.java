@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console;
 
-import io.holdfast.workflows.Workflows;
-import org.jspecify.annotations.Nullable;
-import io.holdfast.eventstore.EventStore;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.net.URI;
 import static java.util.Objects.requireNonNull;
+
 import io.holdfast.console.internal.http.ConsoleServer;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.workflows.Workflows;
+import java.net.URI;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A web page that shows the streams, subscriptions and processes of a store. Thread-safe.
@@ -16,40 +17,53 @@ import io.holdfast.console.internal.http.ConsoleServer;
  * HoldfastConsole.start(system, store);
  * }</pre>
  *
- * <p>The section {@code holdfast.console} of the actor system's configuration has its settings. By default it listens on 127.0.0.1:7627, logs a link with a new token, allows no actions and decrypts nothing. It stops with the actor system.
+ * <p>The section {@code holdfast.console} of the actor system's configuration has its settings. By
+ * default it listens on 127.0.0.1:7627, logs a link with a new token, allows no actions and
+ * decrypts nothing. It stops with the actor system.
  *
  * <p>It shows the whole keyspace: a wrapper of the store cannot hide or change events.
  */
 public final class HoldfastConsole implements AutoCloseable {
-private final ConsoleServer server;
+  private final ConsoleServer server;
 
-private HoldfastConsole(ActorSystem<?> system, EventStore store, @Nullable Workflows workflows) {
-requireNonNull(system, "system");
-String path = requireNonNull(store, "store").config();
-if (path.isEmpty()) {
-throw new IllegalArgumentException("the console reads a keyspace, and a store in memory has none; pass the store of EventStore.start");
-}
-this.server = ConsoleServer.start(system, system.settings().config(), path, store, workflows);
-}
+  private HoldfastConsole(ActorSystem<?> system, EventStore store, @Nullable Workflows workflows) {
+    requireNonNull(system, "system");
+    String path = requireNonNull(store, "store").config();
+    if (path.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the console reads a keyspace, and a store in memory has none; pass the store of EventStore.start");
+    }
+    this.server = ConsoleServer.start(system, system.settings().config(), path, store, workflows);
+  }
 
-/**
- * Starts the console. Blocks until it listens, but does not wait for Cassandra or the cluster.
- *
- * @throws IllegalArgumentException if a setting is wrong, the port is in use, or the store is in memory
- */
-public static HoldfastConsole start(ActorSystem<?> system, EventStore store) {
-return new HoldfastConsole(system, store, null);
-}
+  /**
+   * Starts the console. Blocks until it listens, but does not wait for Cassandra or the cluster.
+   *
+   * @throws IllegalArgumentException if a setting is wrong, the port is in use, or the store is in
+   *     memory
+   */
+  public static HoldfastConsole start(ActorSystem<?> system, EventStore store) {
+    return new HoldfastConsole(system, store, null);
+  }
 
-/** Like {@link #start(ActorSystem, EventStore)}, and also shows what overdue deadlines wait for. With the settings {@code actions} and {@code show-decrypted}, it shows the states of processes, too. */
-public static HoldfastConsole start(ActorSystem<?> system, EventStore store, Workflows workflows) {
-return new HoldfastConsole(system, store, requireNonNull(workflows, "workflows"));
-}
+  /**
+   * Like {@link #start(ActorSystem, EventStore)}, and also shows what overdue deadlines wait for.
+   * With the settings {@code actions} and {@code show-decrypted}, it shows the states of processes,
+   * too.
+   */
+  public static HoldfastConsole start(
+      ActorSystem<?> system, EventStore store, Workflows workflows) {
+    return new HoldfastConsole(system, store, requireNonNull(workflows, "workflows"));
+  }
 
-/** The link that opens the page. It contains the token, so treat it as a secret. */
-public URI link() { return server.link(); }
+  /** The link that opens the page. It contains the token, so treat it as a secret. */
+  public URI link() {
+    return server.link();
+  }
 
-/** Begins to stop the console. Requests in flight get one more second. Does not block. */
-@Override
-public void close() { server.close(); }
+  /** Begins to stop the console. Requests in flight get one more second. Does not block. */
+  @Override
+  public void close() {
+    server.close();
+  }
 }

@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console;
 
-import io.holdfast.test.PublicApi;
-import java.util.Map;
-import io.holdfast.test.Released;
-import org.junit.jupiter.api.Test;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.test.PublicApi;
+import io.holdfast.test.Released;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 class ReleasedApiTest {
-@Test
-void keepsAllPublicSignatures() throws Exception { PublicApi.ofModuleWith(HoldfastConsole.class).check(Released.named("api")); }
+  @Test
+  void keepsAllPublicSignatures() throws Exception {
+    PublicApi.ofModuleWith(HoldfastConsole.class).check(Released.named("api"));
+  }
 
-@Test
-void keepsAllSettings() throws Exception {
-Released.named("settings").check(ConfigFactory.defaultReference().withOnlyPath("holdfast.console").entrySet().stream().map(Map.Entry::getKey).toList());
-}
+  @Test
+  void keepsAllSettings() throws Exception {
+    Released.named("settings")
+        .check(
+            ConfigFactory.defaultReference().withOnlyPath("holdfast.console").entrySet().stream()
+                .map(Map.Entry::getKey)
+                .toList());
+  }
 }

@@ -155,7 +155,9 @@ final class CassandraConnection {
     return CassandraConnections.of(system).storage(store).connection();
   }
 
-boolean isReadOnly() { return ReadOnlyUse.isOf(system); }
+  boolean isReadOnly() {
+    return ReadOnlyUse.isOf(system);
+  }
 
   CassandraSettings settings() {
     return settings;

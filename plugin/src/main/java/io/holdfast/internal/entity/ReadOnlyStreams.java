@@ -52,10 +52,11 @@ public class ReadOnlyStreams implements Streams {
     end.await(system, () -> {}); // Does not block: it fails open reads when the system ends.
   }
 
-/** See {@link StreamReader#ofAll}. */
-public static Streams ofAll(ActorSystem<?> system, String store) {
-return new ReadOnlyStreams(system, end -> StreamReader.ofAll(system, store, end), "the console only reads streams");
-}
+  /** See {@link StreamReader#ofAll}. */
+  public static Streams ofAll(ActorSystem<?> system, String store) {
+    return new ReadOnlyStreams(
+        system, end -> StreamReader.ofAll(system, store, end), "the console only reads streams");
+  }
 
   @Override
   public StoredStreams stored() {

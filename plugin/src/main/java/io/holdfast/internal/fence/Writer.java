@@ -368,9 +368,12 @@ public final class Writer<R> {
    * @param claim gets the streams in doubt, when this writer can store no more batches
    */
   public CompletionStage<Void> end(Function<List<String>, CompletionStage<Void>> claim) {
-    return log.end(() -> cache.awaitDoubts().thenCompose(claim), this::readIsLogClosed); }
+    return log.end(() -> cache.awaitDoubts().thenCompose(claim), this::readIsLogClosed);
+  }
 
-private CompletionStage<Boolean> readIsLogClosed() { return log.confirm().handle((done, failure) -> isLogClosed()); }
+  private CompletionStage<Boolean> readIsLogClosed() {
+    return log.confirm().handle((done, failure) -> isLogClosed());
+  }
 
   /**
    * Makes claims from this writer {@linkplain Sealing cheap}, once its log has {@linkplain #end

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param takesAll whether it takes both, those of actors as {@link ActorBytes}
  */
 record RowEvents(@Nullable Actors actors, boolean takesAll) {
-RowEvents(@Nullable Actors actors) { this(actors, false); }
+  RowEvents(@Nullable Actors actors) {
+    this(actors, false);
+  }
 
   record Actors(EventEnvelopes pekko, BiFunction<Object, String, List<?>> adapter) {
     List<TypedPayload> adapt(EventRow row, Object stored) {
@@ -63,11 +65,15 @@ RowEvents(@Nullable Actors actors) { this(actors, false); }
       UUID id =
           UUID.nameUUIDFromBytes((row.sequenceNr() + ":" + row.persistenceId()).getBytes(UTF_8));
       SerializedPayload payload =
-          takesAll ? ActorBytes.write(actor.event()) : new SerializedPayload("application/octet-stream", actor.event().bytes());
+          takesAll
+              ? ActorBytes.write(actor.event())
+              : new SerializedPayload("application/octet-stream", actor.event().bytes());
       EventData data =
           new EventData(id.toString(), row.type(), payload, /* metadata= */ null, row.tags());
       Actors reader = actors;
-if (reader == null) { return new VersionedEvent(row.sequenceNr(), new RecordedEvent(data, row.timestampMillis())); }
+      if (reader == null) {
+        return new VersionedEvent(row.sequenceNr(), new RecordedEvent(data, row.timestampMillis()));
+      }
       CompletableFuture<Object> object = reader.pekko().payload(row);
       return new VersionedEvent(
           row.sequenceNr(),

@@ -176,9 +176,10 @@ public final class StreamReader implements StoredStreams {
   }
 
   /** A reader for operators, of an event store's events and those of actors, as they are stored. */
-public static StreamReader ofAll(ClassicActorSystemProvider system, String store, End end) {
-return new StreamReader(system, store, end, new RowEvents(/* actors= */ null, /* takesAll= */ true));
-}
+  public static StreamReader ofAll(ClassicActorSystemProvider system, String store, End end) {
+    return new StreamReader(
+        system, store, end, new RowEvents(/* actors= */ null, /* takesAll= */ true));
+  }
 
   /**
    * A reader of the events of persistent actors.

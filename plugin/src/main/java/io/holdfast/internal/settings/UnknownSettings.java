@@ -116,7 +116,7 @@ final class UnknownSettings {
   private boolean belongsToApplication(String name, ConfigValue value) {
     return known.keySet().stream().noneMatch(ours -> normalized(ours).equals(normalized(name)))
         // The console has common names, such as "port", which an application may use, too.
-&& !resemblesAnyIn(name, value, known.withoutKey("console"));
+        && !resemblesAnyIn(name, value, known.withoutKey("console"));
   }
 
   private static String normalized(String name) {

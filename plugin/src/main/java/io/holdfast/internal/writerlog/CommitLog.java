@@ -509,11 +509,14 @@ public final class CommitLog {
     return end(() -> completedFuture(null), () -> completedFuture(false));
   }
 
-  /** The same, but runs a step when the log is complete. If it fails, the writer is not retired.
- *
- * @param isClosed finds out whether others have begun to close the log
- */
-  public CompletionStage<Void> end(Supplier<CompletionStage<Void>> beforeRetirement, Supplier<CompletionStage<Boolean>> isClosed) {
+  /**
+   * The same, but runs a step when the log is complete. If it fails, the writer is not retired.
+   *
+   * @param isClosed finds out whether others have begun to close the log
+   */
+  public CompletionStage<Void> end(
+      Supplier<CompletionStage<Void>> beforeRetirement,
+      Supplier<CompletionStage<Boolean>> isClosed) {
     CompletableFuture<Void> logEnd;
     synchronized (this) {
       if (ending == null) {

@@ -247,7 +247,13 @@ final class WriterRegistration {
     return registered
         .thenCompose(
             own ->
-                isClosed.get().thenCompose(closed -> closed ? storage.closeLog(writer, own, end, clocks.wall().instant()) : storage.retire(writer, own, end, clocks.wall().instant())))
+                isClosed
+                    .get()
+                    .thenCompose(
+                        closed ->
+                            closed
+                                ? storage.closeLog(writer, own, end, clocks.wall().instant())
+                                : storage.retire(writer, own, end, clocks.wall().instant())))
         .thenCompose(
             hasEntry ->
                 hasEntry

@@ -89,7 +89,7 @@ final class FeedWorld {
   private final boolean someReadersWrite;
   private long millis;
   private long ticks;
-private long quietUntil;
+  private long quietUntil;
   private long lastWriter;
   private @Nullable String violation;
 
@@ -130,9 +130,11 @@ private long quietUntil;
       requireProgress();
     }
 
-isDiskFull = false;
-write();
-if (random.nextInt(8) == 0) { after(random.nextInt(100), this::crashWithClaimer); }
+    isDiskFull = false;
+    write();
+    if (random.nextInt(8) == 0) {
+      after(random.nextInt(100), this::crashWithClaimer);
+    }
     summarizeLogs();
     runUntil(2_000, () -> false);
     STREAMS.forEach(id -> SimulatedReader.readStream(this, id));
@@ -174,7 +176,9 @@ if (random.nextInt(8) == 0) { after(random.nextInt(100), this::crashWithClaimer)
 
   /** Several streams at once, so that they share rows. */
   private void write() {
-if (millis < quietUntil) { return; }
+    if (millis < quietUntil) {
+      return;
+    }
     writers.replaceAll(one -> one.canWrite() ? one : new SimulatedWriter(this));
     for (String id : STREAMS) {
       if (random.nextInt(4) > 0) {
@@ -205,16 +209,27 @@ if (millis < quietUntil) { return; }
     }
   }
 
-/** Lets readers rule one entry out and deliver another, before the event arrives and is adopted. */
-void logsBesideLateEvent(SimulatedProcess sender, LogRow row) {
-  if (row.entries().size() > 1 && someReadersWrite) { sender.freeze(8_000); quietUntil = millis + 8_000; }
-}
+  /**
+   * Lets readers rule one entry out and deliver another, before the event arrives and is adopted.
+   */
+  void logsBesideLateEvent(SimulatedProcess sender, LogRow row) {
+    if (row.entries().size() > 1 && someReadersWrite) {
+      sender.freeze(8_000);
+      quietUntil = millis + 8_000;
+    }
+  }
 
-/** A writer dies, and so does the node that has begun to claim its streams. */
-private void crashWithClaimer() {
-  writers.get(0).crash();
-  keyspace.streams.forEach((id, row) -> row.owners().forEach(owner -> tolerate(janitor.storage.revoke(owner.writer(), Map.of(id, owner.epoch())))));
-}
+  /** A writer dies, and so does the node that has begun to claim its streams. */
+  private void crashWithClaimer() {
+    writers.get(0).crash();
+    keyspace.streams.forEach(
+        (id, row) ->
+            row.owners()
+                .forEach(
+                    owner ->
+                        tolerate(
+                            janitor.storage.revoke(owner.writer(), Map.of(id, owner.epoch())))));
+  }
 
   private void closeLog(UUID writer) {
     Adoption sweep = adoption(janitor, writer::equals);

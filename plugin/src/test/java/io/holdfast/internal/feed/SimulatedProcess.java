@@ -32,7 +32,7 @@ final class SimulatedProcess {
   UnaryOperator<LogRow> rowsAsRead = row -> row; // for planted bugs
   private final FeedWorld world;
   private long frozenUntil;
-private long lateEventUntil;
+  private long lateEventUntil;
   private boolean isDead;
 
   SimulatedProcess(FeedWorld world) {
@@ -98,8 +98,11 @@ private long lateEventUntil;
     // A reader gives an early entry up only after some five seconds.
     int least = isSlow && name.equals("insert") ? 6_000 : 0;
     int delay = world.random.nextInt(least, isSlow ? 8_000 : 8);
-if (least > 0) { lateEventUntil = world.millis() + 100; }
-else if (name.equals("insertLogRow") && world.millis() < lateEventUntil) { world.logsBesideLateEvent(this, (LogRow) arguments[1]); }
+    if (least > 0) {
+      lateEventUntil = world.millis() + 100;
+    } else if (name.equals("insertLogRow") && world.millis() < lateEventUntil) {
+      world.logsBesideLateEvent(this, (LogRow) arguments[1]);
+    }
     if (isSlow) {
       world.delays(this, name, arguments, delay);
     }

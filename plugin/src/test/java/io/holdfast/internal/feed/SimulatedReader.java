@@ -233,7 +233,7 @@ final class SimulatedReader {
                       .map(row -> new DecidedRow(row.last(), List.of()))
                       .toList()));
     }
-offset.logPositions().orElseThrow().decided().forEach(this::requireDelivered);
+    offset.logPositions().orElseThrow().decided().forEach(this::requireDelivered);
     if (isLive) {
       SimulatedReader resumed = new SimulatedReader(world, offset, false, delivered);
       resumed.fromLogs.addAll(fromLogs);
@@ -241,16 +241,23 @@ offset.logPositions().orElseThrow().decided().forEach(this::requireDelivered);
     }
   }
 
-private void requireDelivered(DecidedRow decided) {
-  UUID log = world.keyspace.writers.get((int) decided.last().writer() - 1).id();
-  List<LogEntry> entries = world.keyspace.entries(log, decided.last().position()).limit(decided.last().index() + 1L).toList();
-  for (int i = 0; i < entries.size(); i++) {
-    String id = entries.get(i).persistenceId();
-    if (decided.includes(i) && delivered.containsKey(id) && reached(id) < entries.get(i).lastSequenceNr()) {
-      world.violate("a false offset: " + this + " has not had " + entries.get(i));
+  private void requireDelivered(DecidedRow decided) {
+    UUID log = world.keyspace.writers.get((int) decided.last().writer() - 1).id();
+    List<LogEntry> entries =
+        world
+            .keyspace
+            .entries(log, decided.last().position())
+            .limit(decided.last().index() + 1L)
+            .toList();
+    for (int i = 0; i < entries.size(); i++) {
+      String id = entries.get(i).persistenceId();
+      if (decided.includes(i)
+          && delivered.containsKey(id)
+          && reached(id) < entries.get(i).lastSequenceNr()) {
+        world.violate("a false offset: " + this + " has not had " + entries.get(i));
+      }
     }
   }
-}
 
   private void failed(Throwable failure) {
     world.trace(() -> this + " fails: " + failure);

@@ -610,7 +610,9 @@ class CommitLogTest {
     storage.registered.complete(7L);
     assertThat(written).hasSize(1);
 
-    CompletionStage<Void> ended = log.end(() -> failedFuture(new IllegalStateException("doubts")), () -> completedFuture(false));
+    CompletionStage<Void> ended =
+        log.end(
+            () -> failedFuture(new IllegalStateException("doubts")), () -> completedFuture(false));
     assertThat(ended.toCompletableFuture()).isCompletedExceptionally();
     assertThat(storage.retired).isEmpty();
     log.issue(entry("b"), position -> completedFuture(written.add(position)));

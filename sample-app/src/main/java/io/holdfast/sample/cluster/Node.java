@@ -2,13 +2,13 @@
 package io.holdfast.sample.cluster;
 
 import com.typesafe.config.Config;
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.console.internal.common.Json;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Server;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.sample.http.Api;
-import io.holdfast.console.internal.http.HttpSettings;
 import io.holdfast.sample.http.NodeDirectory;
-import io.holdfast.console.internal.http.Server;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.net.URI;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.holdfast.sample.demo;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.console.internal.common.Json;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.time.Duration;

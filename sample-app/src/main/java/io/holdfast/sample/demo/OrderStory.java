@@ -2,9 +2,9 @@
 package io.holdfast.sample.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.console.internal.common.Json;
 import io.holdfast.sample.orders.OrderEvent;
 import io.holdfast.sample.orders.OrderEvent.Item;
 import io.holdfast.sample.orders.OrderEvent.ItemPicked;

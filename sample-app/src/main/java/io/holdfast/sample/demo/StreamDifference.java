@@ -2,9 +2,9 @@
 package io.holdfast.sample.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.console.internal.cloudevents.Reimport;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.console.internal.cloudevents.Reimport;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
-import io.holdfast.console.internal.http.EventStreams;
-import io.holdfast.console.internal.http.AppendPlot;
-import io.holdfast.console.internal.http.Bodies;
-import io.holdfast.console.internal.http.Answers;
-import io.holdfast.console.internal.http.Responder;
-import io.holdfast.console.internal.http.HttpSettings;
-import io.holdfast.console.internal.http.ApiJson;
-import io.holdfast.console.internal.http.Problem;
-import io.holdfast.console.internal.http.Preconditions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.AppendPlot;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.EventStreams;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Preconditions;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.Responder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
-import io.holdfast.console.internal.http.ApiJson;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.ApiJson;
 import io.holdfast.eventstore.protocol.StreamsFailedOver;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.console.internal.http.ApiJson;
 import io.holdfast.console.internal.http.Problem;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
-import io.holdfast.console.internal.http.Responder;
-import io.holdfast.console.internal.http.Problem;
-import io.holdfast.console.internal.http.Bodies;
-import io.holdfast.console.internal.http.Parameters;
-import io.holdfast.console.internal.http.EventJson;
-import io.holdfast.console.internal.http.Preconditions;
-import io.holdfast.console.internal.http.Failures;
-import io.holdfast.console.internal.http.Answers;
-import io.holdfast.console.internal.http.ApiJson;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.Answers;
+import io.holdfast.console.internal.http.ApiJson;
+import io.holdfast.console.internal.http.Bodies;
+import io.holdfast.console.internal.http.EventJson;
+import io.holdfast.console.internal.http.Failures;
+import io.holdfast.console.internal.http.Parameters;
+import io.holdfast.console.internal.http.Preconditions;
+import io.holdfast.console.internal.http.Problem;
+import io.holdfast.console.internal.http.Responder;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;

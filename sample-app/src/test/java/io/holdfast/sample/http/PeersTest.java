@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.http;
 
-import io.holdfast.console.internal.http.HttpSettings;
-import io.holdfast.console.internal.http.Server;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.console.internal.http.HttpSettings;
+import io.holdfast.console.internal.http.Server;
 import io.holdfast.test.Patience;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutionException;

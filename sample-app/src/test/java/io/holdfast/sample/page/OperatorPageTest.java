@@ -70,7 +70,7 @@ class OperatorPageTest extends PageFixture {
     picture("parked", 1010);
     tab.click(row + " > input");
     tab.clickButton("Replay …");
-tab.clickButton("Replay");
+    tab.clickButton("Replay");
     tab.untilText("main .note", "1 event failed again and stays parked");
     tab.clickButton("Drop …");
     tab.clickButton("Drop");
@@ -88,10 +88,10 @@ tab.clickButton("Replay");
     tab.clickButton("Drop");
     tab.until("!document.querySelector('" + row + "')");
     tab.clickButton("Pause …");
-tab.clickButton("Pause");
+    tab.clickButton("Pause");
     tab.untilText("main .subscription tbody", "paused");
     tab.clickButton("Resume …");
-tab.clickButton("Resume");
+    tab.clickButton("Resume");
     tab.untilText("main .subscription .hint", "Running");
   }
 
@@ -203,7 +203,7 @@ tab.clickButton("Resume");
     untilAllInstancesAre("running");
     tab.untilText("main .subscription .hint", " 0 events behind");
     tab.clickButton("Pause …");
-tab.clickButton("Pause");
+    tab.clickButton("Pause");
     untilAllInstancesAre("paused");
     append("order-late", "OrderPaid", "{}");
     tab.until(
@@ -220,7 +220,7 @@ tab.clickButton("Pause");
     tab.clickButton("Reset");
     tab.untilText("main .subscription .hint", " 0 events behind");
     tab.clickButton("Resume …");
-tab.clickButton("Resume");
+    tab.clickButton("Resume");
     tab.untilText("main .subscription .hint", "Running");
   }
 

@@ -86,7 +86,9 @@ class PageAccessTest extends PageFixture {
     for (String view :
         List.of(
             // Lists of what other tests have stored would take axe much longer.
-            "streams?search=shown", "search", "processes",
+            "streams?search=shown",
+            "search",
+            "processes",
             "streams/" + LONG_ID,
             "streams/" + LONG_ID + "/1",
             "streams/shown-1/2",

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.page;
 
-import io.holdfast.test.browser.Chromium;
-import io.holdfast.test.browser.SharedBrowser;
-import io.holdfast.test.browser.BrowserTab;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.console.internal.http.ApiCluster;
 import io.holdfast.test.Programs;
+import io.holdfast.test.browser.BrowserTab;
+import io.holdfast.test.browser.Chromium;
+import io.holdfast.test.browser.SharedBrowser;
 import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;
 import java.net.URLEncoder;

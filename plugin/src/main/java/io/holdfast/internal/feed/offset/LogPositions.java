@@ -147,10 +147,12 @@ public record LogPositions(
     return before;
   }
 
-/** The same for decided rows, too, which an earlier build needs after a rollback. */
-public LogPositions beforeNamedEntries() {
-  return awaiting(Stream.concat(awaited.stream(), decided.stream().map(DecidedRow::last)).toList()).beforeAwaited();
-}
+  /** The same for decided rows, too, which an earlier build needs after a rollback. */
+  public LogPositions beforeNamedEntries() {
+    return awaiting(
+            Stream.concat(awaited.stream(), decided.stream().map(DecidedRow::last)).toList())
+        .beforeAwaited();
+  }
 
   /**
    * Moves the position in one log back to a row. Never moves it forward.

@@ -82,8 +82,8 @@ public final class OffsetPruning {
     if (taken.entries().values().stream().anyMatch(decided::contains)) {
       unrelatedRows = 0;
     }
-// A failed check removes nothing, so that a stream which does not answer stops no other.
-return Stages.all(checks).handle((done, failure) -> () -> removals.forEach(Runnable::run));
+    // A failed check removes nothing, so that a stream which does not answer stops no other.
+    return Stages.all(checks).handle((done, failure) -> () -> removals.forEach(Runnable::run));
   }
 
   private void finishUnlessBeyond(long number, long limit) {

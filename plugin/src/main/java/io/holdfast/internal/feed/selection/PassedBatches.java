@@ -4,7 +4,6 @@ package io.holdfast.internal.feed.selection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.internal.DamageException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;

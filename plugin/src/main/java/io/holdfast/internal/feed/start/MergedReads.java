@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.start;
 
-import io.holdfast.internal.feed.offset.EntryPlace;
-import io.holdfast.internal.feed.offset.UsedPart;
-
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
@@ -11,10 +8,12 @@ import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.logs.FeedSnapshot;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.DecidedRow;
+import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.offset.SliceOffsets.Range;
+import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.feed.paging.FeedRow;
 import io.holdfast.internal.feed.selection.DecidedRows;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -94,22 +93,26 @@ public record MergedReads(
                   .replaceAll(
                       done ->
                           done.at(
-                              FeedPosition.of(afterEnd.withDecided(done.offset().logPositions().orElseThrow().decided())).in(storeId)));
+                              FeedPosition.of(
+                                      afterEnd.withDecided(
+                                          done.offset().logPositions().orElseThrow().decided()))
+                                  .in(storeId)));
               return withMergedOffset(event, new SliceOffsets(places));
             });
   }
 
-/** An offset within a row does not say whether the entry of its own event was decided. */
-private static List<DecidedRow> decidedIn(Range range) {
-  LogPositions last = range.offset().logPositions().orElseThrow();
-  List<DecidedRow> rows = new ArrayList<>(last.decided());
-  UsedPart used = last.usedPart();
-  if (used != null) {
-    EntryPlace entry = new EntryPlace(used.writer(), last.firstNeeded(used.writer()), used.entry());
-    rows.add(new DecidedRow(entry, IntStream.range(0, used.entry()).boxed().toList()));
+  /** An offset within a row does not say whether the entry of its own event was decided. */
+  private static List<DecidedRow> decidedIn(Range range) {
+    LogPositions last = range.offset().logPositions().orElseThrow();
+    List<DecidedRow> rows = new ArrayList<>(last.decided());
+    UsedPart used = last.usedPart();
+    if (used != null) {
+      EntryPlace entry =
+          new EntryPlace(used.writer(), last.firstNeeded(used.writer()), used.entry());
+      rows.add(new DecidedRow(entry, IntStream.range(0, used.entry()).boxed().toList()));
+    }
+    return rows;
   }
-  return rows;
-}
 
   /** The common place, with the rows that any of the ranges has decided. */
   private CompletionStage<LogPositions> commonPlace(List<Range> reached) {

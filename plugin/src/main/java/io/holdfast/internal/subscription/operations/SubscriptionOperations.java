@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.operations;
 
-import java.util.concurrent.CompletableFuture;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -89,8 +89,13 @@ public final class SubscriptionOperations {
     return new SubscriptionOperations(store, settings, feed, time);
   }
 
-/** The names of all subscriptions, without the reads of their lags. */
-public CompletionStage<List<String>> names() { return translated(SubscriptionFailures.ALL_STREAMS, /* isChange= */ false, store.findAll().thenApply(rows -> List.copyOf(rows.keySet()))); }
+  /** The names of all subscriptions, without the reads of their lags. */
+  public CompletionStage<List<String>> names() {
+    return translated(
+        SubscriptionFailures.ALL_STREAMS,
+        /* isChange= */ false,
+        store.findAll().thenApply(rows -> List.copyOf(rows.keySet())));
+  }
 
   /** All subscriptions, ordered by name. */
   public CompletionStage<List<Overview>> list() {

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.console.internal.common.Json;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.Arrays;

@@ -4,9 +4,9 @@ package io.holdfast.console.internal.cloudevents;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.eventstore.CloudEventWriter;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.console.internal.common.Json;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes JSON strictly, with every digit of every number. Strings and numbers
- * may be as long as an event.
+ * Reads and writes JSON strictly, with every digit of every number. Strings and numbers may be as
+ * long as an event.
  */
 public final class Json {
   private static final JsonFactory FACTORY =

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.pekko.PortableCalls;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -23,7 +23,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.japi.Pair;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -93,14 +92,13 @@ public final class Answers {
       Source<ByteString, NotUsed> lines, BooleanSupplier hasBegun) {
     return lines.recover(
         PortableCalls.<Throwable, Throwable, ByteString>partial(
-                Throwable.class,
-                failure -> hasBegun.getAsBoolean() && Failures.isLasting(failure),
-                failure ->
-                    line(
-                        ApiJson.MAPPER
-                            .createObjectNode()
-                            .set("problem", Failures.problem(failure).json())))
-            );
+            Throwable.class,
+            failure -> hasBegun.getAsBoolean() && Failures.isLasting(failure),
+            failure ->
+                line(
+                    ApiJson.MAPPER
+                        .createObjectNode()
+                        .set("problem", Failures.problem(failure).json()))));
   }
 
   /**
@@ -127,7 +125,8 @@ public final class Answers {
   }
 
   /** A response with the version; without a body if the client has that version. */
-  public static HttpResponse ifNew(HttpRequest request, long version, Supplier<HttpResponse> response) {
+  public static HttpResponse ifNew(
+      HttpRequest request, long version, Supplier<HttpResponse> response) {
     return Preconditions.isKnown(request, version)
         ? notModified(version)
         : at(version, response.get());

@@ -3,10 +3,10 @@ package io.holdfast.console.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.eventstore.EventStore;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

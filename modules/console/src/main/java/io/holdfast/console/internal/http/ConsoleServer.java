@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.eventstore.EventStore;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.ExecutionException;
 import com.typesafe.config.Config;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.workflows.Workflows;
-import org.slf4j.Logger;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import java.util.concurrent.TimeoutException;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
-import org.apache.pekko.http.javadsl.server.Route;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A running console, in a service or in the command-line tool.
@@ -23,42 +23,53 @@ import java.time.Duration;
  * @param link opens the page, and has the token in its fragment, which browsers do not send
  */
 public record ConsoleServer(ServerBinding binding, URI link) implements AutoCloseable {
-private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
-private static final Duration LAST_REQUESTS = Duration.ofSeconds(1);
-private static final long TIMEOUT_SECONDS = 120;
+  private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
+  private static final Duration LAST_REQUESTS = Duration.ofSeconds(1);
+  private static final long TIMEOUT_SECONDS = 120;
 
-/**
- * Starts the server, and waits until it listens.
- *
- * @param store the path of the store's sections
- * @param service has the serializer and the keys; {@code null} in the tool
- */
-public static ConsoleServer start(ActorSystem<?> system, Config config, String store, @Nullable EventStore service, @Nullable Workflows workflows) {
-ConsoleSettings settings = ConsoleSettings.of(config);
-HttpSettings http = settings.http();
-Route route = new ConsoleRoutes(system, settings).route(store, service, workflows);
-ServerBinding binding = await(Server.bindApart(system, http, settings.pekko(), route),
-"The console cannot listen on %s:%s; choose another holdfast.console.port or host".formatted(http.host(), http.port()));
-binding.addToCoordinatedShutdown(LAST_REQUESTS, system);
-URI address = http.address(binding.localAddress());
-URI link = URI.create(address + "/#token=" + http.token());
-LOG.info("The console is at {} ({})", settings.isTokenGenerated() ? link : address, settings.actions() ? "actions are allowed" : "read-only");
-return new ConsoleServer(binding, link);
-}
+  /**
+   * Starts the server, and waits until it listens.
+   *
+   * @param store the path of the store's sections
+   * @param service has the serializer and the keys; {@code null} in the tool
+   */
+  public static ConsoleServer start(
+      ActorSystem<?> system,
+      Config config,
+      String store,
+      @Nullable EventStore service,
+      @Nullable Workflows workflows) {
+    ConsoleSettings settings = ConsoleSettings.of(config);
+    HttpSettings http = settings.http();
+    Route route = new ConsoleRoutes(system, settings).route(store, service, workflows);
+    ServerBinding binding =
+        await(
+            Server.bindApart(system, http, settings.pekko(), route),
+            "The console cannot listen on %s:%s; choose another holdfast.console.port or host"
+                .formatted(http.host(), http.port()));
+    binding.addToCoordinatedShutdown(LAST_REQUESTS, system);
+    URI address = http.address(binding.localAddress());
+    URI link = URI.create(address + "/#token=" + http.token());
+    LOG.info(
+        "The console is at {} ({})",
+        settings.isTokenGenerated() ? link : address,
+        settings.actions() ? "actions are allowed" : "read-only");
+    return new ConsoleServer(binding, link);
+  }
 
-private static <T> T await(CompletionStage<T> stage, String otherwise) {
-try {
-return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IllegalStateException("interrupted while the console was starting", e);
-} catch (ExecutionException | TimeoutException e) {
-throw new IllegalArgumentException(otherwise, e);
-}
-}
+  private static <T> T await(CompletionStage<T> stage, String otherwise) {
+    try {
+      return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while the console was starting", e);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IllegalArgumentException(otherwise, e);
+    }
+  }
 
-@Override
-public void close() {
-var unused = binding.terminate(LAST_REQUESTS);
-}
+  @Override
+  public void close() {
+    var unused = binding.terminate(LAST_REQUESTS);
+  }
 }

@@ -22,14 +22,13 @@ public final class ControlCharacterIds extends Responder {
   /** A route below {@code /api}, which leaves all other requests to the routes after it. */
   Route route() {
     return posts(
-            "streams",
-            id ->
-                onSuccess(
-                    store.getStreamVersion(id), version -> version > 0 ? reject() : refuse(id)));
+        "streams",
+        id ->
+            onSuccess(store.getStreamVersion(id), version -> version > 0 ? reject() : refuse(id)));
   }
 
   /** Takes the POST requests below a collection whose id has a control character. */
-public Route posts(String collection, Function<String, Route> route) {
+  public Route posts(String collection, Function<String, Route> route) {
     return pathPrefix(
         PathMatchers.segment(collection).slash(PathMatchers.segment()),
         id -> RequestTarget.hasControlCharacter(id) ? post(() -> route.apply(id)) : reject());

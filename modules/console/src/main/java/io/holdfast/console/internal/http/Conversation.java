@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.HashMap;
-import java.util.UUID;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +31,16 @@ final class Conversation {
 
   private static final long MAX_WAITING_CHARACTERS = 8 << 20;
 
-private final @Nullable String causeId;
+  private final @Nullable String causeId;
   private final String correlationId;
 
-/** The hashes of the ids whose effects belong here. They are short enough for a cursor. */
-private final Set<String> ids = new HashSet<>();
+  /** The hashes of the ids whose effects belong here. They are short enough for a cursor. */
+  private final Set<String> ids = new HashSet<>();
 
-/** Events whose cause may still come, by the hash of its id. */
-private final Map<String, List<Link>> waiting = new HashMap<>();
+  /** Events whose cause may still come, by the hash of its id. */
+  private final Map<String, List<Link>> waiting = new HashMap<>();
 
-private long waitingCharacters;
+  private long waitingCharacters;
   private final Map<EventPosition, Link> links = new LinkedHashMap<>();
   private boolean isFull;
 
@@ -94,15 +94,17 @@ private long waitingCharacters;
     Link link = Link.of(event);
     boolean isOfTransaction = correlationId.equals(Objects.toString(event.transactionId(), ""));
     if (isOfTransaction || includes(link)) {
-take(link);
-} else if (link.causationId() != null && waitingCharacters < MAX_WAITING_CHARACTERS) {
-waiting.computeIfAbsent(hash(link.causationId()), first -> new ArrayList<>()).add(link);
-waitingCharacters += link.toString().length();
-}
-}
+      take(link);
+    } else if (link.causationId() != null && waitingCharacters < MAX_WAITING_CHARACTERS) {
+      waiting.computeIfAbsent(hash(link.causationId()), first -> new ArrayList<>()).add(link);
+      waitingCharacters += link.toString().length();
+    }
+  }
 
-private void take(Link link) {
-if (links.containsKey(link.position())) { return; }
+  private void take(Link link) {
+    if (links.containsKey(link.position())) {
+      return;
+    }
     if (links.size() < MAX_EVENTS) {
       add(link);
     } else {
@@ -120,20 +122,24 @@ if (links.containsKey(link.position())) { return; }
   private void add(Link link) {
     links.put(link.position(), link);
     String id = hash(link.id());
-ids.add(id);
-Objects.requireNonNullElse(waiting.remove(id), List.<Link>of()).forEach(this::take);
-}
+    ids.add(id);
+    Objects.requireNonNullElse(waiting.remove(id), List.<Link>of()).forEach(this::take);
+  }
 
-private static String hash(String id) {
-return Long.toUnsignedString(UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits(), Character.MAX_RADIX);
-}
+  private static String hash(String id) {
+    return Long.toUnsignedString(
+        UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits(),
+        Character.MAX_RADIX);
+  }
 
-/** Stands for the events found so far, so that the next request finds their effects. */
-String found() { return String.join(".", ids); }
+  /** Stands for the events found so far, so that the next request finds their effects. */
+  String found() {
+    return String.join(".", ids);
+  }
 
-/** Takes the result of {@link #found}. */
-void continueAfter(String found) {
-ids.addAll(List.of(found.split("\\.", MAX_EVENTS + 1)));
+  /** Takes the result of {@link #found}. */
+  void continueAfter(String found) {
+    ids.addAll(List.of(found.split("\\.", MAX_EVENTS + 1)));
   }
 
   /** Whether there are more events than this class takes. */

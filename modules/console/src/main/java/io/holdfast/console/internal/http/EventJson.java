@@ -4,11 +4,11 @@ package io.holdfast.console.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.common.Json;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.console.internal.common.Json;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -32,10 +32,12 @@ public final class EventJson {
     json.put("streamId", event.streamId());
     json.put("type", event.type());
     ShownPayloads.Shown shown = ShownPayloads.of(event);
-json.set("data", shown.data());
-putIfPresent(json, "note", shown.note());
-putIfPresent(json, "subject", event.subject());
-if (event.payload() instanceof ShownPayloads.Payload stored) { json.put("contentType", stored.contentType()); }
+    json.set("data", shown.data());
+    putIfPresent(json, "note", shown.note());
+    putIfPresent(json, "subject", event.subject());
+    if (event.payload() instanceof ShownPayloads.Payload stored) {
+      json.put("contentType", stored.contentType());
+    }
     json.set("metadata", write(event.metadata()));
     if (!event.tags().isEmpty()) {
       json.set("tags", ApiJson.MAPPER.valueToTree(new TreeSet<>(event.tags())));

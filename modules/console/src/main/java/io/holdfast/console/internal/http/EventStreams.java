@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.pekko.PortableCalls;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -69,17 +69,17 @@ public final class EventStreams {
           .retryAfter(5);
     }
     // A response may never be sent, if its client has gone. It counts from when it is sent.
-    return PortableCalls.fromAttributes(attributes -> {
-              Open begun = new Open(request);
-              return begin(begun)
-                  ? events.watchTermination(
-                      (before, ended) -> {
-                        ended.whenComplete((done, failure) -> end(begun));
-                        return before;
-                      })
-                  : Source.<T>empty();
-            })
-        ;
+    return PortableCalls.fromAttributes(
+        attributes -> {
+          Open begun = new Open(request);
+          return begin(begun)
+              ? events.watchTermination(
+                  (before, ended) -> {
+                    ended.whenComplete((done, failure) -> end(begun));
+                    return before;
+                  })
+              : Source.<T>empty();
+        });
   }
 
   private synchronized boolean hasRoom(String client) {

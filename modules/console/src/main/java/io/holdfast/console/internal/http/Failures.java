@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.StorageException;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,8 +13,9 @@ import io.holdfast.eventstore.StreamClosedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.ExpiredOffsetException;
-import io.holdfast.query.QueryUnavailableException;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.query.QueryUnavailableException;
 import io.holdfast.serialization.SerializationException;
 import java.util.Locale;
 import java.util.Map;
@@ -47,8 +47,8 @@ public final class Failures {
     if (failure instanceof Problem problem) {
       return problem;
     } else if (failure instanceof StorageException) {
-return problem(new QueryUnavailableException(String.valueOf(failure.getMessage()), failure));
-} else if (isDamage(failure)) {
+      return problem(new QueryUnavailableException(String.valueOf(failure.getMessage()), failure));
+    } else if (isDamage(failure)) {
       return damaged(failure);
     } else if (failure instanceof UnreadableEventException event) {
       return unreadable(event);

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.pekko.PortableCalls;
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.console.internal.http.UnreadableEvents.Unreadable;
 import io.holdfast.eventstore.DamagedDataException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.console.internal.http.UnreadableEvents.Unreadable;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
@@ -118,7 +117,9 @@ final class FeedParts {
             });
   }
 
-  Duration maxTime() { return maxTime; }
+  Duration maxTime() {
+    return maxTime;
+  }
 
   /** The problem of a read that did not get far enough for an answer. */
   Problem tooSlow() {
@@ -143,20 +144,28 @@ final class FeedParts {
             })
         .recoverWithRetries(
             1,
-            PortableCalls.<Throwable, Throwable, Graph<SourceShape<Item>, NotUsed>>partial(Throwable.class, FeedParts::canSkip, failure -> after(failure, filter, requireNonNull(last.get()))));
-}
+            PortableCalls.<Throwable, Throwable, Graph<SourceShape<Item>, NotUsed>>partial(
+                Throwable.class,
+                FeedParts::canSkip,
+                failure -> after(failure, filter, requireNonNull(last.get()))));
+  }
 
-private static boolean canSkip(Throwable failure) {
-return failure instanceof UnreadableEventException || (failure instanceof DamagedDataException damage && !damage.streamId().equals(DAMAGED_LOG));
-}
+  private static boolean canSkip(Throwable failure) {
+    return failure instanceof UnreadableEventException
+        || (failure instanceof DamagedDataException damage
+            && !damage.streamId().equals(DAMAGED_LOG));
+  }
 
-private Source<Item, NotUsed> after(Throwable failure, FeedFilter filter, FeedOffset last) {
-Problem problem = Failures.problem(failure);
-if (failure instanceof UnreadableEventException event) {
-return skip(filter, new Unreadable(event.streamId(), event.version(), problem), event.offset().orElseThrow());
-}
-String streamId = ((DamagedDataException) failure).streamId();
-return skip(filter.exceptStream(streamId), new Unreadable(streamId, 0, problem), last);
+  private Source<Item, NotUsed> after(Throwable failure, FeedFilter filter, FeedOffset last) {
+    Problem problem = Failures.problem(failure);
+    if (failure instanceof UnreadableEventException event) {
+      return skip(
+          filter,
+          new Unreadable(event.streamId(), event.version(), problem),
+          event.offset().orElseThrow());
+    }
+    String streamId = ((DamagedDataException) failure).streamId();
+    return skip(filter.exceptStream(streamId), new Unreadable(streamId, 0, problem), last);
   }
 
   private Source<Item, NotUsed> skip(FeedFilter filter, Unreadable event, FeedOffset after) {

@@ -41,10 +41,12 @@ public record HttpSettings(
     String section) {
 
   /** The settings of a node of the sample application, which has its own section. */
-public static HttpSettings of(Config config) { return at(config, "holdfast.sample.http"); }
+  public static HttpSettings of(Config config) {
+    return at(config, "holdfast.sample.http");
+  }
 
-static HttpSettings at(Config config, String section) {
-Config http = config.getConfig(section);
+  static HttpSettings at(Config config, String section) {
+    Config http = config.getConfig(section);
     return new HttpSettings(
         http.getString("host"),
         http.getInt("port"),

@@ -2,10 +2,10 @@
 package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.eventstore.NewEvent;
 import io.holdfast.console.internal.cloudevents.EventLimits;
 import io.holdfast.console.internal.cloudevents.LogEntry;
 import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.eventstore.NewEvent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,16 +83,16 @@ final class KeptLines {
   /** All streams, in groups of a limited size. */
   Source<List<Map.Entry<String, Stream>>, NotUsed> groups() {
     // Pekko's groupedWeighted takes another type of function in Pekko 2.
-List<List<Map.Entry<String, Stream>>> groups = new ArrayList<>();
-long size = GROUP_BYTES;
-for (Map.Entry<String, Stream> stream : streams.entrySet()) {
-if (size >= GROUP_BYTES) {
-groups.add(new ArrayList<>());
-size = 0;
-}
-groups.get(groups.size() - 1).add(stream);
-size += stream.getValue().bytes;
-}
-return Source.from(groups);
+    List<List<Map.Entry<String, Stream>>> groups = new ArrayList<>();
+    long size = GROUP_BYTES;
+    for (Map.Entry<String, Stream> stream : streams.entrySet()) {
+      if (size >= GROUP_BYTES) {
+        groups.add(new ArrayList<>());
+        size = 0;
+      }
+      groups.get(groups.size() - 1).add(stream);
+      size += stream.getValue().bytes;
+    }
+    return Source.from(groups);
   }
 }

@@ -3,9 +3,9 @@ package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.FeedParts.Range;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.console.internal.http.FeedParts.Range;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.pekko.PortableCalls;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,6 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.sse.ServerSentEvent;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import scala.PartialFunction;
@@ -45,10 +44,10 @@ final class LiveRoutes extends Responder {
    * The last event of a subscription that has failed. It has no id, so clients keep their place.
    */
   private static final PartialFunction<Throwable, ServerSentEvent> FAILED =
-      PortableCalls.partial(EventStoreException.class, failure -> true,
-              failure ->
-                  ServerSentEvent.create(Failures.problem(failure).json().toString(), "error"))
-          ;
+      PortableCalls.partial(
+          EventStoreException.class,
+          failure -> true,
+          failure -> ServerSentEvent.create(Failures.problem(failure).json().toString(), "error"));
 
   private final EventStore store;
   private final EventStreams open;

@@ -2,8 +2,8 @@
 package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.eventstore.NewEvent;
 import io.holdfast.console.internal.cloudevents.Place;
+import io.holdfast.eventstore.NewEvent;
 
 /** An event of a log that is imported, with its place in the log. */
 record LogEvent(Place place, NewEvent<JsonNode> event) {}

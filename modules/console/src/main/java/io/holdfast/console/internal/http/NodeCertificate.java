@@ -56,7 +56,8 @@ final class NodeCertificate {
   NodeCertificate(HttpSettings settings) {
     if (settings.certificateFile().isEmpty() || settings.keyFile().isEmpty()) {
       throw new IllegalArgumentException(
-          settings.section() + ".certificate-file and key-file: only one of them is set; TLS needs both");
+          settings.section()
+              + ".certificate-file and key-file: only one of them is set; TLS needs both");
     }
     this.certificateFile = Path.of(settings.certificateFile());
     this.keyFile = Path.of(settings.keyFile());

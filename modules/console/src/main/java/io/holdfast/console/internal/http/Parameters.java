@@ -2,11 +2,11 @@
 package io.holdfast.console.internal.http;
 
 import java.time.Instant;
-import java.util.Optional;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -14,7 +14,7 @@ import org.apache.pekko.http.javadsl.model.Query;
 
 /** The query parameters of a request. Each may be given once. */
 public final class Parameters {
-private static final Instant END_OF_TIMES = Instant.parse("9999-12-31T00:00:00Z");
+  private static final Instant END_OF_TIMES = Instant.parse("9999-12-31T00:00:00Z");
 
   private final Map<String, String> values = new HashMap<>();
 
@@ -82,19 +82,25 @@ private static final Instant END_OF_TIMES = Instant.parse("9999-12-31T00:00:00Z"
         .with("limit", max);
   }
 
-/** A time in ISO 8601, from 1970 to 9999. */
-Optional<Instant> time(String name) {
-if (!has(name)) { return Optional.empty(); }
-try {
-Instant time = Instant.parse(text(name));
-if (!time.isBefore(Instant.EPOCH) && time.isBefore(END_OF_TIMES)) { return Optional.of(time); }
-} catch (DateTimeParseException e) {
-// The problem below says what is right.
-}
-throw Problem.badRequest(name + " is not a time from 1970 to 9999, such as 2026-01-31T12:00:00Z").with("value", text(name));
-}
+  /** A time in ISO 8601, from 1970 to 9999. */
+  Optional<Instant> time(String name) {
+    if (!has(name)) {
+      return Optional.empty();
+    }
+    try {
+      Instant time = Instant.parse(text(name));
+      if (!time.isBefore(Instant.EPOCH) && time.isBefore(END_OF_TIMES)) {
+        return Optional.of(time);
+      }
+    } catch (DateTimeParseException e) {
+      // The problem below says what is right.
+    }
+    throw Problem.badRequest(
+            name + " is not a time from 1970 to 9999, such as 2026-01-31T12:00:00Z")
+        .with("value", text(name));
+  }
 
-boolean flag(String name) {
+  boolean flag(String name) {
     String value = text(name);
     if (!value.isEmpty() && !value.equals("true") && !value.equals("false")) {
       throw Problem.badRequest("%s is neither true nor false".formatted(name)).with("value", value);

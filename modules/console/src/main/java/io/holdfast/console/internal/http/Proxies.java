@@ -58,7 +58,10 @@ final class Proxies {
    * @throws IllegalArgumentException if one of the proxies is no address
    */
   Proxies(HttpSettings settings) {
-    this.trusted = settings.trustedProxies().stream().map(text -> Network.parse(text, settings.section())).toList();
+    this.trusted =
+        settings.trustedProxies().stream()
+            .map(text -> Network.parse(text, settings.section()))
+            .toList();
   }
 
   /** The request, with the address of its client instead of that of a trusted proxy. */

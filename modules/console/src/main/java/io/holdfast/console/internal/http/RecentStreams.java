@@ -3,10 +3,10 @@ package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.feed.FeedOffset;
 import io.holdfast.console.internal.http.FeedParts.Part;
 import io.holdfast.console.internal.http.FeedParts.Range;
 import io.holdfast.console.internal.http.StreamChanges.Change;
+import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.console.internal.http.Conversation.Link;
+import io.holdfast.console.internal.http.FeedParts.Range;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.console.internal.http.Conversation.Link;
-import io.holdfast.console.internal.http.FeedParts.Part;
-import io.holdfast.console.internal.http.FeedParts.Range;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -23,7 +22,8 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /**
  * The causes and effects of an event, and the events that an id belongs to. The store has no index
- * of them, so a {@link ConversationSearch} looks for them. A request that names a place in the feed, or an id without a time, reads a limited part of the feed instead.
+ * of them, so a {@link ConversationSearch} looks for them. A request that names a place in the
+ * feed, or an id without a time, reads a limited part of the feed instead.
  */
 final class RelatedEvents extends Responder {
   private static final int MAX_SEARCHED = 20_000;
@@ -41,10 +41,16 @@ final class RelatedEvents extends Responder {
   /** The routes below {@code /api}. */
   Route route() {
     return concat(
-        path("related-events", () -> get(() -> answer(this::findId, "id", "from", "since", "after"))),
+        path(
+            "related-events",
+            () -> get(() -> answer(this::findId, "id", "from", "since", "after"))),
         path(
             PathMatchers.segment("streams").slash(PathMatchers.segment()).slash("related"),
-            id -> get(() -> answer(request -> find(id, request), "version", "from", "since", "after"))));
+            id ->
+                get(
+                    () ->
+                        answer(
+                            request -> find(id, request), "version", "from", "since", "after"))));
   }
 
   private CompletionStage<HttpResponse> findId(HttpRequest request) {
@@ -55,10 +61,10 @@ final class RelatedEvents extends Responder {
           "id is missing; it is that of an event, a correlation or a transaction");
     }
     Optional<Instant> since = parameters.time("since");
-if (since.isPresent() && !parameters.has("from")) {
-return search(new Conversation(id), since.get(), since.get(), parameters);
-}
-CompletionStage<FeedOffset> from =
+    if (since.isPresent() && !parameters.has("from")) {
+      return search(new Conversation(id), since.get(), since.get(), parameters);
+    }
+    CompletionStage<FeedOffset> from =
         parameters.has("from")
             ? CompletableFuture.completedFuture(LiveRoutes.offset(parameters.text("from")))
             : feed.findLast(Range.all(), LATEST).thenApply(FeedParts::offset);
@@ -81,16 +87,24 @@ CompletionStage<FeedOffset> from =
                               Problem.notFound("the stream has no event with this version")
                                   .with("value", version));
               Instant at = event.recordedAt();
-return parameters.has("from") ? readFeed(new Conversation(event), LiveRoutes.offset(parameters.text("from")))
-: search(new Conversation(event), parameters.time("since").orElse(at.minus(BEFORE)), at, parameters);
+              return parameters.has("from")
+                  ? readFeed(new Conversation(event), LiveRoutes.offset(parameters.text("from")))
+                  : search(
+                      new Conversation(event),
+                      parameters.time("since").orElse(at.minus(BEFORE)),
+                      at,
+                      parameters);
             });
   }
 
-  private CompletionStage<HttpResponse> search(Conversation conversation, Instant since, Instant event, Parameters parameters) {
-return new ConversationSearch(store, conversation, feed.maxTime()).run(since, event, parameters.text("after")).thenApply(result -> Answers.ok(json(conversation, result)));
-}
+  private CompletionStage<HttpResponse> search(
+      Conversation conversation, Instant since, Instant event, Parameters parameters) {
+    return new ConversationSearch(store, conversation, feed.maxTime())
+        .run(since, event, parameters.text("after"))
+        .thenApply(result -> Answers.ok(json(conversation, result)));
+  }
 
-private CompletionStage<HttpResponse> readFeed(Conversation conversation, FeedOffset from) {
+  private CompletionStage<HttpResponse> readFeed(Conversation conversation, FeedOffset from) {
     long[] searchedTo = new long[1];
     UnreadableEvents unreadable = new UnreadableEvents();
     return feed.read(
@@ -105,7 +119,10 @@ private CompletionStage<HttpResponse> readFeed(Conversation conversation, FeedOf
         .thenApply(
             part -> {
               Instant end = part.isEnd() ? null : Instant.ofEpochMilli(searchedTo[0]);
-return Answers.ok(json(conversation, new ConversationSearch.Result(part.events(), end, null, unreadable)));
+              return Answers.ok(
+                  json(
+                      conversation,
+                      new ConversationSearch.Result(part.events(), end, null, unreadable)));
             });
   }
 
@@ -125,7 +142,9 @@ return Answers.ok(json(conversation, new ConversationSearch.Result(part.events()
           .put("correlationId", link.correlationId());
     }
     json.set("unreadable", result.unreadable().json());
-return json.put("searched", result.searched()).put("searchedTo", Objects.toString(result.searchedTo(), null)).put("next", result.next())
+    return json.put("searched", result.searched())
+        .put("searchedTo", Objects.toString(result.searchedTo(), null))
+        .put("next", result.next())
         .put("more", conversation.isFull());
   }
 }

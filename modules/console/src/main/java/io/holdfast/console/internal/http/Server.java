@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.Config;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.net.Inet6Address;
@@ -28,6 +27,7 @@ import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.io.Inet;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
@@ -63,17 +63,26 @@ public final class Server extends AllDirectives {
       server = server.enableHttps(certificate.forClients());
     }
     return bind(system, settings, server, route);
-}
+  }
 
-/** The same inside a service, whose HTTP clients and other servers keep their settings. */
-static CompletionStage<ServerBinding> bindApart(ActorSystem<?> system, HttpSettings settings, Config pekko, Route route) {
-ServerBuilder server = Http.get(system).newServerAt(settings.host(), settings.port()).withSettings(ServerSettings.create(pekko));
-return bind(system, settings, settings.hasTls() ? server.enableHttps(new NodeCertificate(settings).forClients()) : server, route);
-}
+  /** The same inside a service, whose HTTP clients and other servers keep their settings. */
+  static CompletionStage<ServerBinding> bindApart(
+      ActorSystem<?> system, HttpSettings settings, Config pekko, Route route) {
+    ServerBuilder server =
+        Http.get(system)
+            .newServerAt(settings.host(), settings.port())
+            .withSettings(ServerSettings.create(pekko));
+    return bind(
+        system,
+        settings,
+        settings.hasTls() ? server.enableHttps(new NodeCertificate(settings).forClients()) : server,
+        route);
+  }
 
-private static CompletionStage<ServerBinding> bind(ActorSystem<?> system, HttpSettings settings, ServerBuilder server, Route route) {
-Connections connections = new Connections(system, settings);
-return server
+  private static CompletionStage<ServerBinding> bind(
+      ActorSystem<?> system, HttpSettings settings, ServerBuilder server, Route route) {
+    Connections connections = new Connections(system, settings);
+    return server
         .adaptSettings(
             defaults ->
                 defaults
@@ -159,7 +168,11 @@ return server
 
   private Route withProblems(Route route) {
     ExceptionHandler exceptions =
-        ExceptionHandler.of(PortableCalls.partial(Throwable.class, failure -> true, failure -> complete(Failures.problem(failure).response())));
+        ExceptionHandler.of(
+            PortableCalls.partial(
+                Throwable.class,
+                failure -> true,
+                failure -> complete(Failures.problem(failure).response())));
     return withRequestTimeoutResponse(
         Server::noAnswer,
         () ->

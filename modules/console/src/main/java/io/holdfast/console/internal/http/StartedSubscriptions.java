@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.List;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import java.util.concurrent.CompletableFuture;
-import io.holdfast.eventstore.subscription.InstanceStatus;
-import org.apache.pekko.actor.typed.ActorSystem;
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
-import java.util.HashMap;
-import org.apache.pekko.stream.javadsl.Source;
-import java.time.Duration;
-import org.apache.pekko.stream.javadsl.Sink;
 import io.holdfast.feed.ParkedEvent;
-import static java.util.Objects.requireNonNull;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 
 /** The subscriptions that this node has started. It knows their filters, so their lag is exact. */
 final class StartedSubscriptions implements Subscriptions {
-private static final int PARALLEL_DISCARDS = 8;
-private static final Duration LAG_INTERVAL = Duration.ofMinutes(1);
+  private static final int PARALLEL_DISCARDS = 8;
+  private static final Duration LAG_INTERVAL = Duration.ofMinutes(1);
 
   private final ActorSystem<?> system;
   private final List<DurableSubscription> subscriptions;
@@ -30,12 +31,13 @@ private static final Duration LAG_INTERVAL = Duration.ofMinutes(1);
   /** By the names of the subscriptions. */
   private final Map<String, LagHistory> lags = new HashMap<>();
 
-
-StartedSubscriptions(ActorSystem<?> system, List<DurableSubscription> subscriptions) {
-this.system = system;
-this.subscriptions = subscriptions;
-for (DurableSubscription one : subscriptions) { lags.put(one.name(), new LagHistory(system, one, LAG_INTERVAL)); }
-}
+  StartedSubscriptions(ActorSystem<?> system, List<DurableSubscription> subscriptions) {
+    this.system = system;
+    this.subscriptions = subscriptions;
+    for (DurableSubscription one : subscriptions) {
+      lags.put(one.name(), new LagHistory(system, one, LAG_INTERVAL));
+    }
+  }
 
   private DurableSubscription find(String name) {
     return subscriptions.stream()
@@ -47,19 +49,20 @@ for (DurableSubscription one : subscriptions) { lags.put(one.name(), new LagHist
                     .with("value", name));
   }
 
+  @Override
+  public CompletionStage<List<String>> names() {
+    return CompletableFuture.completedFuture(List.copyOf(lags.keySet()));
+  }
 
-@Override
-public CompletionStage<List<String>> names() { return CompletableFuture.completedFuture(List.copyOf(lags.keySet())); }
-
-@Override
-public CompletionStage<ArrayNode> list() {
+  @Override
+  public CompletionStage<ArrayNode> list() {
     CompletionStage<ArrayNode> all =
         CompletableFuture.completedFuture(ApiJson.MAPPER.createArrayNode());
     for (DurableSubscription subscription : subscriptions) {
       all = all.thenCombine(subscription.status(), (array, status) -> array.add(json(status)));
     }
-return all;
-}
+    return all;
+  }
 
   private static ObjectNode json(SubscriptionStatus status) {
     ObjectNode json = ApiJson.MAPPER.createObjectNode();
@@ -86,26 +89,51 @@ return all;
     return json;
   }
 
+  @Override
+  public ObjectNode lag(String name) {
+    return requireNonNull(lags.get(find(name).name())).json();
+  }
 
-@Override
-public ObjectNode lag(String name) { return requireNonNull(lags.get(find(name).name())).json(); }
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(String name) {
+    return find(name).parked();
+  }
 
-@Override
-public CompletionStage<List<ParkedEvent>> parked(String name) { return find(name).parked(); }
+  @Override
+  public CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events) {
+    return find(name).replayParked(events);
+  }
 
-@Override
-public CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events) { return find(name).replayParked(events); }
+  @Override
+  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
+    return Source.from(events)
+        .mapAsync(
+            PARALLEL_DISCARDS, event -> find(name).discardParked(event).thenApply(done -> event))
+        .runWith(Sink.ignore(), system)
+        .thenApply(done -> events.size());
+  }
 
-@Override
-public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
-return Source.from(events).mapAsync(PARALLEL_DISCARDS, event -> find(name).discardParked(event).thenApply(done -> event)).runWith(Sink.ignore(), system).thenApply(done -> events.size());
-}
-
-@Override
-public List<Change> changes() {
-return List.of(
-new Change("pause", List.of(), (name, body) -> find(name).pause().thenApply(done -> "The instances pause after their current event.")),
-new Change("resume", List.of(), (name, body) -> find(name).resume().thenApply(done -> "The instances continue within a second.")),
-new Change("reset", List.of("from"), (name, body) -> find(name).reset(SubscriptionRoutes.offset(body)).thenApply(done -> "The subscription was reset.")));
-}
+  @Override
+  public List<Change> changes() {
+    return List.of(
+        new Change(
+            "pause",
+            List.of(),
+            (name, body) ->
+                find(name)
+                    .pause()
+                    .thenApply(done -> "The instances pause after their current event.")),
+        new Change(
+            "resume",
+            List.of(),
+            (name, body) ->
+                find(name).resume().thenApply(done -> "The instances continue within a second.")),
+        new Change(
+            "reset",
+            List.of("from"),
+            (name, body) ->
+                find(name)
+                    .reset(SubscriptionRoutes.offset(body))
+                    .thenApply(done -> "The subscription was reset.")));
+  }
 }

@@ -1,51 +1,80 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.eventstore.ReadOnlyStore;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.List;
-import io.holdfast.eventstore.subscription.DurableSubscription;
-import java.util.function.Predicate;
-import org.apache.pekko.http.javadsl.server.Route;
 import io.holdfast.eventstore.EventStore;
-
-/** The whole API of an event store with JSON payloads, with appends and imports. The sample application serves it. */
-public final class StoreApi extends Responder {
-public final Bodies bodies;
-public final AppendPlot plot;
-public final EventStreams eventStreams;
-public final ControlCharacterIds newIds;
-
-private final ActorSystem<?> system;
-private final EventStore store;
-private final HttpSettings settings;
-
-public StoreApi(ActorSystem<?> system, EventStore store, HttpSettings settings) {
-this.system = system;
-this.store = store;
-this.settings = settings;
-this.bodies = new Bodies(system, settings);
-this.plot = new AppendPlot(system);
-this.eventStreams = new EventStreams(settings);
-this.newIds = new ControlCharacterIds(store, bodies);
-}
+import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.eventstore.ReadOnlyStore;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * The routes below {@code /api}.
- *
- * @param started the subscriptions of this node
- * @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out
- * @param more the application's routes
+ * The whole API of an event store with JSON payloads, with appends and imports. The sample
+ * application serves it.
  */
-public Route route(List<DurableSubscription> started, Predicate<String> isInternal, Route more) {
-StreamRoutes streams = new StreamRoutes(system, store, bodies, plot);
-StreamList list = new StreamList(system, store.config(), isInternal);
-FeedParts feed = new FeedParts(system, store, settings.searchTime());
-Subscriptions own = new StartedSubscriptions(system, started);
-SubscriptionRoutes subscriptions = new SubscriptionRoutes(own, bodies);
-Route ofStreams = concat(list.route(), new AppendAllRoute(store, bodies, plot).route(), streams.route(), new LifecycleRoutes(store, bodies).route());
-Route routes = concat(newIds.route(), new LiveRoutes(store, eventStreams).route(), new RecentStreams(feed).route(), new LatestEvents(feed).route(), new RelatedEvents(store, feed).route(), new SearchRoute(store).route(), new ProcessRoutes(system, ReadOnlyStore.of(system, store.config(), new ShownPayloads(system, null), /* keysOf= */ null), own, /* workflows= */ null, /* showsStates= */ false).route(),
-new TransferRoutes(system, store, bodies, list, plot, settings).route(), pathPrefix("streams", () -> ofStreams), pathPrefix("subscriptions", subscriptions::route), more);
-return concat(pathPrefix("streams", streams::existence), headAsGet(routes));
-}
+public final class StoreApi extends Responder {
+  public final Bodies bodies;
+  public final AppendPlot plot;
+  public final EventStreams eventStreams;
+  public final ControlCharacterIds newIds;
+
+  private final ActorSystem<?> system;
+  private final EventStore store;
+  private final HttpSettings settings;
+
+  public StoreApi(ActorSystem<?> system, EventStore store, HttpSettings settings) {
+    this.system = system;
+    this.store = store;
+    this.settings = settings;
+    this.bodies = new Bodies(system, settings);
+    this.plot = new AppendPlot(system);
+    this.eventStreams = new EventStreams(settings);
+    this.newIds = new ControlCharacterIds(store, bodies);
+  }
+
+  /**
+   * The routes below {@code /api}.
+   *
+   * @param started the subscriptions of this node
+   * @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out
+   * @param more the application's routes
+   */
+  public Route route(List<DurableSubscription> started, Predicate<String> isInternal, Route more) {
+    StreamRoutes streams = new StreamRoutes(system, store, bodies, plot);
+    StreamList list = new StreamList(system, store.config(), isInternal);
+    FeedParts feed = new FeedParts(system, store, settings.searchTime());
+    Subscriptions own = new StartedSubscriptions(system, started);
+    SubscriptionRoutes subscriptions = new SubscriptionRoutes(own, bodies);
+    Route ofStreams =
+        concat(
+            list.route(),
+            new AppendAllRoute(store, bodies, plot).route(),
+            streams.route(),
+            new LifecycleRoutes(store, bodies).route());
+    Route routes =
+        concat(
+            newIds.route(),
+            new LiveRoutes(store, eventStreams).route(),
+            new RecentStreams(feed).route(),
+            new LatestEvents(feed).route(),
+            new RelatedEvents(store, feed).route(),
+            new SearchRoute(store).route(),
+            new ProcessRoutes(
+                    system,
+                    ReadOnlyStore.of(
+                        system,
+                        store.config(),
+                        new ShownPayloads(system, null),
+                        /* keysOf= */ null),
+                    own,
+                    /* workflows= */ null,
+                    /* showsStates= */ false)
+                .route(),
+            new TransferRoutes(system, store, bodies, list, plot, settings).route(),
+            pathPrefix("streams", () -> ofStreams),
+            pathPrefix("subscriptions", subscriptions::route),
+            more);
+    return concat(pathPrefix("streams", streams::existence), headAsGet(routes));
+  }
 }

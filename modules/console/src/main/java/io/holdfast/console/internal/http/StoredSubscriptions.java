@@ -1,95 +1,157 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.List;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Stages;
-import java.util.OptionalInt;
-import java.util.concurrent.CompletionStage;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
-import java.time.Duration;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.subscription.operations.SubscriptionOperations;
-import io.holdfast.internal.subscription.operations.Overview;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.operations.InstanceReport;
-import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.Overview;
+import io.holdfast.internal.subscription.operations.ParkedChoice;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** All subscriptions of a keyspace, through the operations that the command-line tool uses. */
 final class StoredSubscriptions implements Subscriptions {
-/** Less than the server's request-timeout. */
-private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  /** Less than the server's request-timeout. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-private final SubscriptionOperations operations;
+  private final SubscriptionOperations operations;
 
-StoredSubscriptions(ActorSystem<?> system, String store) { this.operations = SubscriptionOperations.of(system, store).withTimeout(TIMEOUT); }
+  StoredSubscriptions(ActorSystem<?> system, String store) {
+    this.operations = SubscriptionOperations.of(system, store).withTimeout(TIMEOUT);
+  }
 
-@Override
-public CompletionStage<List<String>> names() { return operations.names(); }
+  @Override
+  public CompletionStage<List<String>> names() {
+    return operations.names();
+  }
 
-@Override
-public CompletionStage<ArrayNode> list() {
-return operations.list().thenApply(all -> ApiJson.MAPPER.createArrayNode().addAll(all.stream().map(StoredSubscriptions::json).toList()));
-}
+  @Override
+  public CompletionStage<ArrayNode> list() {
+    return operations
+        .list()
+        .thenApply(
+            all ->
+                ApiJson.MAPPER
+                    .createArrayNode()
+                    .addAll(all.stream().map(StoredSubscriptions::json).toList()));
+  }
 
-private static ObjectNode json(Overview overview) {
-ObjectNode json = ApiJson.MAPPER.createObjectNode().put("name", overview.name()).put("paused", overview.paused()).put("readModel", overview.isReadModel()).put("retired", overview.retired().orElse(null));
-json.putArray("instances").addAll(overview.instances().stream().map(StoredSubscriptions::json).toList());
-return json;
-}
+  private static ObjectNode json(Overview overview) {
+    ObjectNode json =
+        ApiJson.MAPPER
+            .createObjectNode()
+            .put("name", overview.name())
+            .put("paused", overview.paused())
+            .put("readModel", overview.isReadModel())
+            .put("retired", overview.retired().orElse(null));
+    json.putArray("instances")
+        .addAll(overview.instances().stream().map(StoredSubscriptions::json).toList());
+    return json;
+  }
 
-private static ObjectNode json(InstanceReport report) {
-ObjectNode json = ApiJson.MAPPER.createObjectNode().put("instance", report.instance()).put("state", report.running() ? report.state() : "STOPPED").put("error", report.error()).put("parkedEvents", report.parkedEvents());
-var after = report.idle() ? null : report.after();
-json.putObject("lag").put("events", after == null ? 0 : after.events()).put("atLeast", after == null ? !report.idle() : after.orMore()).put("millis", after == null ? 0 : 1_000 * after.seconds());
-return json;
-}
+  private static ObjectNode json(InstanceReport report) {
+    ObjectNode json =
+        ApiJson.MAPPER
+            .createObjectNode()
+            .put("instance", report.instance())
+            .put("state", report.running() ? report.state() : "STOPPED")
+            .put("error", report.error())
+            .put("parkedEvents", report.parkedEvents());
+    var after = report.idle() ? null : report.after();
+    json.putObject("lag")
+        .put("events", after == null ? 0 : after.events())
+        .put("atLeast", after == null ? !report.idle() : after.orMore())
+        .put("millis", after == null ? 0 : 1_000 * after.seconds());
+    return json;
+  }
 
-@Override
-public ObjectNode lag(String name) { throw Problem.notFound("the console keeps no history of the lag; the metrics have it"); }
+  @Override
+  public ObjectNode lag(String name) {
+    throw Problem.notFound("the console keeps no history of the lag; the metrics have it");
+  }
 
-@Override
-public CompletionStage<List<ParkedEvent>> parked(String name) { return operations.parked(name, ParkedChoice.ALL); }
+  @Override
+  public CompletionStage<List<ParkedEvent>> parked(String name) {
+    return operations.parked(name, ParkedChoice.ALL);
+  }
 
-@Override
-public CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events) {
-return events.isEmpty() ? CompletableFuture.completedFuture(new ReplayedEvents(0, 0, 0)) : explained(operations.replay(name, ParkedChoice.of(events.stream().map(event -> new ParkedChoice.Event(event.streamId(), event.version())).toList())));
-}
+  @Override
+  public CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events) {
+    return events.isEmpty()
+        ? CompletableFuture.completedFuture(new ReplayedEvents(0, 0, 0))
+        : explained(
+            operations.replay(
+                name,
+                ParkedChoice.of(
+                    events.stream()
+                        .map(event -> new ParkedChoice.Event(event.streamId(), event.version()))
+                        .toList())));
+  }
 
-@Override
-public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) { return explained(operations.discard(name, events)); }
+  @Override
+  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
+    return explained(operations.discard(name, events));
+  }
 
-@Override
-public List<Change> changes() {
-return List.of(
-new Change("pause", List.of(), (name, body) -> report(operations.pause(name))),
-new Change("resume", List.of(), (name, body) -> report(operations.resume(name))),
-new Change("reset", List.of("from"), (name, body) -> report(operations.reset(name, SubscriptionRoutes.offset(body), /* force= */ false))),
-new Change("rebuild", List.of("emptied"), (name, body) -> report(operations.rebuild(name, Optional.empty(), body.path("emptied").booleanValue()))),
-new Change("skip", List.of("instance"), this::skip));
-}
+  @Override
+  public List<Change> changes() {
+    return List.of(
+        new Change("pause", List.of(), (name, body) -> report(operations.pause(name))),
+        new Change("resume", List.of(), (name, body) -> report(operations.resume(name))),
+        new Change(
+            "reset",
+            List.of("from"),
+            (name, body) ->
+                report(
+                    operations.reset(name, SubscriptionRoutes.offset(body), /* force= */ false))),
+        new Change(
+            "rebuild",
+            List.of("emptied"),
+            (name, body) ->
+                report(
+                    operations.rebuild(
+                        name, Optional.empty(), body.path("emptied").booleanValue()))),
+        new Change("skip", List.of("instance"), this::skip));
+  }
 
-private CompletionStage<String> skip(String name, JsonNode body) {
-if (!body.path("instance").isInt()) { throw Problem.badRequest("instance is missing, or not the number of an instance"); }
-return explained(operations.skip(name, OptionalInt.of(body.get("instance").intValue()))).thenApply(event -> "Event %s of '%s' is parked.".formatted(event.version(), event.stream()));
-}
+  private CompletionStage<String> skip(String name, JsonNode body) {
+    if (!body.path("instance").isInt()) {
+      throw Problem.badRequest("instance is missing, or not the number of an instance");
+    }
+    return explained(operations.skip(name, OptionalInt.of(body.get("instance").intValue())))
+        .thenApply(
+            event -> "Event %s of '%s' is parked.".formatted(event.version(), event.stream()));
+  }
 
-private static CompletionStage<String> report(CompletionStage<Outcome> change) { return explained(change).thenApply(Outcome::text); }
+  private static CompletionStage<String> report(CompletionStage<Outcome> change) {
+    return explained(change).thenApply(Outcome::text);
+  }
 
-/** Keeps the message of a failure, which names the remedy. */
-private static <T> CompletionStage<T> explained(CompletionStage<T> change) {
-return change.exceptionally(thrown -> {
-Throwable failure = Stages.unwrap(thrown);
-String message = String.valueOf(failure.getMessage());
-if (failure instanceof UnknownOutcomeException) { throw Problem.of(504, "unknown-outcome", message); }
-throw failure instanceof UnavailableException ? Problem.of(503, "unavailable", message) : Failures.problem(failure);
-});
-}
+  /** Keeps the message of a failure, which names the remedy. */
+  private static <T> CompletionStage<T> explained(CompletionStage<T> change) {
+    return change.exceptionally(
+        thrown -> {
+          Throwable failure = Stages.unwrap(thrown);
+          String message = String.valueOf(failure.getMessage());
+          if (failure instanceof UnknownOutcomeException) {
+            throw Problem.of(504, "unknown-outcome", message);
+          }
+          throw failure instanceof UnavailableException
+              ? Problem.of(503, "unavailable", message)
+              : Failures.problem(failure);
+        });
+  }
 }

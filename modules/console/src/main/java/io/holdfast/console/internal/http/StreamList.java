@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.query.QuerySettings;
-import io.holdfast.internal.query.PersistenceIdListings;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.cassandra.table.PersistenceIds;
-import io.holdfast.internal.query.SettledEvents;
-import io.holdfast.internal.cassandra.CassandraStorage;
-import java.util.function.Predicate;
-import io.holdfast.internal.settings.Section;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.query.HoldfastReadJournal;
+import io.holdfast.internal.Clocks;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.query.PersistenceIdListings;
+import io.holdfast.internal.query.QuerySettings;
+import io.holdfast.internal.query.SettledEvents;
+import io.holdfast.internal.settings.Section;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The ids of all streams, page by page, in the order of storage. It avoids the read journal, which would start the journal, and load the classes of the service's event adapters. */
+/**
+ * The ids of all streams, page by page, in the order of storage. It avoids the read journal, which
+ * would start the journal, and load the classes of the service's event adapters.
+ */
 final class StreamList extends Responder {
   private static final int DEFAULT_LIMIT = 100;
   private static final int MAX_LIMIT = 1_000;
@@ -41,20 +42,25 @@ final class StreamList extends Responder {
 
   private final ActorSystem<?> system;
   private final PersistenceIdListings ids;
-private final SettledEvents events;
+  private final SettledEvents events;
 
-private final Predicate<String> isInternal;
+  private final Predicate<String> isInternal;
 
-StreamList(ActorSystem<?> system) { this(system, Section.DEFAULT_STORE, id -> false); }
+  StreamList(ActorSystem<?> system) {
+    this(system, Section.DEFAULT_STORE, id -> false);
+  }
 
-/** @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out */
-StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
-this.isInternal = isInternal;
+  /**
+   * @param isInternal recognizes the ids, and prefixes, of streams that an export leaves out
+   */
+  StreamList(ActorSystem<?> system, String store, Predicate<String> isInternal) {
+    this.isInternal = isInternal;
     this.system = system;
     CassandraStorage storage = CassandraStorage.of(system, store);
-QuerySettings settings = QuerySettings.of(Section.ofStore(system.settings().config(), store));
-this.ids = new PersistenceIdListings(system.classicSystem(), storage, settings, Clocks.system());
-this.events = new SettledEvents(system.classicSystem(), storage, settings, Clocks.system());
+    QuerySettings settings = QuerySettings.of(Section.ofStore(system.settings().config(), store));
+    this.ids =
+        new PersistenceIdListings(system.classicSystem(), storage, settings, Clocks.system());
+    this.events = new SettledEvents(system.classicSystem(), storage, settings, Clocks.system());
   }
 
   /** The routes of lists below {@code /api/streams}. */
@@ -68,7 +74,8 @@ this.events = new SettledEvents(system.classicSystem(), storage, settings, Clock
 
   /** Reads storage only, so that a list does not start or move the actors of its streams. */
   private CompletionStage<HttpResponse> lastChange(String id) {
-    return events.highestSequenceNr(checked(id))
+    return events
+        .highestSequenceNr(checked(id))
         .thenCompose(
             version ->
                 (version == 0
@@ -85,20 +92,22 @@ this.events = new SettledEvents(system.classicSystem(), storage, settings, Clock
   }
 
   private CompletionStage<Optional<Instant>> timeOf(String id, long version) {
-return events.find(id, version).thenApply(row -> row.map(found -> Instant.ofEpochMilli(found.timestampMillis())));
-}
+    return events
+        .find(id, version)
+        .thenApply(row -> row.map(found -> Instant.ofEpochMilli(found.timestampMillis())));
+  }
 
-private static String checked(String id) {
-try {
-return PersistenceIds.checked(id);
+  private static String checked(String id) {
+    try {
+      return PersistenceIds.checked(id);
     } catch (IllegalArgumentException e) {
       throw Problem.badRequest(String.valueOf(e.getMessage())).with("value", id);
     }
   }
 
   /**
-   * All streams whose ids begin with the prefix. Internal ones count only if the
-   * prefix names their type, because an import of them would repeat their effects.
+   * All streams whose ids begin with the prefix. Internal ones count only if the prefix names their
+   * type, because an import of them would repeat their effects.
    */
   Source<String, NotUsed> all(String prefix) {
     return ids.current(Optional.empty())

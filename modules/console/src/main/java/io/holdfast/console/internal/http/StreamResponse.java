@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.internal.pekko.PortableCalls;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.internal.pekko.PortableCalls;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -15,7 +15,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Graph;
 import org.apache.pekko.stream.SourceShape;
 import org.apache.pekko.stream.javadsl.Source;
@@ -87,15 +86,17 @@ final class StreamResponse {
     Source<ByteString, NotUsed> written =
         read.recoverWithRetries(
                 1,
-                PortableCalls.<Throwable, Throwable, Graph<SourceShape<StreamDomainEvent<?>>, NotUsed>>partial(
-                        Throwable.class,
-                        failure ->
-                            failure instanceof OverloadedException || Failures.isLasting(failure),
-                        failure -> {
-                          isCut = true;
-                          return Source.empty();
-                        })
-                    )
+                PortableCalls
+                    .<Throwable, Throwable, Graph<SourceShape<StreamDomainEvent<?>>, NotUsed>>
+                        partial(
+                            Throwable.class,
+                            failure ->
+                                failure instanceof OverloadedException
+                                    || Failures.isLasting(failure),
+                            failure -> {
+                              isCut = true;
+                              return Source.empty();
+                            }))
             .takeWhile(this::takes)
             .map(this::write);
     return Answers.at(

@@ -1,64 +1,96 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.List;
-import org.slf4j.LoggerFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.apache.pekko.http.javadsl.server.PathMatchers;
-import org.slf4j.Logger;
-import java.util.concurrent.CompletionStage;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import com.fasterxml.jackson.databind.node.TextNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.holdfast.feed.FeedOffset;
-import java.util.Set;
+import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
-import java.util.regex.Pattern;
-import io.holdfast.feed.ParkedEvent;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Durable subscriptions: their status, their parked events, and the actions, which are logged. */
 final class SubscriptionRoutes extends Responder {
-private static final Logger ACTIONS = LoggerFactory.getLogger("io.holdfast.console.actions");
-private static final int MAX_PARKED = 1_000;
+  private static final Logger ACTIONS = LoggerFactory.getLogger("io.holdfast.console.actions");
+  private static final int MAX_PARKED = 1_000;
 
   /** The name of an exception's class before its message. The node's log has it. */
   private static final Pattern CLASS = Pattern.compile("^[\\w.$]+: ");
 
+  private final Subscriptions subscriptions;
+  private final Bodies bodies;
 
-private final Subscriptions subscriptions;
-private final Bodies bodies;
+  SubscriptionRoutes(Subscriptions subscriptions, Bodies bodies) {
+    this.subscriptions = subscriptions;
+    this.bodies = bodies;
+  }
 
-SubscriptionRoutes(Subscriptions subscriptions, Bodies bodies) {
-this.subscriptions = subscriptions;
-this.bodies = bodies;
-}
+  /** The routes below {@code /api/subscriptions}. */
+  Route route() {
+    return concat(
+        pathEnd(() -> get(() -> answer(request -> list()))),
+        pathPrefix(PathMatchers.segment(), this::route));
+  }
 
-/** The routes below {@code /api/subscriptions}. */
-Route route() {
-return concat(pathEnd(() -> get(() -> answer(request -> list()))), pathPrefix(PathMatchers.segment(), this::route));
-}
+  private Route route(String name) {
+    Route route =
+        concat(
+            path(
+                "lag",
+                () ->
+                    get(
+                        () ->
+                            answer(
+                                request ->
+                                    CompletableFuture.completedFuture(
+                                        Answers.ok(subscriptions.lag(name)))))),
+            pathPrefix(
+                "parked",
+                () ->
+                    concat(
+                        pathEnd(() -> get(() -> answer(request -> parked(name)))),
+                        action("replay", name, List.of("events"), body -> replay(name, body)),
+                        action("discard", name, List.of("events"), body -> discard(name, body)))));
+    for (Subscriptions.Change change : subscriptions.changes()) {
+      route =
+          route.orElse(
+              action(
+                  change.path(),
+                  name,
+                  change.members(),
+                  body ->
+                      change
+                          .run()
+                          .apply(name, body)
+                          .thenApply(report -> object().put("name", name).put("report", report))));
+    }
+    return route;
+  }
 
-private Route route(String name) {
-Route route = concat(path("lag", () -> get(() -> answer(request -> CompletableFuture.completedFuture(Answers.ok(subscriptions.lag(name)))))),
-pathPrefix("parked", () -> concat(pathEnd(() -> get(() -> answer(request -> parked(name)))), action("replay", name, List.of("events"), body -> replay(name, body)), action("discard", name, List.of("events"), body -> discard(name, body)))));
-for (Subscriptions.Change change : subscriptions.changes()) {
-route = route.orElse(action(change.path(), name, change.members(), body -> change.run().apply(name, body).thenApply(report -> object().put("name", name).put("report", report))));
-}
-return route;
-}
+  private static ObjectNode object() {
+    return ApiJson.MAPPER.createObjectNode();
+  }
 
-private static ObjectNode object() { return ApiJson.MAPPER.createObjectNode(); }
-
-private CompletionStage<HttpResponse> list() { return subscriptions.list().thenApply(all -> Answers.ok(object().set("subscriptions", all))); }
+  private CompletionStage<HttpResponse> list() {
+    return subscriptions.list().thenApply(all -> Answers.ok(object().set("subscriptions", all)));
+  }
 
   private CompletionStage<HttpResponse> parked(String name) {
-    return subscriptions.parked(name)
+    return subscriptions
+        .parked(name)
         .thenApply(
             parked -> {
               ObjectNode json = ApiJson.MAPPER.createObjectNode();
@@ -90,37 +122,55 @@ private CompletionStage<HttpResponse> list() { return subscriptions.list().thenA
     return LiveRoutes.offset(from);
   }
 
+  /**
+   * @param members the names of all members that the body may have
+   */
+  private Route action(
+      String action,
+      String name,
+      List<String> members,
+      Function<JsonNode, CompletionStage<ObjectNode>> run) {
+    Function<HttpRequest, CompletionStage<HttpResponse>> handler =
+        request -> {
+          Preconditions.requireNone(request);
+          // As JSON, no name can break the line of the log.
+          String what =
+              "%s %s from %s".formatted(action, TextNode.valueOf(name), Server.client(request));
+          return bodies.withJson(
+              request, bytes -> logged(what, ApiJson.readObject(bytes, members), run));
+        };
+    return path(action, () -> post(() -> answer(handler)));
+  }
 
-/** @param members the names of all members that the body may have */
-private Route action(String action, String name, List<String> members, Function<JsonNode, CompletionStage<ObjectNode>> run) {
-Function<HttpRequest, CompletionStage<HttpResponse>> handler = request -> {
-Preconditions.requireNone(request);
-// As JSON, no name can break the line of the log.
-String what = "%s %s from %s".formatted(action, TextNode.valueOf(name), Server.client(request));
-return bodies.withJson(request, bytes -> logged(what, ApiJson.readObject(bytes, members), run));
-};
-return path(action, () -> post(() -> answer(handler)));
-}
+  /** Logs the request first, so that it is known even if this process dies before the result. */
+  private static CompletionStage<HttpResponse> logged(
+      String what, JsonNode body, Function<JsonNode, CompletionStage<ObjectNode>> run) {
+    ACTIONS.info("Requested: {}: {}", what, body);
+    return CompletableFuture.completedFuture(body)
+        .thenCompose(run)
+        .exceptionallyCompose(Failures::ofChange)
+        .handle(
+            (result, failure) -> {
+              if (failure == null) {
+                ACTIONS.info("Answered: {}: {}", what, result);
+                return Answers.ok(result);
+              }
+              Problem problem = Failures.problem(failure);
+              ACTIONS.info("Failed: {}: {}", what, problem.json());
+              return problem.response();
+            });
+  }
 
-/** Logs the request first, so that it is known even if this process dies before the result. */
-private static CompletionStage<HttpResponse> logged(String what, JsonNode body, Function<JsonNode, CompletionStage<ObjectNode>> run) {
-ACTIONS.info("Requested: {}: {}", what, body);
-return CompletableFuture.completedFuture(body).thenCompose(run).exceptionallyCompose(Failures::ofChange).handle((result, failure) -> {
-if (failure == null) {
-ACTIONS.info("Answered: {}: {}", what, result);
-return Answers.ok(result);
-}
-Problem problem = Failures.problem(failure);
-ACTIONS.info("Failed: {}: {}", what, problem.json());
-return problem.response();
-});
-}
-
-private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
-CompletionStage<List<ParkedEvent>> parked = subscriptions.parked(name);
-Set<EventPosition> chosen = positions(body.path("events"));
-return parked.thenApply(all -> all.stream().filter(event -> chosen.contains(new EventPosition(event.streamId(), event.version()))).toList());
-}
+  private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
+    CompletionStage<List<ParkedEvent>> parked = subscriptions.parked(name);
+    Set<EventPosition> chosen = positions(body.path("events"));
+    return parked.thenApply(
+        all ->
+            all.stream()
+                .filter(
+                    event -> chosen.contains(new EventPosition(event.streamId(), event.version())))
+                .toList());
+  }
 
   private static Set<EventPosition> positions(JsonNode events) {
     Set<EventPosition> positions = new HashSet<>();
@@ -141,12 +191,20 @@ return parked.thenApply(all -> all.stream().filter(event -> chosen.contains(new 
     return positions;
   }
 
+  private CompletionStage<ObjectNode> replay(String name, JsonNode body) {
+    return chosen(name, body)
+        .thenCompose(events -> subscriptions.replay(name, events))
+        .thenApply(
+            replayed ->
+                object()
+                    .put("handled", replayed.handled())
+                    .put("gone", replayed.gone())
+                    .put("failed", replayed.failed()));
+  }
 
-private CompletionStage<ObjectNode> replay(String name, JsonNode body) {
-return chosen(name, body).thenCompose(events -> subscriptions.replay(name, events)).thenApply(replayed -> object().put("handled", replayed.handled()).put("gone", replayed.gone()).put("failed", replayed.failed()));
-}
-
-private CompletionStage<ObjectNode> discard(String name, JsonNode body) {
-return chosen(name, body).thenCompose(events -> subscriptions.discard(name, events)).thenApply(count -> object().put("discarded", count));
-}
+  private CompletionStage<ObjectNode> discard(String name, JsonNode body) {
+    return chosen(name, body)
+        .thenCompose(events -> subscriptions.discard(name, events))
+        .thenApply(count -> object().put("discarded", count));
+  }
 }

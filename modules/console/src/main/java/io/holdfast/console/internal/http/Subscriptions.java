@@ -1,40 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import java.util.List;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
+import io.holdfast.feed.ParkedEvent;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.feed.ParkedEvent;
 
 /** The subscriptions that {@link SubscriptionRoutes} serves. */
 interface Subscriptions {
-CompletionStage<List<String>> names();
+  CompletionStage<List<String>> names();
 
-/** The status of each. */
-CompletionStage<ArrayNode> list();
+  /** The status of each. */
+  CompletionStage<ArrayNode> list();
 
-/** The history of the lag. */
-ObjectNode lag(String name);
+  /** The history of the lag. */
+  ObjectNode lag(String name);
 
-CompletionStage<List<ParkedEvent>> parked(String name);
+  CompletionStage<List<ParkedEvent>> parked(String name);
 
-CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events);
+  CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events);
 
-/** Returns how many were discarded. */
-CompletionStage<Integer> discard(String name, List<ParkedEvent> events);
+  /** Returns how many were discarded. */
+  CompletionStage<Integer> discard(String name, List<ParkedEvent> events);
 
-/** The changes of a whole subscription. */
-List<Change> changes();
+  /** The changes of a whole subscription. */
+  List<Change> changes();
 
-/**
-    * An action, at this path below its subscription.
+  /**
+   * An action, at this path below its subscription.
    *
    * @param members the names of all members that the request's body may have
- * @param run gets the subscription's name and the body, and returns a report for people
- */
-record Change(String path, List<String> members, BiFunction<String, JsonNode, CompletionStage<String>> run) {}
+   * @param run gets the subscription's name and the body, and returns a report for people
+   */
+  record Change(
+      String path,
+      List<String> members,
+      BiFunction<String, JsonNode, CompletionStage<String>> run) {}
 }

@@ -27,7 +27,7 @@ final class TrustedHosts {
   private final Set<String> own = new HashSet<>();
 
   private final String advertisedAddress;
-private final String section;
+  private final String section;
 
   /**
    * @param nodeHost the host at which other nodes reach this one
@@ -38,7 +38,7 @@ private final String section;
       own.add(name.toLowerCase(Locale.ROOT));
     }
     section = settings.section();
-advertisedAddress = settings.advertisedAddress().replaceFirst("/$", "");
+    advertisedAddress = settings.advertisedAddress().replaceFirst("/$", "");
   }
 
   /**
@@ -52,7 +52,8 @@ advertisedAddress = settings.advertisedAddress().replaceFirst("/$", "");
       throw Problem.of(
               421,
               "unknown-host",
-              "this node does not serve that host; %s.allowed-hosts names further hosts".formatted(section))
+              "this node does not serve that host; %s.allowed-hosts names further hosts"
+                  .formatted(section))
           .with("value", host);
     }
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.console.internal.http;
 
-import io.holdfast.eventstore.UnreadableEventException;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.holdfast.eventstore.UnreadableEventException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,7 +20,9 @@ final class UnreadableEvents {
     }
   }
 
-void add(UnreadableEventException event) { add(new Unreadable(event.streamId(), event.version(), Failures.problem(event))); }
+  void add(UnreadableEventException event) {
+    add(new Unreadable(event.streamId(), event.version(), Failures.problem(event)));
+  }
 
   synchronized void clear() {
     byStream.clear();

@@ -3,9 +3,9 @@ package io.holdfast.console.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.console.internal.http.Conversation.Link;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.console.internal.http.Conversation.Link;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -89,16 +89,16 @@ class ConversationTest {
     assertThat(conversation.links()).hasSize(200);
   }
 
-@Test
-void findsEffectsThatComeBeforeTheirCauseOrInTheNextRequest() {
-Conversation first = new Conversation("id");
-first.offer(event("further", "effect", null));
-first.offer(event("effect", "id", null));
-assertThat(first.links()).extracting(Link::id).containsExactly("further", "effect");
+  @Test
+  void findsEffectsThatComeBeforeTheirCauseOrInTheNextRequest() {
+    Conversation first = new Conversation("id");
+    first.offer(event("further", "effect", null));
+    first.offer(event("effect", "id", null));
+    assertThat(first.links()).extracting(Link::id).containsExactly("further", "effect");
 
-Conversation next = new Conversation("id");
-next.continueAfter(first.found());
-next.offer(event("last", "further", null));
-assertThat(next.links()).extracting(Link::id).containsExactly("last");
-}
+    Conversation next = new Conversation("id");
+    next.continueAfter(first.found());
+    next.offer(event("last", "further", null));
+    assertThat(next.links()).extracting(Link::id).containsExactly("last");
+  }
 }
