@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.DecodedSearch;
+import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;
 import java.time.Instant;
 import java.util.List;
@@ -29,11 +30,12 @@ import org.jspecify.annotations.Nullable;
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
  * reads the writer logs of these times, so its cost does not grow with the store. It also reads
  * those of later imports. If the logs do not cover the times, it reads all streams, and {@linkplain
- * Page#scanReason says so}. It writes nothing. Rarely, an event whose write was slow or interrupted
- * comes twice.
+ * Page#scanReason says so}. It writes nothing. A search in the logs has {@linkplain Page#caveat
+ * limits}.
  *
- * <p>A search reads the store behind any wrappers, so a wrapper cannot hide or change its results.
- * For the events of persistent actors, pass {@link ActorEvents}.
+ * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
+ * wrapper {@linkplain ForwardingEventStore#allowsSearch allows it}. For the events of persistent
+ * actors, pass {@link ActorEvents#store}.
  */
 public final class EventSearch {
   /**
@@ -62,6 +64,14 @@ public final class EventSearch {
     public Page {
       events = List.copyOf(events);
       unreadable = List.copyOf(unreadable);
+    }
+
+    /**
+     * A text for people that says which events the search may miss or repeat; empty if it reads
+     * {@linkplain EventSearch#inAllStreams all streams}.
+     */
+    public Optional<String> caveat() {
+      return scanReason.isPresent() ? Optional.empty() : Optional.of(SearchPage.CAVEAT);
     }
   }
 
@@ -115,8 +125,9 @@ public final class EventSearch {
    * Reads one page.
    *
    * @return fails with an {@link EventStoreException}. After an {@link UnavailableException}, read
-   *     the same page again. A {@link RejectedException} says that the cursor belongs to other
-   *     times or another store, or that log rows for it are gone
+   *     the same page again. A {@link RejectedException} says that a wrapper does not allow
+   *     searches, that the cursor belongs to other times or another store, or that log rows for it
+   *     are gone
    */
   public CompletionStage<Page> readPage(EventStore store) {
     return DecodedSearch.read(requireNonNull(store, "store"), query, correlationId);

@@ -90,6 +90,15 @@ public abstract class ForwardingEventStore implements EventStore {
     return false;
   }
 
+  /**
+   * Whether an {@link EventSearch} may read the delegate directly; false by default, which rejects
+   * the search. Return true only if this wrapper neither hides nor changes events when they are
+   * read.
+   */
+  public boolean allowsSearch() {
+    return false;
+  }
+
   @Override
   public EventStore withTimeout(Duration timeout) {
     return withDelegate(delegate.withTimeout(timeout));

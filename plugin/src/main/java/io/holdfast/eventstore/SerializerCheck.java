@@ -19,12 +19,16 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * <p>The check deserializes every stored event of the event store, with the upcasters. It joins no
- * cluster, and writes nothing. It leaves out snapshots, and the events of persistent actors.
+ * cluster, and writes nothing. It leaves out snapshots, and the events of persistent actors. It
+ * runs no decider, and accepts whatever the serializer accepts, such as a renamed field that is
+ * read as {@code null}.
  *
  * @param events how many stored events were checked
+ * @param skipped how many of them gave no payload, because they are erased, or because the
+ *     serializer drops them, for example for lack of a key
  * @param findings ordered by type and schema version; empty if all events can be read
  */
-public record SerializerCheck(long events, List<Finding> findings) {
+public record SerializerCheck(long events, long skipped, List<Finding> findings) {
   /**
    * The unreadable events of one stored type and schema version.
    *

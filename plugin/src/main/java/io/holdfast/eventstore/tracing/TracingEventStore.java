@@ -125,6 +125,11 @@ public final class TracingEventStore extends ForwardingEventStore {
     return within(parent.get());
   }
 
+  @Override
+  public boolean allowsSearch() {
+    return true;
+  }
+
   /** Commands may share an append if the traced store allows it. Each keeps its span. */
   @Override
   public boolean allowsSharedAppends() {

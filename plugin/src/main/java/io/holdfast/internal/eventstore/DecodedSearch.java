@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventSearch;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
@@ -44,15 +45,16 @@ public final class DecodedSearch {
 
   public static CompletionStage<EventSearch.Page> read(
       EventStore store, SearchQuery query, @Nullable String correlationId) {
-    return Destination.ownStore(store)
-        .map(own -> own.search().read(query, correlationId))
-        .orElseGet(
-            () ->
-                failedFuture(
-                    new RejectedException(
-                        Refusals.ALL_STREAMS,
-                        "%s does not pass config() on to one store; search the store of EventStore.start"
-                            .formatted(store.getClass().getName()))));
+    if (store instanceof StreamEventStore own) {
+      return own.search().read(query, correlationId);
+    } else if (store instanceof ForwardingEventStore wrapper && wrapper.allowsSearch()) {
+      return read(wrapper.delegate(), query, correlationId);
+    }
+    return failedFuture(
+        new RejectedException(
+            Refusals.ALL_STREAMS,
+            "a search would bypass the wrapper %s, which may hide events; search the store that it wraps, or override ForwardingEventStore.allowsSearch()"
+                .formatted(store.getClass().getName())));
   }
 
   private CompletionStage<EventSearch.Page> read(

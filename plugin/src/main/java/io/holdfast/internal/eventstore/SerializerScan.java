@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
+import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.SerializerCheck;
 import io.holdfast.eventstore.SerializerCheck.Finding;
@@ -56,6 +57,7 @@ public final class SerializerScan {
               .thenComparing(Finding::lacksClass));
 
   private long events;
+  private long skipped;
   private int percent;
 
   private SerializerScan(StreamEventStore store) {
@@ -113,7 +115,11 @@ public final class SerializerScan {
   private void check(EventCodec ready, String streamId, VersionedEvent event) {
     events++;
     try {
-      ready.decode(streamId, event, /* offset= */ null).stream()
+      List<StreamDomainEvent<?>> parts = ready.decode(streamId, event, /* offset= */ null);
+      if (parts.stream().allMatch(part -> part.payload() instanceof ErasedPayload)) {
+        skipped++;
+      }
+      parts.stream()
           .filter(this::lacksClass)
           .findFirst()
           .map(
@@ -160,6 +166,6 @@ public final class SerializerScan {
                     one.streamId(),
                     one.version(),
                     one.reason())));
-    return new SerializerCheck(events, findings);
+    return new SerializerCheck(events, skipped, findings);
   }
 }

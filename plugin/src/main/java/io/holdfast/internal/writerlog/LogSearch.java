@@ -108,11 +108,16 @@ public final class LogSearch {
   }
 
   public CompletionStage<Optional<Found>> find(StoredBatch batch) {
+    return find(batch, LogRow.FIRST_POSITION);
+  }
+
+  /** Does not give up before the position {@code atLeastTo}, however late the batch was logged. */
+  public CompletionStage<Optional<Found>> find(StoredBatch batch, long atLeastTo) {
     long from = batch.logPosition();
     if (from == StoredBatch.UNLOGGED) {
       return completedFuture(Optional.empty());
     }
-    long to = from + MAX_ROWS;
+    long to = Math.max(from + MAX_ROWS, atLeastTo);
     Query query = new Query(batch.writer(), from, to, /* issuedAt= */ from, batch.entry()::isSame);
     return readOn(query, from, /* soFar= */ null);
   }

@@ -129,7 +129,7 @@ final class ModelWriterList implements Model {
     }
 
     private void retire() {
-      retired = registration.retire(END).toCompletableFuture();
+      retired = registration.retire(END, () -> completedFuture(false)).toCompletableFuture();
     }
 
     @Override

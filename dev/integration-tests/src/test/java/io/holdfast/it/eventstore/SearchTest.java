@@ -15,6 +15,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.it.fixtures.CqlGate;
@@ -28,6 +29,7 @@ import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
 import io.holdfast.testkit.InMemoryEventStore;
+import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -169,6 +171,7 @@ class SearchTest {
       assertThat(inLogs(search.correlationId("checkout"), one)).containsExactly("a2", "d1");
       assertThat(inLogs(search.correlationId("checkout").type("Mailed"), one))
           .containsExactly("d1");
+      assertThat(get(search.readPage(one)).caveat().orElse("")).contains("over a minute");
       assertThat(get(search.readPage(one)).unreadable())
           .extracting(UnreadableEventException::type)
           .containsExactly("Broken");
@@ -270,10 +273,50 @@ class SearchTest {
     assertScan(search, "turned on");
   }
 
+  @Test
+  @Tag("slow")
+  @Tag("feed")
+  void doesNotBypassAWrapperThatMayHideEvents() {
+    appendBatches("a", 1);
+    EventSearch search = EventSearch.between(begin, tick());
+    EventStore tenant = new TenantStore(store, TenantStore.Loss.ALL);
+
+    for (EventStore wrapper :
+        List.of(
+            tenant,
+            new FormerDecorator(store),
+            TracingEventStore.of(tenant, OpenTelemetry.noop()))) {
+      assertThat(failure(search.readPage(wrapper), RejectedException.class))
+          .hasMessageContaining("would bypass");
+    }
+    assertThat(inLogs(search, TracingEventStore.of(store, OpenTelemetry.noop())))
+        .containsExactly("a1", "a2");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("feed")
+  void findsAWriteOnceThatWasLoggedAgainOverAThousandRowsLater() throws Exception {
+    try (TestCluster patient =
+        start(gate.settings() + "holdfast.event-store.append-timeout = 60 s\n")) {
+      gate.holdRequests(CqlRequest.EVENT_WRITE.of("slow"));
+      CompletionStage<?> slow =
+          patient.store(0).append(AppendEventInput.of("slow", "Mailed", Map.of()));
+      await().until(() -> gate.heldAnswers() > 0);
+      IntStream.range(0, 1_300).forEach(i -> get(append(patient.store(0), "meanwhile", 1)));
+      gate.releaseAnswers();
+      get(slow);
+    }
+
+    assertThat(inLogs(EventSearch.between(begin, tick()).type("Mailed"), store))
+        .containsExactly("slow1");
+  }
+
   private void assertScan(EventSearch search, String reason) {
     List<Page> pages = pages(search, store);
     assertThat(names(pages)).hasSize(10).doesNotHaveDuplicates();
     assertThat(pages.get(0).scanReason().orElse("")).contains(reason);
+    assertThat(pages.get(0).caveat()).isEmpty();
   }
 
   @Test

@@ -132,7 +132,16 @@ class SerializerCheckTest {
             get(SerializerCheck.run(config, store -> present.apply(store).serializer(next)))
                 .findings();
 
-    assertThat(findings.apply(JsonEventSerializer.create(Rated.class))).isEmpty();
+    assertThat(
+            get(
+                SerializerCheck.run(
+                    config,
+                    store ->
+                        present.apply(store).serializer(JsonEventSerializer.create(Rated.class)))))
+        .isEqualTo(new SerializerCheck(2, 1, List.of()));
+    assertThat(get(SerializerCheck.run(config, JsonEventSerializer.create(Rated.class))).findings())
+        .as("without the master key")
+        .isNotEmpty();
     assertThat(findings.apply(Jackson3EventSerializer.builder().build()))
         .extracting(Finding::lacksClass)
         .containsExactly(true);

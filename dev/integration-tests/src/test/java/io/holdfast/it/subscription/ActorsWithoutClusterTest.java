@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.ActorEvents;
+import io.holdfast.eventstore.EventSearch;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
@@ -20,6 +21,7 @@ import io.holdfast.it.subscription.Cart.ItemAdded;
 import io.holdfast.journal.Cleanup;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -67,6 +69,23 @@ class ActorsWithoutClusterTest {
     } finally {
       Stages.end(system);
     }
+  }
+
+  @Test
+  void aSearchFindsTheEventsOfActorsAndListsUnreadableOnes() {
+    Cart.UNKNOWN_ITEMS.add("relic");
+    run(
+        (system, subscription) -> {
+          EventSearch search = EventSearch.between(Instant.now().minusMillis(1), Instant.MAX);
+          Cart.store(system, "Cart|1", new ItemAdded("relic"), new CheckedOut());
+          for (EventSearch one : List.of(search, search.inAllStreams())) {
+            EventSearch.Page page = get(one.readPage(ActorEvents.of(system, "shop").store()));
+            assertThat(page.events())
+                .<Object>extracting(event -> event.payload())
+                .containsExactly(new CheckedOut());
+            assertThat(page.unreadable()).hasSize(1);
+          }
+        });
   }
 
   @Test

@@ -110,8 +110,11 @@ public final class SearchCommand extends KeyspaceCommand {
         }
         page = printNext(node, query, page);
       }
+      if (page.scanReason().isEmpty()) {
+        tell(SearchPage.CAVEAT + " To rule that out, pass --all-streams.");
+      }
     }
-    tell("Searched all from %s to %s: %s.".formatted(from, query.to(), counts()));
+    tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));
     return ExitCode.FINE;
   }
 

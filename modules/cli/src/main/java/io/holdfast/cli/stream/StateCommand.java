@@ -66,7 +66,8 @@ final class StateCommand extends OneStreamCommand {
   @Option(
       names = "--class-path",
       paramLabel = "PATH",
-      description = "A jar or a folder with classes of the service. May be repeated.")
+      split = "${sys:path.separator}",
+      description = "Jars and folders with the classes of the service. May be repeated.")
   private List<Path> classPath = new ArrayList<>();
 
   @Option(

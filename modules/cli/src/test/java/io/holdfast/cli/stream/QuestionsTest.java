@@ -18,15 +18,20 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.CassandraExtension;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code search} and {@code stream state}. */
 @Tag("slow")
@@ -128,7 +133,7 @@ class QuestionsTest {
     Tool.Result result = tool.run("search", "--from=1h");
 
     assertThat(result.out()).hasLineCount(1_100);
-    assertThat(result.err()).contains("%, up to ", "Searched all");
+    assertThat(result.err()).contains("%, up to ", "Searched from", "pass --all-streams");
     assertThat(tool.run("search", "--from=noon").err()).contains("'noon' is not a time");
     assertThat(tool.run("search", "--from=1h", "--to=2h").code()).isEqualTo(2);
     assertThat(tool.run("search", "--from=1h", "--continue=x").code()).isEqualTo(2);
@@ -143,6 +148,38 @@ class QuestionsTest {
         .contains("at version 1: 50");
     assertThat(state(events, "3").err()).contains("has no version 3");
     assertThat(state("--events=Missing", "1").err()).contains("Check --class-path");
+  }
+
+  @Test
+  void loadsTheDeciderFromAClassPath(@TempDir Path sources, @TempDir Path classes)
+      throws Exception {
+    Path source =
+        Files.writeString(
+            sources.resolve("Till.java"),
+            """
+            import java.time.Instant;
+            import java.util.*;
+            record Paid(long cents) {}
+            record Total(long cents, Optional<Instant> since) {}
+            class Till implements io.holdfast.eventstore.decider.Decider<Paid, Total, Paid> {
+              public Total initialState() { return new Total(0, Optional.of(Instant.EPOCH)); }
+              public List<Paid> decide(Paid command, Total sum) { return List.of(); }
+              public Total evolve(Total sum, Paid paid) {
+                return new Total(sum.cents() + paid.cents(), sum.since());
+              }
+            }
+            """);
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-d", classes.toString(), source.toString()))
+        .isZero();
+    String path = "--class-path=" + sources + File.pathSeparator + classes;
+
+    Tool.Result result =
+        tool.run("stream", "state", "Order|1", "--decider=Till", "--events=Paid", path, "--json");
+
+    assertThat(result.code()).as(result.err()).isZero();
+    assertThat(result.json().at("/state/cents").asInt()).isEqualTo(100);
   }
 
   private static Tool.Result state(String serializer, String at) {

@@ -51,15 +51,16 @@ record Sighting(LogEntry batch, LogRange place, Kind kind) {
   }
 
   private CompletionStage<Boolean> isPlaceOf(StoredBatch stored, CassandraStorage storage) {
-    CompletionStage<Optional<LogSearch.Found>> own = new LogSearch(storage).find(stored);
+    LogSearch own = new LogSearch(storage);
     if (kind == Kind.UNCERTAIN) {
-      // An acknowledged entry may be further on than that search looks, which causes a repeat.
-      return own.thenApply(entry -> entry.isEmpty() || entry.get().position() == place.position());
+      return own.find(stored, place.end())
+          .thenApply(entry -> entry.isEmpty() || entry.get().position() == place.position());
     }
     return LogQueries.of(storage)
         .readNotes(stored.writer(), stored.logPosition(), stored.logPosition() + 1)
         .thenCombine(
-            own, (notes, entry) -> entry.isEmpty() && notes.stream().noneMatch(this::isAdoption));
+            own.find(stored),
+            (notes, entry) -> entry.isEmpty() && notes.stream().noneMatch(this::isAdoption));
   }
 
   private boolean isAdoption(BatchNote note) {

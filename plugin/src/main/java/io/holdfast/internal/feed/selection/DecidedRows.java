@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -37,7 +37,7 @@ public final class DecidedRows {
   static final class Decided {
     final long writerNr;
     final long position;
-    final SortedSet<Integer> selected = new TreeSet<>();
+    final NavigableSet<Integer> selected = new TreeSet<>();
     final SortedMap<Integer, Long> batchKeys = new TreeMap<>();
 
     /** The delivered entries that only the offset shows. Unknown if {@link #isDeleted}. */
