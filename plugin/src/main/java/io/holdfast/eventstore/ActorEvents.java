@@ -14,9 +14,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * The events of persistent actors, for durable subscriptions and read models. Pass the result of
  * {@link #streams} or {@link #store} wherever these take the streams of an event store.
  *
- * <p>Pekko's serializers and the journal's event adapters make the payloads. An event's stream id
- * is the persistence id, its version the sequence number, and its type the manifest of the event
- * adapter, or else of the serializer. Reads never start an actor, and have the same events as the
+ * <p>Pekko's serializers and the journal's event adapters produce the payloads. An event's stream
+ * id is the persistence id, its version the sequence number, and its type the manifest of the event
+ * adapter, or else of the serializer. Reads never start an actor, and return the same events as the
  * feed. All writes fail with a {@link RejectedException}. Thread-safe; no method blocks.
  */
 public final class ActorEvents {
@@ -45,7 +45,7 @@ public final class ActorEvents {
   /**
    * The events of one entity type.
    *
-   * @param eventType a type that all their events have. A subscription fails at any other event
+   * @param eventType a type that all their events have. A subscription fails on any other event
    */
   public <E> TypedStreams<E> streams(String entityType, Class<E> eventType) {
     return store().streams(entityType, eventType);

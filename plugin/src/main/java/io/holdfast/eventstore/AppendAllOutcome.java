@@ -26,7 +26,7 @@ public sealed interface AppendAllOutcome {
    * any stream.
    *
    * @param exception the exception with which {@link EventStore#appendAll} fails in this case. If
-   *     it is a conflict, it names all streams that do not fit
+   *     it is a conflict, it names all streams that do not meet their conditions
    * @param streams the refusal of each of these streams; all have the same type, such as {@link
    *     AppendOutcome.Conflict}, which says what to do
    */

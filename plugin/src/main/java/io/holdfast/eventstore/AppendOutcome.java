@@ -93,8 +93,8 @@ public sealed interface AppendOutcome {
 
   /**
    * The outcome is unknown: the events may be stored, or may still be stored later. Retrying the
-   * append does not store them twice if the caller gave the events their ids, or if an exact
-   * version is expected. A read on the same node also tells the outcome: see {@link
+   * append does not store them twice if the caller set the event ids, or if an exact version is
+   * expected. A read on the same node also reveals the outcome: see {@link
    * UnknownOutcomeException}.
    */
   record Unknown(UnknownOutcomeException exception) implements Refused {

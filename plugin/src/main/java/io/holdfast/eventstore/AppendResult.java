@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
  * The result of an append. The event is stored.
  *
  * @param event the event as it is stored, with its version and timestamp; the payload is the object
- *     that the caller gave
+ *     that the caller passed
  * @param currentVersion the version of the event
  */
 public record AppendResult<T>(StreamDomainEvent<T> event, long currentVersion) {

@@ -24,7 +24,7 @@ import java.util.Map;
  * @param checks conditions that further streams must meet; nothing is appended to these
  */
 public record AppendToStreams(List<AppendBatchInput> batches, Map<String, ExpectedVersion> checks) {
-  /** The maximum number of streams, those included that are only checked. */
+  /** The maximum number of streams, including those that are only checked. */
   public static final int MAX_STREAMS = 20;
 
   public AppendToStreams {
@@ -47,8 +47,8 @@ public record AppendToStreams(List<AppendBatchInput> batches, Map<String, Expect
   }
 
   /**
-   * Appends only if that stream, too, meets a condition, at the same moment. A stream of which you
-   * only need to know that it has not changed is checked, not appended to.
+   * Appends only if the given stream also meets a condition at the same moment. Use this for a
+   * stream that must not have changed, but gets no new events.
    */
   public AppendToStreams checking(String streamId, ExpectedVersion expectedVersion) {
     requireNonNull(streamId, "streamId");

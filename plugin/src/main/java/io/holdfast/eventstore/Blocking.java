@@ -26,7 +26,7 @@ public final class Blocking {
 
   /**
    * Waits until a call has completed, and returns its result. {@link EventStore#withTimeout} limits
-   * the time of a call.
+   * how long a call may take.
    *
    * @throws RuntimeException if the call fails. This is the exception of the call itself, such as a
    *     {@link ConcurrencyException}

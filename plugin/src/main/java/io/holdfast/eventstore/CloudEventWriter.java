@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  * 1.0 in JSON</a>, for other systems and for exports. The {@code subject} is the stream, and the
  * metadata becomes extension attributes.
  *
- * <p>An event's id is unique only within its stream, and only while the stream remembers it. So the
- * {@code source} names the stream and the version: {@code holdfast:Order%7C17/3}. If the metadata
- * has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}. But an event
- * that came as a CloudEvent keeps its own source and id. It is recognized by its metadata, which
- * has an entry {@code source}, and an entry {@code time} or {@link #ID}.
+ * <p>An event's id is unique only within its stream, and only while the stream remembers it. The
+ * {@code source} therefore names the stream and the version: {@code holdfast:Order%7C17/3}. If the
+ * metadata has another source, the {@code id} names them: {@code holdfast:Order%7C17/3/e1}.
+ * However, an event that arrived as a CloudEvent keeps its own source and id. It is recognized by
+ * its metadata, which has an entry {@code source}, and an entry {@code time} or {@link #ID}.
  *
  * <p>Metadata entries with the names of CloudEvents attributes become these attributes: {@code
  * source}, {@code time}, {@code datacontenttype}, {@code dataschema}. Without an entry {@code
@@ -58,13 +58,13 @@ public final class CloudEventWriter {
   public static final String TAGS = "holdfasttags";
 
   /**
-   * A metadata entry that is {@code true} if the payload is binary data as text in base64. Such a
-   * payload is written to the member of this name.
+   * A metadata entry that is {@code true} if the payload is binary data encoded as a base64 string.
+   * Such a payload is written to the member of this name.
    */
   public static final String DATA_BASE64 = "data_base64";
 
   /**
-   * A metadata entry with the text to write as {@code id} in place of the event's id. CloudEvents
+   * A metadata entry with the string to write as {@code id} in place of the event's id. CloudEvents
    * of different sources may have the same id, but two events of a stream may not.
    */
   public static final String ID = "cloudevent_id";
@@ -124,7 +124,7 @@ public final class CloudEventWriter {
     }
   }
 
-  /** The event as JSON, without the end of the line. */
+  /** The event as JSON, without a line terminator. */
   public ObjectNode write(StreamDomainEvent<?> event) {
     JsonNode data =
         event.payload() instanceof ErasedPayload ? NullNode.getInstance() : tree(event.payload());

@@ -57,7 +57,7 @@ public final class ConcurrencyException extends EventStoreException {
   /**
    * The same conflict, with a message that says that a command has given up after it.
    *
-   * @param attempts how often the command was tried, from 1
+   * @param attempts how many times the command was tried, from 1
    */
   public ConcurrencyException afterAttempts(int attempts) {
     if (attempts < 1) {

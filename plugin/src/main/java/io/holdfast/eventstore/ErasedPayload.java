@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 /**
  * The payload of an event whose subject was {@linkplain Subjects#erase erased}. Nobody can read the
- * original payload any more. The event keeps its place, id, type, time, metadata and tags.
+ * original payload any more. The event keeps its position, id, type, time, metadata and tags.
  *
- * <p>Wherever events have a type of the application, as in {@link TypedStreams} and deciders, an
+ * <p>Wherever events are read as an application type, as in {@link TypedStreams} and deciders, an
  * erased event is left out, like a deleted one. A decider can {@linkplain
  * io.holdfast.eventstore.decider.Decider#evolveErased fold it by its type}. An event with a
  * {@linkplain EventStoreBuilder#redaction redacted form} has that as its payload instead.

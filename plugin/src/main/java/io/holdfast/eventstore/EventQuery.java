@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Selects events of a stream by their types and tags. This is the query of the specification of <a
- * href="https://dcb.events/specification/">dynamic consistency boundaries</a> (DCB). Immutable.
+ * Selects events of a stream by their types and tags. This is the query defined in the
+ * specification for <a href="https://dcb.events/specification/">dynamic consistency boundaries</a>
+ * (DCB). Immutable.
  *
  * <pre>{@code
  * EventQuery.types("CourseDefined", "CourseCapacityChanged").withTags("course:c1")

@@ -10,7 +10,7 @@ import java.util.function.BiFunction;
 /** Configures and starts an {@link EventStore}; see {@link EventStore#builder}. Not thread-safe. */
 public interface EventStoreBuilder {
   /**
-   * Selects another store than {@code holdfast} in the same actor system. Its configuration is at
+   * Selects a store other than {@code holdfast} in the same actor system. Its configuration is at
    * another path, has all sections that {@code holdfast} has, and has its own keyspace.
    *
    * <pre>{@code
@@ -19,7 +19,7 @@ public interface EventStoreBuilder {
    *
    * @param path the path of the sections, such as {@code tenant2}. All nodes must use the same path
    * @throws IllegalStateException if the builder is for a store with its own streams, such as the
-   *     store in memory
+   *     in-memory store
    */
   EventStoreBuilder config(String path);
 
@@ -27,29 +27,29 @@ public interface EventStoreBuilder {
   EventStoreBuilder serializer(EventSerializer serializer);
 
   /**
-   * Encrypts the payloads of subjects, such as persons, with a key for each subject. Holdfast makes
+   * Encrypts the payloads of subjects, such as people, with one key per subject. Holdfast generates
    * these keys and keeps them in the keyspace, encrypted with the master key. {@link
    * Subjects#erase} destroys the key of a subject, and so makes its payloads unreadable.
    *
-   * <p>Without this setting, a store encrypts nothing, and cannot read such payloads. So first give
-   * it to all nodes with a function that returns nothing. Payloads that are not encrypted remain
-   * readable. Needs {@code com.google.crypto.tink:tink} on the class path.
+   * <p>Without this setting, a store encrypts nothing, and cannot read such payloads. Roll it out
+   * to all nodes first, with a function that returns nothing. Payloads that are not encrypted
+   * remain readable. Needs {@code com.google.crypto.tink:tink} on the class path.
    *
-   * @param masterKey must be able to decrypt what those of all other nodes have encrypted
+   * @param masterKey must be able to decrypt what the master keys of all other nodes have encrypted
    * @param subjectOf the id of the subject to whom a payload belongs, given the event's logical
    *     type name and the payload; empty to store the payload unencrypted. It must be the same when
-   *     an append is retried. It is stored in the clear, and limited like the id of a stream. The
-   *     function also gets the states of snapshots that have no subject yet. It must be thread-safe
-   *     and must not block. An exception rejects the append
+   *     an append is retried. It is stored in plaintext, and has the same limits as a stream id.
+   *     The function also gets the states of snapshots that have no subject yet. It must be
+   *     thread-safe and must not block. An exception rejects the append
    */
   EventStoreBuilder encryption(
       MasterKey masterKey, BiFunction<String, Object, Optional<String>> subjectOf);
 
   /**
    * Lets events outlive their personal data. The redacted form of a payload is stored unencrypted,
-   * beside its ciphertext. After the erasure, all readers get that form as an ordinary event, which
-   * is {@linkplain StreamDomainEvent#isRedacted marked}. Events that are stored already stay as
-   * they are. Needs {@link #encryption}. Releases without this method cannot read such events.
+   * alongside its ciphertext. After the erasure, all readers get that form as an ordinary event,
+   * which is {@linkplain StreamDomainEvent#isRedacted marked}. Events that are already stored stay
+   * as they are. Needs {@link #encryption}. Releases without this method cannot read such events.
    *
    * @param redact gets the logical type name and the payload of each event that has a subject. It
    *     returns a new object of the same event type without the personal data, or nothing to erase
@@ -66,8 +66,8 @@ public interface EventStoreBuilder {
   /**
    * Replaces the clock. The default is the system's clock. The clock sets the timestamps of events,
    * and decides which events are too old to be kept. Timestamps are set by the node that hosts the
-   * stream, for appends from any node. So all stores that share the streams of an actor system have
-   * one clock: a store without a clock of its own uses the clock of the first store.
+   * stream, for appends from any node. All stores that share the streams of an actor system
+   * therefore use the same clock: a store without its own clock uses the clock of the first store.
    */
   EventStoreBuilder clock(InstantSource clock);
 

@@ -4,7 +4,7 @@ package io.holdfast.eventstore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation of the event store failed. The class tells which of four outcomes it is:
+ * An operation of the event store failed. The class identifies one of four outcomes:
  *
  * <ul>
  *   <li>{@link RejectedException}: the input is invalid; do not retry it unchanged.

@@ -54,8 +54,9 @@ public sealed interface ExpectedVersion {
     }
 
     /**
-     * The same expectation, which also holds only if the stream has this first version. Then no
-     * event was deleted since a writer read the stream. A deletion does not change the version.
+     * The same expectation, but the stream must also have this first version. This ensures that no
+     * event has been deleted since the writer read the stream. A deletion does not change the
+     * version.
      *
      * @param value the {@link StreamInfo#firstVersion} that the writer has read
      */
@@ -114,9 +115,9 @@ public sealed interface ExpectedVersion {
 
   /**
    * Holds if no event after a version matches a query. Other events do not matter, so writers who
-   * decide on different events of one stream do not get in each other's way. This is the append
-   * condition of the specification of <a href="https://dcb.events/specification/">dynamic
-   * consistency boundaries</a> (DCB). Only for appends.
+   * decide on different events of one stream do not conflict. This is the append condition defined
+   * in the specification for <a href="https://dcb.events/specification/">dynamic consistency
+   * boundaries</a> (DCB). Only for appends.
    *
    * <p>Deleted events do not match, nor do events above the stream's {@code maxCount}. Events that
    * are older than its {@code maxAge} match until they are deleted.

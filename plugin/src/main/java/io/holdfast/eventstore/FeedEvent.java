@@ -23,17 +23,17 @@ public record FeedEvent(
     requireNonNull(offset, "offset");
   }
 
-  /** An event whose stored size is not known, for tests of handlers. */
+  /** An event whose stored size is not known, for testing handlers. */
   public FeedEvent(StreamDomainEvent<?> event, FeedOffset offset, boolean last) {
     this(event, offset, last, 0);
   }
 
-  /** The events that an upcaster made of one stored event whose size is not known. */
+  /** The events that an upcaster produced from one stored event whose size is not known. */
   public static List<FeedEvent> sharing(FeedOffset offset, List<StreamDomainEvent<?>> events) {
     return sharing(offset, events, 0);
   }
 
-  /** The events that an upcaster made of one stored event, all with the offset after it. */
+  /** The events that an upcaster produced from one stored event, all with the offset after it. */
   public static List<FeedEvent> sharing(
       FeedOffset offset, List<StreamDomainEvent<?>> events, int storedBytes) {
     List<FeedEvent> all = new ArrayList<>(events.size());

@@ -20,12 +20,12 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class for a wrapper of an event store. It passes every call on to its delegate, also
- * those that later releases add. Override {@link #onAppend} to check, change or observe all
+ * The base class for a wrapper of an event store. It forwards every call to its delegate, including
+ * methods that later releases add. Override {@link #onAppend} to check, change or observe all
  * appends. Subclasses must be thread-safe, and must not block.
  *
  * <p>Short forms, such as {@link #readStream(String)}, call the methods that this class declares.
- * To see all reads of pages, override both other forms of {@code readStream}. If you change events,
+ * To see all paged reads, override both other forms of {@code readStream}. If you change events,
  * keep their tags and their {@linkplain StreamDomainEvent#subject subjects}.
  */
 // No method is final, because frameworks make their proxies by subclassing.
@@ -78,12 +78,12 @@ public abstract class ForwardingEventStore implements EventStore {
 
   /**
    * Whether the waiting commands of a busy stream may share an append or a commit; false by
-   * default. {@link #onAppend} still sees each command alone, but overrides of the other append
-   * methods do not see it. If {@code onAppend} does not pass a command on at once, with the same
-   * stream, condition and number of events, the shared append is rejected, and its commands are
-   * tried in smaller groups.
+   * default. {@link #onAppend} still sees each command separately, but overrides of the other
+   * append methods do not see it. If {@code onAppend} does not forward a command immediately, with
+   * the same stream, condition and number of events, the shared append is rejected, and its
+   * commands are tried in smaller groups.
    *
-   * <p>A wrapper below this one that is no {@code ForwardingEventStore} gets the events of all
+   * <p>A wrapper below this one that is not a {@code ForwardingEventStore} gets the events of all
    * commands in one batch. Return true only if that does no harm.
    */
   public boolean allowsSharedAppends() {

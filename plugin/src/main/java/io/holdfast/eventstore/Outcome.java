@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The outcome of an operation as a value: {@link Done} or {@link Refused}. Appends have outcomes of
- * their own, {@link AppendOutcome}.
+ * The outcome of an operation as a value: {@link Done} or {@link Refused}. Appends have their own
+ * outcome type, {@link AppendOutcome}.
  *
  * <pre>{@code
  * store.tryDeleteStream("Order|17", ExpectedVersion.exactly(5)).thenApply(outcome ->
@@ -25,8 +25,8 @@ public sealed interface Outcome<T> {
   /**
    * The operation was refused, or its outcome is unknown.
    *
-   * @param exception the exception with which the operation would have failed. Its class tells
-   *     which outcome it is, and what to do
+   * @param exception the exception with which the operation would have failed. Its class identifies
+   *     the outcome and indicates what to do
    */
   record Refused<T>(EventStoreException exception) implements Outcome<T> {
     public Refused {

@@ -5,14 +5,13 @@ package io.holdfast.eventstore;
 public enum ReadConsistency {
   /**
    * The answer includes every append that any node acknowledged before the call. To guarantee this,
-   * the stream's owner checks that it is still the owner, with a small read of Cassandra. All
-   * streams and appends of a node that wait at that moment share this read. A query that arrives
-   * while an append is being written needs no read of its own. A node that has not written to the
-   * stream reads its version from Cassandra instead, and does not take it over. This is the
-   * default.
+   * the stream's owner checks that it is still the owner, with a small Cassandra read. All streams
+   * and appends of a node that wait at that moment share this read. A query that arrives while an
+   * append is being written needs no read of its own. A node that has not written to the stream
+   * reads its version from Cassandra instead, and does not take it over. This is the default.
    *
-   * <p>If a call of this node to the stream has an {@linkplain UnknownOutcomeException unknown
-   * outcome}, the read first ends that call. For this, the stream's actor takes the stream over.
+   * <p>If a call from this node to the stream has an {@linkplain UnknownOutcomeException unknown
+   * outcome}, the read first ends that call. To do so, the stream's actor takes the stream over.
    */
   LINEARIZABLE,
   /**

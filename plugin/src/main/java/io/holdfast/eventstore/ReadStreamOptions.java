@@ -16,7 +16,7 @@ import java.util.OptionalInt;
  *     may split or drop them
  * @param reverse whether the highest version comes first
  * @param consistency whether the read must see every append that was acknowledged before it began
- * @param query selects the events to return; others do not count for the limit
+ * @param query selects the events to return; others do not count towards the limit
  */
 public record ReadStreamOptions(
     long fromVersion,
@@ -82,8 +82,8 @@ public record ReadStreamOptions(
   }
 
   /**
-   * Reads only events that match a query. A node's first such read takes as long as one of the
-   * whole range. The node then remembers the events' types and tags, within a limit of memory, and
+   * Reads only events that match a query. A node's first such read takes as long as reading the
+   * whole range. The node then remembers the events' types and tags, within a memory limit, and
    * reads only the events that match or that it has not seen yet.
    */
   public ReadStreamOptions matching(EventQuery value) {

@@ -15,11 +15,12 @@ import java.util.OptionalLong;
  * @param continueFrom where the next page begins: its {@code fromVersion}, or its {@code toVersion}
  *     when reading in reverse. Present if the range has more stored events than this page, because
  *     of the {@code limit} or the store's {@code max-read-events} or {@code max-read-bytes}; empty
- *     if the range is complete. It can be present although the page has no events, because an
- *     upcaster dropped them all, and although the rest of the range has none that match the query
+ *     if the range is complete. It can be present even if the page has no events, because an
+ *     upcaster dropped them all, or if the rest of the range has none that match the query
  * @param stream the stream when the read began
  * @param readTo the highest version that this page covers. A writer who decides on these events
- *     passes it to {@link ExpectedVersion#noneMatching}; of several pages, the highest
+ *     passes it to {@link ExpectedVersion#noneMatching}; after reading several pages, it passes the
+ *     highest
  */
 public record ReadStreamResult(
     List<StreamDomainEvent<?>> events, OptionalLong continueFrom, StreamInfo stream, long readTo) {

@@ -12,16 +12,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Tells whether a build can read the events of a keyspace, before it is deployed.
+ * Checks whether a build can read the events of a keyspace, before it is deployed.
  *
  * <pre>{@code
  * SerializerCheck.run(ConfigFactory.load(), serializer).toCompletableFuture().join().orThrow();
  * }</pre>
  *
- * <p>The check deserializes every stored event of the event store, with the upcasters. It joins no
- * cluster, and writes nothing. It leaves out snapshots, and the events of persistent actors. It
- * runs no decider, and accepts whatever the serializer accepts, such as a renamed field that is
- * read as {@code null}.
+ * <p>The check deserializes every stored event of the event store, with the upcasters. It does not
+ * join a cluster or write anything. It leaves out snapshots, and the events of persistent actors.
+ * It does not run deciders, and accepts whatever the serializer accepts, such as a renamed field
+ * that is read as {@code null}.
  *
  * @param events how many stored events were checked
  * @param skipped how many of them gave no payload, because they are erased, or because the
@@ -59,7 +59,7 @@ public record SerializerCheck(long events, long skipped, List<Finding> findings)
   }
 
   /**
-   * Checks a serializer. The time grows with the store; the progress is logged.
+   * Checks a serializer. The running time grows with the size of the store; progress is logged.
    *
    * @param config the service's configuration. Its section {@code pekko} is ignored
    * @return fails with an {@link EventStoreException} if the keyspace does not exist, or cannot be

@@ -31,8 +31,8 @@ import org.apache.pekko.cluster.typed.Join;
 
 /**
  * An event store with its own actor system, for an application that runs as one process. The node
- * forms a cluster of its own on the loopback interface. It has the same actors, journal and stored
- * data as any other node, so a cluster can take its keyspace over. Thread-safe.
+ * forms its own cluster on the loopback interface. It has the same actors, journal and stored data
+ * as any other node, so a cluster can take its keyspace over. Thread-safe.
  *
  * <pre>{@code
  * try (SingleNode node = SingleNode.start("127.0.0.1:9042", "shop", OrderEvent.class)) {
@@ -40,9 +40,9 @@ import org.apache.pekko.cluster.typed.Join;
  * }
  * }</pre>
  *
- * <p>Two such nodes on one keyspace lose no acknowledged event, and expected versions hold. But
- * they take the streams from each other, so calls are slower and may fail, and both run each
- * durable subscription.
+ * <p>Two such nodes on one keyspace do not lose acknowledged events, and expected versions are
+ * still enforced. However, they compete for the streams, so calls are slower and may fail, and both
+ * run each durable subscription.
  */
 public final class SingleNode implements AutoCloseable {
   private final ActorSystem<Void> system;
@@ -89,11 +89,12 @@ public final class SingleNode implements AutoCloseable {
   }
 
   /**
-   * Stops the node in an orderly way, and waits for its end. Until then, its threads keep the JVM
-   * alive. A second call has no effect. If the thread is interrupted, the node ends in the
-   * background. Do not call this on a thread of the actor system.
+   * Shuts the node down gracefully, and waits for it to terminate. Until then, its threads keep the
+   * JVM alive. A second call has no effect. If the thread is interrupted, the shutdown continues in
+   * the background. Do not call this on a thread of the actor system.
    *
-   * @throws IllegalStateException if the node outlasts all phases of Pekko's coordinated shutdown
+   * @throws IllegalStateException if the node is still running after all phases of Pekko's
+   *     coordinated shutdown
    */
   @Override
   public void close() {
@@ -153,7 +154,7 @@ public final class SingleNode implements AutoCloseable {
 
     /**
      * Starts the node, and blocks until its store is {@linkplain EventStore#ready ready}. After a
-     * failure, nothing keeps running.
+     * failure, nothing is left running.
      *
      * @throws UnavailableException if Cassandra cannot be used; the message says why
      * @throws IllegalArgumentException if a setting is wrong, or names seed nodes

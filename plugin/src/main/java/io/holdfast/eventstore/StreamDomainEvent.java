@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param payload the event's content
  * @param metadata the event's metadata
  * @param tags the event's tags; may be empty
- * @param transactionId what the events of one {@link EventStore#appendAll} have in common, in all
+ * @param transactionId the id shared by the events of one {@link EventStore#appendAll}, across all
  *     its streams; {@code null} for events of other appends. Transactions that share a commit are
  *     one such call
  * @param subject the id of the {@linkplain Subjects subject} for whom the payload is encrypted in

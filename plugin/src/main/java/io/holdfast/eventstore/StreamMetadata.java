@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  * @param maxCount the number of most recent events that the stream keeps, from 1; empty to keep all
  *     events
  * @param maxAge how long the stream keeps an event after it was recorded, in whole milliseconds
- *     from 1 (fractions are dropped); empty to keep events for ever
+ *     from 1 (fractions are dropped); empty to keep events forever
  */
 public record StreamMetadata(OptionalLong maxCount, Optional<Duration> maxAge) {
   private static final Duration LONGEST_AGE = Duration.ofMillis(Long.MAX_VALUE);

@@ -7,8 +7,8 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * The subjects of a store that {@linkplain EventStoreBuilder#encryption encrypts} payloads: the
- * persons, or others, to whose data the payloads belong. Each subject has a key of its own, which
- * is stored in the keyspace, encrypted with the master key. Thread-safe.
+ * people or other entities whose data the payloads contain. Each subject has its own key, which is
+ * stored in the keyspace, encrypted with the master key. Thread-safe.
  */
 public interface Subjects {
   /**
@@ -34,10 +34,10 @@ public interface Subjects {
 
   /**
    * Reads all events of a subject, as for a subject access request. It decrypts no other event, but
-   * scans all streams, so its time grows with the store.
+   * scans all streams, so its running time grows with the size of the store.
    *
-   * <p>The source has each stored event that was acknowledged before it was run, once and in the
-   * order of its stream. If the subject is erased, so are the payloads.
+   * <p>The source emits each stored event that was acknowledged before it was run, once and in
+   * stream order. If the subject is erased, so are the payloads.
    *
    * @return fails like {@link EventStore#readAll}, and with a {@link RejectedException} if the id
    *     is invalid
@@ -50,12 +50,13 @@ public interface Subjects {
   }
 
   /**
-   * Encrypts all keys again, with the present master key. After that, the former one is no longer
-   * needed. May run while the store is used. After a failure, some keys may have the former form:
-   * then call it again. {@link EventStore#withTimeout} does not limit it.
+   * Re-encrypts all keys with the current master key, after which the previous one is no longer
+   * needed. May run while the store is in use. After a failure, some keys may still be encrypted
+   * with the previous master key, so call this method again. {@link EventStore#withTimeout} does
+   * not limit it.
    *
-   * <p>Stores with only the former master key make no keys from then on. Takes at least two
-   * seconds, to leave time for the keys that such stores have already sent to Cassandra.
+   * <p>Stores that have only the previous master key cannot create keys from then on. Takes at
+   * least two seconds, to leave time for the keys that such stores have already sent to Cassandra.
    *
    * @return the number of keys. Fails with {@link UnknownOutcomeException} if the master key cannot
    *     decrypt some of them; the message names subjects

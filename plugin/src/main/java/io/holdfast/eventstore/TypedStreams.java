@@ -93,7 +93,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
 
   /**
    * The same streams with a timeout for each call, as {@link EventStore#withTimeout} sets it.
-   * {@link #read} needs a call for each page.
+   * {@link #read} makes one call per page.
    */
   public TypedStreams<E> withTimeout(Duration timeout) {
     return new TypedStreams<>(store.withTimeout(timeout), entityType, eventType);
@@ -112,8 +112,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
    * Appends events if the stream is at the expected version.
    *
    * @param expectedVersion from 0; 0 is the version of a stream that never had an event
-   * @return fails with {@link ConcurrencyException} if the stream is at another version; nothing is
-   *     written then
+   * @return fails with {@link ConcurrencyException} if the stream is at another version; in that
+   *     case, nothing is written
    */
   @SafeVarargs
   public final CompletionStage<AppendBatchResult> append(
@@ -122,10 +122,10 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   }
 
   /**
-   * Appends events with their own ids, metadata or tags, or under another condition than a version.
+   * Appends events with their own ids, metadata or tags, or under a condition other than a version.
    *
    * @return fails with {@link ConcurrencyException} if the stream does not meet the condition;
-   *     nothing is written then
+   *     in that case, nothing is written
    */
   @SafeVarargs
   public final CompletionStage<AppendBatchResult> append(
@@ -190,7 +190,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   }
 
   /**
-   * Reads all events of a stream, page after page. They are in memory together; {@link
+   * Reads all events of a stream, page by page, and holds them all in memory; {@link
    * EventStore#streamEvents} reads streams of any length. A stream that does not exist has no
    * events. {@linkplain ErasedPayload Erased} events are left out.
    *

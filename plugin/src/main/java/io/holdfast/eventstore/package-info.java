@@ -13,7 +13,7 @@
  * }</pre>
  *
  * <p>{@link io.holdfast.eventstore.EventStore} has all operations. Its inputs and results are
- * records, with a method {@code with…} for each value that a copy can replace. Options and filters
+ * records, with a {@code with…} method for each value that a copy can replace. Options and filters
  * of reads name only the option: {@code ReadStreamOptions.all().fromVersion(5).limit(10)}.
  *
  * <p>{@link io.holdfast.eventstore.decider} is for streams with rules, where the decision on a

@@ -3,9 +3,9 @@ package io.holdfast.feed;
 
 /**
  * The feed may no longer have all events after an offset that match the filter: rows of the writer
- * log that a reader would need are deleted, since they were older than {@code feed.retention}. The
- * events themselves are still in their streams, unless they were deleted there. Begin with {@link
- * FeedOffset#streamsFirst}, which reads them from there.
+ * log that a reader would need have been deleted because they were older than {@code
+ * feed.retention}. The events themselves are still in their streams, unless they were deleted
+ * there. Begin with {@link FeedOffset#streamsFirst}, which reads them from there.
  */
 public final class ExpiredOffsetException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * FeedFilter.all().entityType("Order").eventType("OrderPlaced", "OrderPaid").slices(0, 511)
  * }</pre>
  *
- * <p>A reader skips the rows of the logs that their summaries rule out. The events of a batch are
+ * <p>A reader skips log rows whose summaries show that they cannot match. The events of a batch are
  * decoded or read from their stream only if the batch may contain an event that matches. Immutable.
  */
 public final class FeedFilter {

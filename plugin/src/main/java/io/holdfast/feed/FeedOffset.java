@@ -10,15 +10,15 @@ import java.util.OptionalLong;
 import org.apache.pekko.persistence.query.Offset;
 
 /**
- * A place in the feed of all events: where a reader begins, or how far it has read.
+ * A position in the feed of all events: where a reader begins, or how far it has read.
  *
  * <p>Every event comes with the offset after it. A reader that begins at this offset receives the
  * events that follow, with any filter. If an upcaster or an event adapter splits an event, each
- * part has an offset of its own.
+ * part has its own offset.
  *
  * <p>An offset is a vector with a position for each writer whose log the reader has begun and not
- * finished. It takes about ten bytes for each node. Dead nodes whose logs are not closed yet count
- * as well, and so do up to a few dozen ended writers while a reader is catching up. Offsets have no
+ * finished. It takes about ten bytes per node. Dead nodes whose logs are not closed yet count as
+ * well, and so do up to a few dozen stopped writers while a reader is catching up. Offsets have no
  * meaningful order. An offset is valid only in the store that it comes from; other stores refuse it
  * with a {@link ForeignOffsetException}.
  *
@@ -28,7 +28,7 @@ import org.apache.pekko.persistence.query.Offset;
  * extend this class.
  */
 public abstract class FeedOffset extends Offset {
-  /** Only for Holdfast itself. */
+  /** For internal use only. */
   protected FeedOffset() {}
 
   /**
@@ -41,14 +41,14 @@ public abstract class FeedOffset extends Offset {
   }
 
   /**
-   * A place before every stored event, also those that no log has: events that were written while
-   * {@code holdfast.journal.feed} was off, or by a build before there were logs, and events whose
-   * rows of the log are deleted.
+   * A position before every stored event, including those that are not in any log: events that were
+   * written while {@code holdfast.journal.feed} was off or by a build that predates the logs, and
+   * events whose log rows have been deleted.
    *
    * <p>The reader receives the events of one stream after the other, and then continues with the
-   * events that were logged since it began. An event that is written in the meantime may come
-   * twice. While the streams are read, an offset contains the id of a stream, in hexadecimal
-   * digits.
+   * events that were logged since it began. An event that is written in the meantime may be
+   * delivered twice. While the streams are read, an offset contains the id of a stream, in
+   * hexadecimal digits.
    */
   public static FeedOffset streamsFirst() {
     return FeedPosition.STREAMS_FIRST;
@@ -56,7 +56,8 @@ public abstract class FeedOffset extends Offset {
 
   /**
    * The end of the feed when the reader begins. Events that are acknowledged later follow. If an
-   * append to several streams is in flight, perhaps only the events of some streams follow.
+   * append to several streams is in flight, the reader may receive its events for only some of the
+   * streams.
    */
   public static FeedOffset now() {
     return FeedPosition.NOW;
@@ -72,12 +73,14 @@ public abstract class FeedOffset extends Offset {
 
   /**
    * One offset for ranges of slices that were read separately. A reader that begins at it continues
-   * each slice exactly where its range was. So it serves fewer, more or other ranges than before.
+   * each slice exactly where its range left off. Use it to switch to fewer, more or different
+   * ranges.
    *
    * <p>The offsets of events are as long as the merged one until the reader has caught up. A reader
-   * of slices that the ranges lack is refused. Queries for durable states take no merged offset.
+   * that asks for slices outside the ranges is refused. Queries for durable states do not accept a
+   * merged offset.
    *
-   * @param offsets by range. For a range that has stored none, the offset at which it begins.
+   * @param offsets by range. For a range that has no stored offset, the offset at which it begins.
    *     Pekko's {@code NoOffset} and {@code TimestampOffset} mean the same as in queries
    * @throws IllegalArgumentException if there are no ranges, if they overlap or have a gap, or if
    *     an offset means nothing in a feed
@@ -97,7 +100,7 @@ public abstract class FeedOffset extends Offset {
   }
 
   /**
-   * A place in a feed with a single log.
+   * A position in a feed with a single log.
    *
    * @param position of the next event, from 1
    * @deprecated Use the test kit's {@code InMemoryEventStore} instead of a feed of your own.
@@ -121,7 +124,7 @@ public abstract class FeedOffset extends Offset {
   }
 
   /**
-   * Parses the string of {@link #toString}.
+   * Parses a string returned by {@link #toString}.
    *
    * @throws IllegalArgumentException if the string is not an offset
    */

@@ -3,7 +3,7 @@ package io.holdfast.feed;
 
 /**
  * The offset belongs to another store's feed: to another keyspace, to a keyspace that was dropped
- * and created again, or to a store in memory. Or it is beyond the end of this feed, because the
+ * and created again, or to an in-memory store. Or it is beyond the end of this feed, because the
  * keyspace was restored from an older backup. It does not tell which events of this feed a reader
  * has received.
  */

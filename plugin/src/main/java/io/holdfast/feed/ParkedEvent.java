@@ -14,8 +14,8 @@ import java.util.UUID;
  * @param streamId the id of the event's stream
  * @param version the event's version in its stream
  * @param offset the place after the event in the feed
- * @param attempts how often the handler was called with the event, or the event was read; 0 if it
- *     only waits, behind an earlier event of its stream or for a newer build
+ * @param attempts how many times the handler was called with the event, or the event was read; 0 if
+ *     it is only waiting, behind an earlier event of its stream or for a newer build
  * @param error the failure of the last attempt; without messages if the event has a subject
  * @param parkedAt when the event was parked, by the clock of the instance's node
  * @param generation distinguishes the times that the same event was parked

@@ -25,7 +25,7 @@ import org.apache.pekko.persistence.SnapshotMetadata;
  * are never used again, and the id stays listed.
  *
  * <p>The ids of a list are handled in order, up to the first failure. A stage fails with a {@link
- * JournalException} that names the id; a part of the work may be done then, and a retry completes
+ * JournalException} that names the id; part of the work may already be done, and a retry completes
  * it. Invalid arguments throw an {@link IllegalArgumentException} before anything is deleted.
  */
 public final class Cleanup {
@@ -50,7 +50,9 @@ public final class Cleanup {
     return new Cleanup(steps.dryRun());
   }
 
-  /** Deletes the events, also those that the feed keeps, the snapshots and the durable state. */
+  /**
+   * Deletes the events (including those that the feed keeps), the snapshots and the durable state.
+   */
   public CompletionStage<Done> deleteAll(String persistenceId) {
     return deleteAll(List.of(persistenceId));
   }
@@ -66,7 +68,7 @@ public final class Cleanup {
                 .thenCompose(done -> steps.deleteState(id)));
   }
 
-  /** Deletes all events. The feed keeps them as {@code feed.keep-deleted-events} says. */
+  /** Deletes all events. The feed keeps them according to {@code feed.keep-deleted-events}. */
   public CompletionStage<Done> deleteAllEvents(String persistenceId) {
     return deleteAllEvents(List.of(persistenceId));
   }

@@ -81,7 +81,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
   /**
    * The problems that this node has noticed in the last two minutes, whether or not it is ready.
    * The keys are their names, such as {@code no-quorum}. {@code docs/operations/monitoring.md}
-   * explains them. The values say more, for people.
+   * explains them. The values are human-readable details.
    */
   public Map<String, String> recentProblems() {
     return measurements.recentProblems();

@@ -161,7 +161,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     return PluginFuture.of(parts().writes().write(all));
   }
 
-  /** Writes bypass Pekko's handling, which costs a timer and a change of threads for each. */
+  /** Writes bypass Pekko's handling, which costs a timer and a thread switch per write. */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
     if (refusal != null) {

@@ -40,9 +40,9 @@ import scala.runtime.BoxedUnit;
  *
  * <p>A snapshot of any size is visible as a whole or not at all. It replaces all other snapshots at
  * the same sequence number. Snapshots need no fencing: a snapshot is based only on events that its
- * actor has recovered or persisted, and these are settled. So the snapshots of two actors at the
- * same sequence number are based on the same events. A rejected event is no exception: the journal
- * fills its sequence number before the actor hears of the rejection.
+ * actor has recovered or persisted, and these can no longer change. So the snapshots of two actors
+ * at the same sequence number are based on the same events. A rejected event is no exception: the
+ * journal fills its sequence number before the actor is told about the rejection.
  */
 public final class HoldfastSnapshotStore extends SnapshotStore implements Pekko2Plugin.Snapshots {
   /** Set if the settings are wrong; then the path is the only other field that is set. */

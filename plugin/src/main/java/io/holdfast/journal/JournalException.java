@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.internal.DamageException;
 
 /**
- * A write, recovery or deletion failed, of events, of a snapshot or of a durable state. Pekko stops
- * a persistent actor whose write failed. The actor finds out at its next recovery what is stored.
+ * A write, recovery or deletion of events, a snapshot or a durable state failed. Pekko stops a
+ * persistent actor whose write failed. The actor finds out at its next recovery what is stored.
  * {@link #outcome()} says what to tell a client until then.
  */
 public final class JournalException extends RuntimeException {
@@ -17,7 +17,9 @@ public final class JournalException extends RuntimeException {
   public enum Outcome {
     /** Nothing was stored, and nothing will be stored later. Trying again later may succeed. */
     UNAVAILABLE,
-    /** The events or the state may have been stored. The next recovery shows it. */
+    /**
+     * The events or the state may have been stored. The next recovery will show whether they were.
+     */
     UNKNOWN
   }
 

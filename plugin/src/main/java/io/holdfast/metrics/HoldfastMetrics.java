@@ -37,7 +37,7 @@ public final class HoldfastMetrics implements MeterBinder {
   }
 
   /**
-   * Registers the meters and starts to measure. Can be called at any time and for any number of
+   * Registers the meters and starts recording. Can be called at any time and for any number of
    * registries. Does nothing if the registry is already bound.
    */
   @Override

@@ -63,10 +63,10 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p><b>Emitted events never disappear.</b> An event is emitted only when it is settled: after
  * that, no failure and no other writer of the same persistence id can remove it. Events come in the
- * order of their sequence numbers, from 1, without deleted ones. A query that ends includes every
- * event that was acknowledged before the query was run. A query that does not end emits events of
- * this actor system immediately, and other events within {@code refresh-interval}. It can emit an
- * event before the writer receives its acknowledgement.
+ * order of their sequence numbers, from 1, without deleted ones. A finite query includes every
+ * event that was acknowledged before the query was run. A live query emits events of this actor
+ * system immediately, and other events within {@code refresh-interval}. It can emit an event before
+ * the writer receives its acknowledgement.
  *
  * <p>The event adapters of the journal in {@code write-plugin} are applied. Events of an event
  * store's streams are {@link io.holdfast.serialization.RecordedEvent}s.
@@ -200,7 +200,7 @@ public final class HoldfastReadJournal
 
   /**
    * The existing ids, followed by each new id within about one {@code refresh-interval}. Never
-   * ends. This query reads all ids again after each interval, and keeps eight bytes for each id in
+   * ends. This query reads all ids again after each interval, and keeps eight bytes per id in
    * memory. It is meant for thousands of ids; millions are possible if the interval is long.
    */
   @Override
@@ -260,14 +260,14 @@ public final class HoldfastReadJournal
   }
 
   /**
-   * All events of all persistent actors that match the filter, from an offset in the feed on,
+   * All events of all persistent actors that match the filter, starting at an offset in the feed,
    * followed by new events. Never ends.
    *
    * <p>Every acknowledged event is delivered, no matter when and by which node it was written. A
    * delivered event never disappears afterwards. Each actor's events are first delivered in the
-   * order of their sequence numbers. A query that resumes at an envelope's offset delivers no
-   * earlier event again, apart from the cases in {@code docs/guide/feed.md}, "Repeats". There is no
-   * guaranteed order between events of different actors.
+   * order of their sequence numbers. A query that resumes at an envelope's offset does not
+   * redeliver earlier events, apart from the cases in {@code docs/guide/feed.md}, "Repeats". There
+   * is no guaranteed order between events of different actors.
    *
    * @param offset a {@link FeedOffset}; {@link Offset#noOffset()} for the beginning; a {@link
    *     TimestampOffset} has the same meaning as {@link FeedOffset#since(java.time.Instant)}. If
@@ -356,7 +356,7 @@ public final class HoldfastReadJournal
    * upcaster may split an event; its parts have the same sequence number.
    *
    * @throws IllegalArgumentException if the envelope is from a query of one persistence id. There,
-   *     all parts of an event come in a row, so count them
+   *     all parts of an event are consecutive, so count them
    */
   public static int partOf(org.apache.pekko.persistence.query.typed.EventEnvelope<?> envelope) {
     return partOf(envelope.persistenceId(), envelope.offset());

@@ -4,10 +4,10 @@ package io.holdfast.query;
 import io.holdfast.internal.DamageException;
 
 /**
- * A query could not be answered, or not completely. Either Cassandra did not answer, or a writer
- * has been claiming a stream for longer than {@code holdfast.query.settle-timeout}. The events
- * emitted so far remain valid. The query may succeed if it is run again from where it stopped,
- * unless it has met {@linkplain #isDamage damage}.
+ * A query could not be answered in full. Either Cassandra did not answer, or a writer has been
+ * claiming a stream for longer than {@code holdfast.query.settle-timeout}. The events emitted so
+ * far remain valid. The query may succeed if it is run again from where it stopped, unless it has
+ * encountered {@linkplain #isDamage damage}.
  */
 public final class QueryUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -66,7 +66,7 @@ public final class EncryptingEventSerializer implements EventSerializer {
     return new EncryptingEventSerializer(inner, keys, false);
   }
 
-  /** This serializer, but reads leave out events whose key is deleted. */
+  /** Returns a copy whose reads leave out events whose key is deleted. */
   public EncryptingEventSerializer skippingDeletedKeys() {
     return new EncryptingEventSerializer(inner, keys, true);
   }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import javax.crypto.SecretKey;
 
 /**
- * The keys of an {@link EncryptingEventSerializer}, if you keep them yourself. {@link
- * io.holdfast.eventstore.EventStoreBuilder#encryption} lets Holdfast keep them. Each event is
- * stored with the unencrypted id of its key. To be able to erase a person's data, use one key for
- * each person, with an id that follows from the payload, and delete the key (crypto shredding).
+ * The keys of an {@link EncryptingEventSerializer}, if you manage them yourself. {@link
+ * io.holdfast.eventstore.EventStoreBuilder#encryption} lets Holdfast manage them. Each event is
+ * stored with the unencrypted id of its key. To be able to erase a person's data, use one key per
+ * person, with an id derived from the payload, and delete the key (crypto shredding).
  *
  * <p>Must be thread-safe and must not block: keep the keys in memory. An exception means that a key
  * is not available at the moment, and fails the append or the read.

@@ -11,7 +11,7 @@ import java.util.Optional;
  * and Cassandra handle only the bytes, with a logical type name and a content type.
  *
  * <p>Implementations must be thread-safe and must not block. Any exception from them fails the API
- * call as <em>rejected</em>; nothing is stored then.
+ * call as <em>rejected</em>; in that case, nothing is stored.
  */
 public interface EventSerializer {
   /**
@@ -41,7 +41,7 @@ public interface EventSerializer {
 
   /**
    * A payload without its compression and encryption. A retry is compared in this form. A
-   * serializer that wraps another one removes its own layer, and passes the call on.
+   * serializer that wraps another one removes its own layer, and forwards the call.
    *
    * @param type the logical type name that the event was stored with
    * @throws SerializationException if the payload cannot be read, for example without its key
@@ -53,11 +53,11 @@ public interface EventSerializer {
   /**
    * The events of {@link #deserialize} as bytes, for publishing them. They keep the fields that
    * this build's classes lack. A serializer that wraps another one removes its own layer, and
-   * passes the call on.
+   * forwards the call.
    *
    * <p>The default deserializes the event, and returns the result serialized again. But if the
-   * stored JSON differs from that only by further fields, it returns the stored JSON. Override it
-   * for other formats, or if {@code deserialize} hides fields on purpose.
+   * stored JSON differs from that only by additional fields, it returns the stored JSON. Override
+   * it for other formats, or if {@code deserialize} hides fields on purpose.
    *
    * @param type the logical type name that the event was stored with
    * @return one element for each that {@link #deserialize} returns, in the same order
@@ -67,9 +67,10 @@ public interface EventSerializer {
   }
 
   /**
-   * The cases in which {@link #deserialize} returns another type than the stored one; always the
-   * same. With them, a type in a filter, query or condition includes the stored types that become
-   * it. A serializer that wraps another one must return the changes of that one.
+   * The cases in which {@link #deserialize} returns a type other than the stored one. They must
+   * never change. With them, a type in a filter, query or condition includes the stored types that
+   * become it. A serializer that wraps another one must return the changes of the wrapped
+   * serializer.
    */
   default List<TypeChange> typeChanges() {
     return List.of();
@@ -77,8 +78,8 @@ public interface EventSerializer {
 
   /**
    * The event types that this serializer has classes for, each with its highest schema version,
-   * from 1. While nodes differ in them, durable subscriptions run on the nodes that know more. A
-   * serializer that wraps another one must return the types of that one.
+   * from 1. While these differ between nodes, durable subscriptions run on the nodes that know
+   * more. A serializer that wraps another one must return the types of the wrapped serializer.
    */
   default Map<String, Integer> knownTypes() {
     return Map.of();
@@ -87,7 +88,7 @@ public interface EventSerializer {
   /**
    * Whether {@link #deserialize} is declared to return nothing for JSON of this type and schema
    * version. Such an event stays hidden when its subject is erased, and its payload cannot be read
-   * to find out. A serializer that wraps another one passes the call on.
+   * to find out. A serializer that wraps another one forwards the call.
    */
   default boolean drops(String type, int schemaVersion) {
     return false;

@@ -18,12 +18,12 @@ import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes JSON with Jackson 3, as Spring Boot 4 has it. Needs {@code
+ * Writes JSON with Jackson 3, the version that Spring Boot 4 uses. Needs {@code
  * tools.jackson.core:jackson-databind} 3.1 or later on the class path.
  *
  * <p>Registration, upcasters and the stored JSON are those of {@link JsonEventSerializer}, so
- * upcasters get trees of Jackson 2. Events of types that are not registered are read as trees of
- * Jackson 3. Thread-safe.
+ * upcasters get Jackson 2 trees. Events of types that are not registered are read as Jackson 3
+ * trees. Thread-safe.
  */
 public final class Jackson3EventSerializer implements EventSerializer {
   private final JsonEventSerializer json;

@@ -95,7 +95,7 @@ public final class JsonEventSerializer implements EventSerializer {
 
   /**
    * A serializer for payloads of these types. Each is registered as {@link Builder#register(Class)}
-   * does it: under its simple name, and if it is sealed, with its subtypes. Without types, every
+   * does: under its simple name, and if it is sealed, with its subtypes. Without types, every
    * payload is read as {@link JsonNode}.
    */
   public static JsonEventSerializer create(Class<?>... types) {
@@ -339,7 +339,7 @@ public final class JsonEventSerializer implements EventSerializer {
      * Rejects each payload that would lose the value of a field that Jackson does not write, unless
      * the field is transient or ignored. {@link #lossless} includes this. Without this option, such
      * a loss is rejected only if Jackson reads the field or if it has a public accessor. Other
-     * losses are logged once for each class.
+     * losses are logged once per class.
      *
      * <p>Snapshots are always checked in this way. A field with a public accessor counts as kept if
      * the accessor returns the same value; the check calls no other method. With Jackson 3, fields
@@ -355,9 +355,9 @@ public final class JsonEventSerializer implements EventSerializer {
     /**
      * Rejects each payload of a registered class that differs from a copy that is read from its
      * JSON. Recommended. The payload's {@code equals} decides; if even two copies are not equal,
-     * the fields do. Also refuses classes with annotations of Jackson 3, and includes {@link
-     * #strict}. Without this option, a difference that {@code equals} finds is logged once for each
-     * class, and rejects only snapshots.
+     * the fields do. Also refuses classes with Jackson 3 annotations, and includes {@link #strict}.
+     * Without this option, a difference that {@code equals} finds is logged once per class, and
+     * rejects only snapshots.
      */
     public Builder lossless() {
       level = LossCheck.Level.LOSSLESS;
@@ -380,10 +380,10 @@ public final class JsonEventSerializer implements EventSerializer {
     }
 
     /**
-     * Replaces the mapper. The default mapper writes times as ISO-8601 text with their offset and
-     * zone, and keeps every digit of decimal numbers. It ignores unknown properties when it reads.
-     * {@link #module} adds to it. With every mapper that can be copied, hash maps and sets are
-     * written in an order that is the same on all nodes.
+     * Replaces the mapper. The default mapper writes times as ISO-8601 strings with their offset
+     * and zone, and keeps every digit of decimal numbers. It ignores unknown properties when it
+     * reads. {@link #module} adds to it. With every mapper that can be copied, hash maps and sets
+     * are written in an order that is the same on all nodes.
      */
     public Builder mapper(ObjectMapper mapper) {
       this.mapper = requireNonNull(mapper, "mapper");
@@ -391,7 +391,7 @@ public final class JsonEventSerializer implements EventSerializer {
     }
 
     /**
-     * Adds a module of Jackson to the mapper. The default mapper has those for Kotlin and Scala
+     * Adds a Jackson module to the mapper. The default mapper has those for Kotlin and Scala
      * already, if they are on the class path.
      */
     public Builder module(Module module) {
@@ -503,7 +503,7 @@ public final class JsonEventSerializer implements EventSerializer {
     /**
      * Registers an upcaster that declares which other types it produces. Filters, queries and
      * conditions then read its events only if they ask for one of these types. An event for which
-     * it returns yet another type cannot be read.
+     * it returns an undeclared type cannot be read.
      *
      * @param produces empty if the upcaster keeps a type that has a class, or drops the event. To
      *     keep a type without a class, name it here; otherwise its erased events count as dropped
@@ -521,7 +521,7 @@ public final class JsonEventSerializer implements EventSerializer {
     }
 
     /**
-     * Reads the events of one type and schema version as no events, also after their subject is
+     * Hides the events of one type and schema version from readers, even after their subject is
      * erased.
      *
      * @throws IllegalArgumentException if the type and version already have an upcaster

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 
 /**
  * Encrypts the keys of subjects, which Holdfast keeps in Cassandra. The master key itself is kept
- * elsewhere: in a key management service (KMS), a file or an environment variable. A person who has
- * only Cassandra's data, such as a backup, can read no encrypted event.
+ * elsewhere: in a key management service (KMS), a file or an environment variable. Anyone who has
+ * only Cassandra's data, such as a backup, cannot read encrypted events.
  *
- * <p>For a KMS, implement the two methods with its client. Google's library Tink has clients for
+ * <p>For a KMS, implement the two methods with its client. Google's Tink library has clients for
  * several services, and their {@code Aead} has the same two methods. The methods may block, and are
- * called for each subject that a node has not used lately. Must be thread-safe. An exception means
- * that the key cannot be used now: then appends and reads that need it fail as unavailable.
+ * called for each subject that a node has not used recently. Must be thread-safe. An exception
+ * means that the key cannot be used now: then appends and reads that need it fail as unavailable.
  *
  * <p>To replace a master key, first let all nodes decrypt with the new one as well, then let them
  * encrypt with it. After that, {@link io.holdfast.eventstore.Subjects#reencryptKeys} makes the old
@@ -38,10 +38,10 @@ public interface MasterKey {
 
   /**
    * Master keys in a file, which is read once: 32 random bytes each, in base64, separated by white
-   * space. The first one encrypts, and all of them decrypt. {@code openssl rand -base64 32} makes
-   * one. Needs {@code com.google.crypto.tink:tink} on the class path.
+   * space. The first one encrypts, and all of them decrypt. {@code openssl rand -base64 32}
+   * generates one. Needs {@code com.google.crypto.tink:tink} on the class path.
    *
-   * @throws IllegalArgumentException if the file cannot be read, or has something else
+   * @throws IllegalArgumentException if the file cannot be read, or contains anything else
    */
   static MasterKey ofFile(Path file) {
     String keys;
@@ -57,7 +57,7 @@ public interface MasterKey {
   /**
    * Master keys in an environment variable, in the form that {@link #ofFile} describes.
    *
-   * @throws IllegalArgumentException if there is no such variable, or it has something else
+   * @throws IllegalArgumentException if there is no such variable, or it contains anything else
    */
   static MasterKey ofEnvironment(String variable) {
     String keys = System.getenv(variable);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param data the event as the client sent it
  * @param timestampMillis when it was recorded, in milliseconds since 1970
- * @param transactionId what the events of one {@link io.holdfast.eventstore.EventStore#appendAll}
- *     have in common; {@code null} for events of other appends. The journal ignores it when it
- *     writes the event
+ * @param transactionId the id shared by the events of one {@link
+ *     io.holdfast.eventstore.EventStore#appendAll}; {@code null} for events of other appends. The
+ *     journal ignores it when it writes the event
  */
 public record RecordedEvent(EventData data, long timestampMillis, @Nullable UUID transactionId) {
   public RecordedEvent {

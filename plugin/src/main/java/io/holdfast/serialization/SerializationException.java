@@ -52,7 +52,7 @@ public final class SerializationException extends RuntimeException {
   }
 
   /**
-   * The part of the message that quotes no payload; empty if the thrower has named none. If the
+   * The part of the message that does not quote a payload; empty if none was provided. If the
    * payload belongs to a subject, the rest is withheld, because it would outlast an erasure.
    */
   public Optional<String> summary() {

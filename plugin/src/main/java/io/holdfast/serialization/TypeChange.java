@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Says that a serializer may read events of one type as events of other types.
+ * Declares that a serializer may read events of one type as events of other types.
  *
  * @param type the logical type name before the change
  * @param schemaVersion the schema version that is changed, from 1; ignored for payloads that are

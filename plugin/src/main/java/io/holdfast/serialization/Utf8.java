@@ -15,7 +15,7 @@ public final class Utf8 {
     return io.holdfast.internal.serialization.Utf8Strings.length(text);
   }
 
-  /** Whether a string has no half of a surrogate pair. */
+  /** Whether a string is free of unpaired surrogates. */
   public static boolean isEncodable(String text) {
     return io.holdfast.internal.serialization.Utf8Strings.isEncodable(text);
   }

@@ -2,8 +2,8 @@
 package io.holdfast.embedded;
 
 /**
- * When Cassandra acknowledges a write. This determines which writes an abrupt end of the node can
- * lose.
+ * When Cassandra acknowledges a write. This determines which writes can be lost if the node
+ * crashes.
  */
 public enum CommitLogSync {
 

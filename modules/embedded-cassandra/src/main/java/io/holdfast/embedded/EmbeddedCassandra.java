@@ -18,12 +18,12 @@ import org.slf4j.LoggerFactory;
  * A Cassandra node in a child JVM.
  *
  * <p>Thread-safe. All methods that change the node's state block until the state has changed.
- * {@link #stop}, {@link #restart} and {@link #close} exclude each other. {@link #kill}, {@link
+ * {@link #stop}, {@link #restart} and {@link #close} are mutually exclusive. {@link #kill}, {@link
  * #pause} and {@link #resume} take effect immediately, even during another call, so that a test can
  * disturb a node at any moment.
  *
- * <p>The node ends with this JVM. If the JVM ends normally, a shutdown hook ends the node. If the
- * JVM is killed, the node notices it and ends (on Linux, even a paused node).
+ * <p>The node exits with this JVM. If the JVM exits normally, a shutdown hook terminates the node.
+ * If the JVM is killed, the node detects this and exits (on Linux, even if it is paused).
  */
 public final class EmbeddedCassandra implements AutoCloseable {
 
@@ -49,8 +49,8 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Starts a node for an application that is being developed, and blocks until it answers. It
-   * writes to the disk before it acknowledges, and prefers a quick start to throughput.
+   * Starts a node for local development, and blocks until it answers. It writes to disk before it
+   * acknowledges a write, and favours fast startup over throughput.
    *
    * @param folder is created if it does not exist. The node uses only the subfolder {@code
    *     embedded-cassandra}, and finds its data there at the next start
@@ -111,9 +111,9 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Completes when the node has ended by itself, for the first time, and not because of a method of
-   * this class. The value is the exit status of its process: 128 and the number of a signal if a
-   * signal ended it.
+   * Completes the first time that the node exits on its own, rather than through a method of this
+   * class. The value is the exit status of its process: 128 plus the signal number if a signal
+   * terminated it.
    */
   public CompletableFuture<Integer> onDeath() {
     return death.copy();
@@ -124,15 +124,15 @@ public final class EmbeddedCassandra implements AutoCloseable {
     return launcher.folder().path();
   }
 
-  /** The file of Cassandra's log. */
+  /** Cassandra's log file. */
   public Path logFile() {
     return launcher.folder().log();
   }
 
   /**
-   * Stops the node in an orderly way: it flushes its tables and leaves its cluster. A paused node
-   * is resumed first. A node that does not end within a minute is killed. Does nothing if the node
-   * is not running.
+   * Shuts the node down gracefully: it flushes its tables and leaves its cluster. A paused node is
+   * resumed first. A node that does not exit within a minute is killed. Does nothing if the node is
+   * not running.
    */
   public void stop() {
     lifecycle.lock();
@@ -157,7 +157,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
     }
   }
 
-  /** Ends the node as {@code kill -9} does. Does nothing if the node is not running. */
+  /** Kills the node as {@code kill -9} does. Does nothing if the node is not running. */
   public void kill() {
     NodeProcess current = process;
     if (current != null) {
@@ -207,9 +207,10 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Replaces the node by an empty one at the same address, and blocks until it answers a CQL query.
-   * The new node first copies the data that it is to have from the other nodes. It gets only what
-   * the node that it copies from has: repair the others before, after this node has ended.
+   * Replaces the node with an empty one at the same address, and blocks until it answers a CQL
+   * query. The new node first copies its share of the data from the other nodes. It gets only the
+   * data that its source node has, so repair the other nodes after this one has stopped and before
+   * you replace it.
    *
    * @throws EmbeddedCassandraException if the node is the first one of its cluster, through which
    *     the others find the cluster, or the only one; if it is closed; or if it could not be
@@ -235,9 +236,9 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Ends the node and releases its data folder. A node in a temporary folder is killed, and the
-   * folder is deleted. A node in a chosen folder is stopped as by {@link #stop}. Further calls do
-   * nothing.
+   * Terminates the node and releases its data folder. A node in a temporary folder is killed, and
+   * the folder is deleted. A node in a chosen folder is stopped as by {@link #stop}. Further calls
+   * do nothing.
    */
   @Override
   public void close() {
@@ -257,8 +258,8 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Lets all nodes of this JVM wait for a stage before they end with the JVM, for at most three
-   * minutes. Shutdown hooks run at the same time, and others may still need a node.
+   * Keeps all nodes of this JVM running during JVM shutdown until a stage completes, for at most
+   * three minutes. Shutdown hooks run at the same time, and others may still need a node.
    */
   public static void keepAllUntil(CompletionStage<?> end) {
     LiveNodes.keepUntil(end);

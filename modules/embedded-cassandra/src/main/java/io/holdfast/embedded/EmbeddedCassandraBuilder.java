@@ -62,7 +62,7 @@ public final class EmbeddedCassandraBuilder {
   /**
    * The folder for the node's data, configuration and logs. It is created if it does not exist, and
    * kept when the node is closed, so that a later node finds its data there. Default: a temporary
-   * folder, which is deleted at close.
+   * folder, which is deleted on close.
    */
   public EmbeddedCassandraBuilder dataFolder(Path folder) {
     this.dataFolder = folder;
@@ -90,10 +90,11 @@ public final class EmbeddedCassandraBuilder {
   /**
    * The Java installation that runs the node, version 11, or 17 or later. Default: the system
    * property {@code holdfast.cassandra.java-home}, otherwise the environment variable {@code
-   * HOLDFAST_CASSANDRA_JAVA_HOME}, otherwise the Java that runs this code. If that one is above 17,
-   * a Java 17 in one of the usual folders, such as {@code /usr/lib/jvm}, is preferred.
+   * HOLDFAST_CASSANDRA_JAVA_HOME}, otherwise the Java that runs this code. If that is newer than
+   * 17, a Java 17 installation in one of the usual folders, such as {@code /usr/lib/jvm}, is
+   * preferred.
    *
-   * <p>On a Java above 17, the node cannot run user-defined functions.
+   * <p>On Java versions after 17, the node cannot run user-defined functions.
    */
   public EmbeddedCassandraBuilder javaHome(Path home) {
     this.javaHome = home;
@@ -101,9 +102,9 @@ public final class EmbeddedCassandraBuilder {
   }
 
   /**
-   * A folder with another version of Cassandra, 4.1 or later: the jar {@code cassandra-all} and all
-   * that it needs. Default: the system property {@code holdfast.cassandra.jars}, otherwise the
-   * Cassandra 5.0 that Holdfast brings.
+   * A folder with another version of Cassandra, 4.1 or later: the {@code cassandra-all} jar and its
+   * dependencies. Default: the system property {@code holdfast.cassandra.jars}, otherwise the
+   * Cassandra 5.0 that Holdfast bundles.
    */
   public EmbeddedCassandraBuilder jars(Path folder) {
     this.jars = folder;
@@ -146,7 +147,7 @@ public final class EmbeddedCassandraBuilder {
   }
 
   /**
-   * Adds an option of the node's JVM after those that Holdfast has chosen, such as {@code
+   * Adds a JVM option for the node, after those that Holdfast has chosen, such as {@code
    * -XX:TieredStopAtLevel=1} for a node that starts often.
    *
    * @throws IllegalArgumentException at start, if the option does not begin with a hyphen
@@ -159,9 +160,9 @@ public final class EmbeddedCassandraBuilder {
   /**
    * Starts a node for tests that never restart it. {@link EmbeddedCassandra#restart} and a data
    * folder are refused. Such a node starts with two thirds of the work, and creates keyspaces and
-   * tables with a fifth of the work. For this, it does not write the schema to disk at each change,
-   * compiles its code for a short life, and lets idle threads sleep longer. Not for measurements.
-   * Default: off.
+   * tables with a fifth of the work. To achieve this, it does not write the schema to disk on every
+   * change, tunes the JIT compiler for a short run, and lets idle threads sleep longer. Not
+   * suitable for benchmarks. Default: off.
    */
   public EmbeddedCassandraBuilder disposable() {
     this.disposable = true;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A cluster of several nodes on neighbouring loopback addresses.
+ * A cluster of several nodes on consecutive loopback addresses.
  *
  * <p>Thread-safe. Its methods block like those of its nodes. Each node can be stopped, killed,
  * paused and restarted individually; {@link #awaitAllUp} then waits until all nodes see each other

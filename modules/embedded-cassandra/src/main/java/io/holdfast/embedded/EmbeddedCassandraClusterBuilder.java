@@ -49,12 +49,12 @@ public final class EmbeddedCassandraClusterBuilder {
   }
 
   /**
-   * The address at which the nodes look for the first one; those of the others follow it. Before
-   * the start, let something listen there on the {@link #storagePort}, and forward what comes to
-   * the same port of the node's own address: it can cut nodes off from each other. Default: their
-   * own addresses.
+   * The address at which the nodes look for the first one; the addresses for the others follow it.
+   * Before starting the cluster, run a proxy that listens there on the {@link #storagePort} and
+   * forwards traffic to the same port on the node's own address. The proxy can then cut nodes off
+   * from each other. Default: their own addresses.
    *
-   * @throws IllegalArgumentException if it is no IPv4 loopback address
+   * @throws IllegalArgumentException if it is not an IPv4 loopback address
    */
   public EmbeddedCassandraClusterBuilder broadcastAddress(String loopbackAddress) {
     NodeSettings.loopback(loopbackAddress);
@@ -62,7 +62,7 @@ public final class EmbeddedCassandraClusterBuilder {
     return this;
   }
 
-  /** The port for CQL of all nodes. Default: 0, any port that is free on all addresses. */
+  /** The CQL port of all nodes. Default: 0, any port that is free on all addresses. */
   public EmbeddedCassandraClusterBuilder cqlPort(int port) {
     this.cqlPort = port;
     return this;
@@ -76,8 +76,8 @@ public final class EmbeddedCassandraClusterBuilder {
 
   /**
    * The folder for the data of the nodes. Each node has its own folder in it: {@code node-1},
-   * {@code node-2} and so on. The folders are kept at close; start a cluster on them with the same
-   * number of nodes. Default: temporary folders, which are deleted at close.
+   * {@code node-2} and so on. The folders are kept on close; start a cluster on them with the same
+   * number of nodes. Default: temporary folders, which are deleted on close.
    */
   public EmbeddedCassandraClusterBuilder dataFolder(Path folder) {
     this.dataFolder = folder;
@@ -96,7 +96,10 @@ public final class EmbeddedCassandraClusterBuilder {
     return this;
   }
 
-  /** Spreads the nodes over these data centers in turn, and sets one node for each of them. */
+  /**
+   * Spreads the nodes over these data centers round-robin, and sets the number of nodes to one per
+   * data center.
+   */
   public EmbeddedCassandraClusterBuilder datacenters(String... names) {
     nodes(names.length);
     this.datacenters = List.of(names);

@@ -13,7 +13,7 @@ public final class EmbeddedCassandraException extends RuntimeException {
 
   /** The kind of failure. */
   public enum Reason {
-    /** There is no Java at the given place, or Cassandra does not run on it. */
+    /** There is no Java installation at the given path, or Cassandra does not run on it. */
     UNSUITABLE_JAVA,
     /** The address cannot be bound, or a port is in use. */
     ADDRESS_IN_USE,
@@ -23,9 +23,9 @@ public final class EmbeddedCassandraException extends RuntimeException {
      * Cassandra's jars could not be unpacked, or the node's files could not be written or deleted.
      */
     FILES,
-    /** The node's process ended unexpectedly. */
+    /** The node's process exited unexpectedly. */
     NODE_DIED,
-    /** The node did not answer in time, or did not end in time. */
+    /** The node did not answer in time, or did not exit in time. */
     TIMEOUT,
     /** The calling thread was interrupted; its interrupt flag is set again. */
     INTERRUPTED,
@@ -44,7 +44,7 @@ public final class EmbeddedCassandraException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** The kind of failure, for programs; the message describes it for people. */
+  /** The kind of failure in machine-readable form; the message has a human-readable description. */
   public Reason reason() {
     return reason;
   }

@@ -11,7 +11,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 
 /**
- * Starts a {@link SingleNode} on a Cassandra of its own, which keeps its data in a folder. For
+ * Starts a {@link SingleNode} on its own embedded Cassandra, which keeps its data in a folder. For
  * development: that Cassandra has one replica and no authentication. Needs {@code holdfast-plugin}.
  *
  * <pre>{@code
@@ -20,8 +20,8 @@ import org.apache.pekko.actor.CoordinatedShutdown;
  * }
  * }</pre>
  *
- * <p>Cassandra ends after the node's event store, and {@link SingleNode#close} waits for both. An
- * acknowledged event is on the disk, even if the JVM is killed.
+ * <p>Cassandra shuts down after the node's event store, and {@link SingleNode#close} waits for
+ * both. An acknowledged event is on disk, even if the JVM is killed.
  */
 public final class EmbeddedSingleNode {
   private static final String STOPS_WITH_JVM =
@@ -40,8 +40,8 @@ public final class EmbeddedSingleNode {
   }
 
   /**
-   * Starts Cassandra and then a node, and blocks until both are ready. After a failure, nothing
-   * keeps running.
+   * Starts Cassandra and then a node, and blocks until both are ready. After a failure, nothing is
+   * left running.
    *
    * @param folder see {@link EmbeddedCassandra#startForDevelopment}
    * @param node gets Cassandra's address, and starts the node with {@link SingleNode#builder}

@@ -16,7 +16,7 @@
  * }</pre>
  *
  * <p>The node binds only to a loopback address, and has its own JVM, class path and environment. It
- * ends with the JVM that started it, even if that JVM is killed. Every call blocks: do not call
+ * exits with the JVM that started it, even if that JVM is killed. Every call blocks: do not call
  * these classes on the thread of an actor or an event loop.
  */
 @NullMarked

@@ -2,7 +2,7 @@
 package io.holdfast.kafka;
 
 /**
- * The treatment of a payload that the store encrypts: for a subject, or with an {@link
+ * How to handle a payload that the store encrypts, either for a subject or with an {@link
  * io.holdfast.serialization.EncryptingEventSerializer}.
  */
 public enum EncryptedPayloads {
@@ -13,8 +13,8 @@ public enum EncryptedPayloads {
   LEAVE_OUT,
 
   /**
-   * The payload is published in clear. The attribute {@code holdfastsubject} names its subject. An
-   * erasure does not reach this copy, but it can be {@linkplain KafkaPublisher#announceErasures
+   * The payload is published in plaintext. The attribute {@code holdfastsubject} names its subject.
+   * An erasure does not reach this copy, but it can be {@linkplain KafkaPublisher#announceErasures
    * announced}.
    */
   SEND_IN_CLEAR

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>An event counts as handled when all in-sync replicas have it. After a failure it may be
- * published again, with the same {@code source} and {@code id}. A consumer that drops such repeats
- * gets each stream in order.
+ * published again, with the same {@code source} and {@code id}. A consumer that drops such
+ * duplicates gets each stream in order.
  */
 public final class KafkaPublisher {
   private static final int MAX_BATCH = 10_000;
@@ -56,10 +56,10 @@ public final class KafkaPublisher {
   }
 
   /**
-   * A publisher for a topic. It connects to nothing before it has a record.
+   * A publisher for a topic. It does not connect until it has a record to send.
    *
    * @param source the attribute {@code source} of all records, such as {@code /shop/orders}. Give
-   *     each store its own, and never change it: consumers recognize repeats by it
+   *     each store its own, and never change it: consumers use it to detect duplicates
    * @param producerSettings the settings of Kafka's producer, at least {@code bootstrap.servers}.
    *     Serializers are ignored
    * @throws IllegalArgumentException if the source is empty, if the topic's name or a setting is
@@ -100,11 +100,12 @@ public final class KafkaPublisher {
   }
 
   /**
-   * This publisher with a function that turns each event into any number of records. Of the event's
+   * Returns a copy with a function that turns each event into any number of records. Of the event's
    * metadata, they have only the trace context.
    *
-   * <p>A record's id follows from its event, topic, key and type, and from its position among the
-   * event's records that share these. So it is the same in each repeat.
+   * <p>A record's id is derived from its event, topic, key and type, and from its position among
+   * the event's records that share these. It therefore stays the same when the record is sent
+   * again.
    *
    * @param function must be thread-safe, and return the same records for the same event. If it
    *     throws, the failure policy applies. The payload is an {@link
@@ -121,7 +122,7 @@ public final class KafkaPublisher {
   }
 
   /**
-   * This publisher with a policy for events that cannot be published, such as those that are too
+   * Returns a copy with a policy for events that cannot be published, such as those that are too
    * large. The default is {@link FailurePolicy#retryForever}. Under every policy, the publisher
    * waits while Kafka is not available, and parks nothing for that reason.
    */
@@ -130,7 +131,7 @@ public final class KafkaPublisher {
   }
 
   /**
-   * This publisher with a treatment of encrypted payloads. The default is {@link
+   * Returns a copy that handles encrypted payloads in the given way. The default is {@link
    * EncryptedPayloads#REFUSE}.
    */
   public KafkaPublisher encryptedPayloads(EncryptedPayloads encrypted) {
@@ -139,7 +140,7 @@ public final class KafkaPublisher {
   }
 
   /**
-   * This publisher, but it publishes the {@linkplain
+   * Returns a copy that publishes the {@linkplain
    * io.holdfast.eventstore.EventStoreBuilder#redaction redacted form} of an event even before the
    * erasure. {@link #encryptedPayloads} applies to the events that were stored without one.
    */
@@ -148,13 +149,13 @@ public final class KafkaPublisher {
   }
 
   /**
-   * This publisher, but it announces each erasure with a record of the type {@code
+   * Returns a copy that announces each erasure with a record of the type {@code
    * io.holdfast.subject.erased}. Each partition gets at least one after its last record with that
-   * subject's data. The subscription's own {@code onErased} still runs. The start throws an {@link
-   * IllegalStateException} if the store has no encryption.
+   * subject's data. The subscription's own {@code onErased} still runs. Starting the publisher
+   * throws an {@link IllegalStateException} if the store has no encryption.
    *
-   * @param otherTopics those besides the publisher's topic to which {@link #records} sends personal
-   *     data. An event whose data would go to yet another topic cannot be published
+   * @param otherTopics the topics, other than the publisher's own, to which {@link #records} sends
+   *     personal data. An event whose data would go to any other topic cannot be published
    */
   public KafkaPublisher announceErasures(String... otherTopics) {
     Set<String> topics = new HashSet<>(Set.of(records.topic()));
@@ -175,11 +176,12 @@ public final class KafkaPublisher {
 
   /**
    * Starts the subscription on this node, as {@link DurableSubscriptionBuilder#startInBatches}
-   * does. Its producers are closed with the actor system, or when they are idle for some minutes.
+   * does. Its producers are closed with the actor system, or when they have been idle for a few
+   * minutes.
    *
    * @param subscription has the name, the filter and the instances. This method replaces its
    *     failure policy with {@linkplain #onFailure that of the publisher}
-   * @throws IllegalArgumentException if the store does not name its {@linkplain
+   * @throws IllegalArgumentException if the store does not expose its {@linkplain
    *     EventStore#serializer serializer}
    */
   public DurableSubscription start(

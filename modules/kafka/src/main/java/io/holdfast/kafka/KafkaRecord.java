@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A record that {@linkplain KafkaPublisher#records a publisher's function} makes of an event. By
- * default it goes to the publisher's topic, with the stream id as its key. Immutable.
+ * A record that {@linkplain KafkaPublisher#records a publisher's function} creates from an event.
+ * By default it goes to the publisher's topic, with the stream id as its key. Immutable.
  */
 public final class KafkaRecord {
   private static final EventSerializer JSON = JsonEventSerializer.create();
@@ -42,10 +42,10 @@ public final class KafkaRecord {
   }
 
   /**
-   * A record with a payload of its own.
+   * A record with its own payload.
    *
-   * @param payload is written as JSON with Jackson 2, as {@link JsonEventSerializer#create()} does
-   *     it. For another format or mapper, pass a {@link SerializedPayload}
+   * @param payload is written as JSON with Jackson 2, as {@link JsonEventSerializer#create()} does.
+   *     For another format or mapper, pass a {@link SerializedPayload}
    * @throws io.holdfast.serialization.SerializationException if it cannot be written
    */
   public static KafkaRecord of(String type, Object payload) {
@@ -66,8 +66,8 @@ public final class KafkaRecord {
   }
 
   /**
-   * This record with another key, which is also its attribute {@code subject}. Records of one
-   * stream stay in order only if they have the same key and topic.
+   * Returns a copy with a different key, which is also its {@code subject} attribute. Records of
+   * one stream stay in order only if they have the same key and topic.
    *
    * @throws IllegalArgumentException if the key is empty
    */
@@ -80,7 +80,7 @@ public final class KafkaRecord {
   }
 
   /**
-   * This record for another topic.
+   * Returns a copy for a different topic.
    *
    * @throws IllegalArgumentException if the name is invalid
    */
@@ -89,7 +89,7 @@ public final class KafkaRecord {
   }
 
   /**
-   * This record with a header added or replaced. A name such as {@code ce_region} makes it an
+   * Returns a copy with a header added or replaced. A name such as {@code ce_region} makes it an
    * attribute of the CloudEvent.
    *
    * @param value is written in UTF-8

@@ -12,7 +12,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Marks a {@link Decider} for which the starter creates a {@link CommandService}. Put it on the
- * class of the decider, which then is a component, or on its {@code @Bean} method.
+ * decider's class, which then becomes a component, or on its {@code @Bean} method.
  *
  * <pre>{@code
  * @Aggregate(entityType = "Order")
@@ -44,7 +44,7 @@ import org.springframework.stereotype.Component;
 @Component
 public @interface Aggregate {
   /**
-   * The beginning of the stream ids, up to the {@code |}: {@code Order} for {@code Order|17}. It is
+   * The prefix of the stream ids, up to the {@code |}: {@code Order} for {@code Order|17}. It is
    * stored with each event, so it must not change later.
    */
   String entityType();

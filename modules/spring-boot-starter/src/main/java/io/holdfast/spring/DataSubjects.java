@@ -4,9 +4,9 @@ package io.holdfast.spring;
 import java.util.Optional;
 
 /**
- * Says whose personal data a payload has. With a bean of this type, and a master key from {@code
- * holdfast.spring.encryption} or a {@link io.holdfast.serialization.MasterKey} bean, the event
- * store encrypts such payloads. Must be thread-safe, and must not block.
+ * Determines whose personal data a payload contains. With a bean of this type, and a master key
+ * from {@code holdfast.spring.encryption} or a {@link io.holdfast.serialization.MasterKey} bean,
+ * the event store encrypts such payloads. Must be thread-safe, and must not block.
  */
 @FunctionalInterface
 public interface DataSubjects {

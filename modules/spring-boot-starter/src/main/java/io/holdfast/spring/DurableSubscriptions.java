@@ -20,9 +20,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * The durable subscriptions that the application's {@link EventSubscription} and {@code
- * JdbcReadModel} beans are. Inject it to read the status of a subscription, to pause or reset it,
- * or to handle its parked events again. Thread-safe.
+ * The durable subscriptions defined by the application's {@link EventSubscription} and {@code
+ * JdbcReadModel} beans. Inject it to read the status of a subscription, to pause or reset it, or to
+ * handle its parked events again. Thread-safe.
  */
 public final class DurableSubscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(DurableSubscriptions.class);
@@ -102,7 +102,7 @@ public final class DurableSubscriptions {
   }
 
   /**
-   * The subscription that a bean is.
+   * The subscription defined by the bean with this name.
    *
    * @throws IllegalArgumentException if no bean has this {@link EventSubscription#name name}
    */

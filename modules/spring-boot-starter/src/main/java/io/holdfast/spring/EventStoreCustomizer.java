@@ -5,8 +5,8 @@ import io.holdfast.eventstore.EventStoreBuilder;
 
 /**
  * Configures the event store before it is started. Each bean of this type is called, after the
- * beans for the serializer, the ids and the clock were set. An example is {@link
- * EventStoreBuilder#encryption}.
+ * beans for the serializer, the ids and the clock have been applied. Use it, for example, to call
+ * {@link EventStoreBuilder#encryption}.
  */
 @FunctionalInterface
 public interface EventStoreCustomizer {

@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Handles events as a durable subscription. Each bean of this type is started with the application,
- * before the web server. The nodes of a cluster share the work. Each event comes at least once, so
- * the handler must be idempotent; see {@link
+ * before the web server. The nodes of a cluster share the work. Each event is delivered at least
+ * once, so the handler must be idempotent; see {@link
  * io.holdfast.eventstore.subscription.DurableSubscription}.
  *
  * <pre>{@code
@@ -29,10 +29,11 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>{@link DurableSubscriptions} gives access to its status and its parked events. A bean that
- * also implements {@link io.holdfast.eventstore.subscription.ErasureHandler} learns of erasures.
+ * also implements {@link io.holdfast.eventstore.subscription.ErasureHandler} is notified of
+ * erasures.
  */
 public interface EventSubscription extends FeedEventHandler {
-  /** The name under which the subscription stores its place, 1–200 characters. */
+  /** The name under which the subscription stores its position, 1–200 characters. */
   String name();
 
   /**
@@ -66,7 +67,7 @@ public interface EventSubscription extends FeedEventHandler {
   }
 
   /**
-   * The reaction to a handler that keeps failing. By default the event is parked, and later events
+   * The policy for a handler that keeps failing. By default the event is parked, and later events
    * of its stream overtake it; most handlers need {@link FailurePolicy#parkStream()}.
    */
   default FailurePolicy onFailure() {
@@ -81,7 +82,7 @@ public interface EventSubscription extends FeedEventHandler {
     return false;
   }
 
-  /** The time after which a call of the handler counts as failed; by default there is no limit. */
+  /** The time after which a handler call counts as failed; by default there is no limit. */
   default Optional<Duration> handlerTimeout() {
     return Optional.empty();
   }

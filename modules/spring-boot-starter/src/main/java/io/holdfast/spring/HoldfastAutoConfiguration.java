@@ -42,8 +42,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * The actor system, the event store, the command services and the subscriptions of an application.
- * A bean of the application of type {@link ActorSystem} or {@link EventStore} replaces the one
- * here.
+ * An application bean of type {@link ActorSystem} or {@link EventStore} replaces the one here.
  */
 @AutoConfiguration(
     beforeName = {

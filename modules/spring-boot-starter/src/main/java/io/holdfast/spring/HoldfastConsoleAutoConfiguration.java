@@ -18,8 +18,8 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * Starts the web console if {@code holdfast.console.enabled} is true. The stores of tests have
- * none, because their contexts would compete for its port.
+ * Starts the web console if {@code holdfast.console.enabled} is true. Test stores have no console,
+ * because their contexts would compete for its port.
  */
 @AutoConfiguration(after = HoldfastWorkflowsAutoConfiguration.class)
 @Conditional(HoldfastConsoleAutoConfiguration.Enabled.class)

@@ -57,7 +57,7 @@ public @interface HoldfastTest {
    */
   StoreType store() default StoreType.MEMORY;
 
-  /** Further properties of the application, each as {@code key=value}. */
+  /** Additional application properties, each as {@code key=value}. */
   @AliasFor(annotation = SpringBootTest.class)
   String[] properties() default {};
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * A JUnit 5 extension that provides a real Cassandra: one node for all tests of a JVM. The node
- * starts when a method first needs it, which takes about ten seconds, and ends with the JVM.
+ * starts when a method first needs it, which takes about ten seconds, and shuts down with the JVM.
  *
  * <p>Register it as a field, {@code @RegisterExtension static final CassandraExtension CASSANDRA =
  * CassandraExtension.shared()}, or as {@code @ExtendWith(CassandraExtension.class)} with a
@@ -47,8 +47,8 @@ public final class CassandraExtension
 
   /**
    * Starts an event store on the node, and waits until it can append. It has a new keyspace, and an
-   * actor system that ends with the JVM: keep the store in a static field. For an actor system of
-   * the test's own, there is {@link #config}.
+   * actor system that shuts down with the JVM: keep the store in a static field. To create your own
+   * actor system, use {@link #config}.
    *
    * @param eventTypes the types of the payloads; see {@link EventStore#start}
    * @throws IllegalStateException if the store cannot be used; the cause says why
@@ -68,7 +68,7 @@ public final class CassandraExtension
   }
 
   /**
-   * A unique name for a keyspace that the test creates; each call returns another name. It consists
+   * A unique name for a keyspace that the test creates; each call returns a new name. It consists
    * of lower-case letters, digits and underscores, so that CQL needs no quotes. Does not start the
    * node.
    */
@@ -105,8 +105,8 @@ public final class CassandraExtension
   }
 
   /**
-   * When the JVM ends, keeps an embedded node running until a stage completes, for at most three
-   * minutes. Use it for an application that stops with the JVM, too. Does not start the node.
+   * When the JVM shuts down, keeps an embedded node running until a stage completes, for at most
+   * three minutes. Use it for an application that stops with the JVM, too. Does not start the node.
    */
   public void keepUntil(CompletionStage<?> end) {
     EmbeddedCassandra.keepAllUntil(end);

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests a {@link Decider} with examples and without a store. Each example has the events that are
- * given and a command, followed by the expected events, exception or state.
+ * Tests a {@link Decider} with examples and without a store. Each example consists of the given
+ * events and a command, followed by the expected events, exception or state.
  *
  * <pre>{@code
  * DeciderSpecification.of(new Account())

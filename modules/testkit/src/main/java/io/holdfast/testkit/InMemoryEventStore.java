@@ -11,8 +11,8 @@ import io.holdfast.serialization.JsonEventSerializer;
 
 /**
  * An event store without a cluster and without Cassandra, for fast tests. It makes the same
- * decisions as the real store, with the same code and limits. Its data is lost with the last
- * reference to it. The stages that it returns are already complete; only subscriptions wait.
+ * decisions as the real store, with the same code and limits. Its data is lost when the store is no
+ * longer referenced. The stages that it returns are already complete; only subscriptions wait.
  *
  * <pre>{@code
  * EventStore store = InMemoryEventStore.create(OrderEvent.class);

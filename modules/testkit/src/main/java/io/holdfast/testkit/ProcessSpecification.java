@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  *     .thenSends("17", new Expire());
  * }</pre>
  *
- * <p>All events of an example must belong to one process. Time stands still until the example lets
- * it pass. Events, commands and states are compared with {@code equals}. An expectation that is not
- * met throws an {@link AssertionError} whose message shows the inputs. Immutable, so that one
+ * <p>All events of an example must belong to one process. Time stands still until the example
+ * advances it. Events, commands and states are compared with {@code equals}. An expectation that is
+ * not met throws an {@link AssertionError} whose message shows the inputs. Immutable, so that one
  * specification can be the start of many examples.
  *
  * <p>If a process ends while it has a command for which it declares {@code onRefused}, nobody can
@@ -83,7 +83,7 @@ public final class ProcessSpecification<S, E> {
     return new ProcessSpecification<>(manager, time, given);
   }
 
-  /** This specification with more inputs that the process has already taken, in order. */
+  /** This specification with more inputs that the process has already received, in order. */
   public ProcessSpecification<S, E> given(Input... inputs) {
     return new ProcessSpecification<>(manager, start, joined(given, List.of(inputs)));
   }
@@ -104,12 +104,14 @@ public final class ProcessSpecification<S, E> {
     return new Then<>(List.of(run(List.of(new Accepted(command)))));
   }
 
-  /** The process takes these inputs, in order. */
+  /** The process receives these inputs, in order. */
   public Then<S, E> when(Input... inputs) {
     return new Then<>(List.of(run(List.of(inputs))));
   }
 
-  /** Time passes. The deadlines in it fire in order, and its timed commands are sent. */
+  /**
+   * Time passes. Deadlines that fall due fire in order, and timed commands that fall due are sent.
+   */
   public Then<S, E> whenTimePasses(Duration time) {
     return new Then<>(List.of(run(List.of(time))));
   }
@@ -120,8 +122,8 @@ public final class ProcessSpecification<S, E> {
   }
 
   /**
-   * The process takes these events in each order that can occur: those of one entity keep theirs.
-   * The expectations must hold for each order.
+   * The process receives these events in every possible order; events of the same entity keep their
+   * relative order. The expectations must hold for each order.
    *
    * @param events at most 7
    */
@@ -312,7 +314,7 @@ public final class ProcessSpecification<S, E> {
     }
   }
 
-  /** What has followed from the inputs after {@code when}. Immutable. */
+  /** The result of the inputs after {@code when}. Immutable. */
   public static final class Then<S, E> {
     private final List<Run<S, E>> runs;
 
@@ -352,7 +354,8 @@ public final class ProcessSpecification<S, E> {
     }
 
     /**
-     * Expects that a function gets each refusal, and that the end cuts no {@code onRefused} off.
+     * Expects that every refusal reaches a handler, and that the process does not end while an
+     * {@code onRefused} may still be needed.
      */
     public Then<S, E> thenMissesNoRefusal() {
       return expect("missed refusals:", 0, run -> run.missedRefusals.size());

@@ -56,7 +56,8 @@ public final class StreamAssert {
    * Reads a stream. Blocks, so do not call it on threads of an actor system.
    *
    * @param timeout how long to wait for each page of the stream
-   * @throws AssertionError if the stream could not be read, or not in time; has the cause
+   * @throws AssertionError if the stream could not be read or the read timed out; includes the
+   *     cause
    */
   public static StreamAssert assertStream(EventStore store, String streamId, Duration timeout) {
     requireNonNull(streamId, "streamId");

@@ -8,7 +8,7 @@
  * io.holdfast.testkit.CountingIds} make times and ids predictable.
  *
  * <p>{@link io.holdfast.testkit.CassandraExtension} provides a real Cassandra for JUnit 5 tests,
- * shared by all tests of a JVM. It runs in a container if Docker answers, otherwise embedded.
+ * shared by all tests of a JVM. It runs in a container if Docker is available, otherwise embedded.
  *
  * <pre>{@code
  * class OrdersTest {

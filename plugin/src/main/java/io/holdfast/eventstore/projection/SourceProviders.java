@@ -21,10 +21,10 @@ public final class SourceProviders {
   private SourceProviders() {}
 
   /**
-   * The same events, for a projection that begins at an offset while it has stored none.
+   * Wraps a provider so that a projection without a stored offset begins at the given one.
    *
-   * @param from for example the {@linkplain FeedOffset#merge merged} offsets of former ranges, or
-   *     the offset that {@code holdfast import} has printed
+   * @param from for example the {@linkplain FeedOffset#merge merged} offsets of the previous
+   *     ranges, or the offset that {@code holdfast import} has printed
    */
   public static <E> SourceProvider<Offset, E> beginningAt(
       FeedOffset from, SourceProvider<Offset, E> events) {

@@ -27,8 +27,8 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * Hands the events of typed streams to a projection of Pekko Projection, deserialized by the
- * store's serializer. Thread-safe.
+ * Hands the events of typed streams to Pekko Projection, deserialized by the store's serializer.
+ * Thread-safe.
  *
  * <p>The events come as {@link io.holdfast.eventstore.EventStore#subscribeAll} delivers them: all
  * of them, each stream's in version order, with the guarantees of {@code docs/guide/feed.md}.
@@ -57,8 +57,8 @@ public final class TypedSourceProvider<E>
    * Provides the events of the streams in a range of slices.
    *
    * @param slices one of {@link FeedFilter#sliceRanges}, so that several projections share the work
-   * @param from where the projection begins while it has stored no offset. {@link FeedOffset#now}
-   *     is a later place after each restart, so events may be missed
+   * @param from where the projection begins if it has no stored offset. {@link FeedOffset#now}
+   *     resolves to a later position after each restart, so events may be missed
    */
   public static <E> TypedSourceProvider<E> of(
       TypedStreams<E> streams, SliceRange slices, FeedOffset from) {

@@ -16,13 +16,13 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Appends to several streams: all events are stored, or none. All streams meet their expected
  * versions at the same moment. Sent to {@link StreamActors#severalStreams}.
  *
- * <p>The message gets exactly one reply, unless the actor system ends. The append is tried once. If
- * its outcome is unknown, send it again with the same event ids: it is stored once.
+ * <p>The message gets exactly one reply, unless the actor system terminates. The append is tried
+ * once. If its outcome is unknown, send it again with the same event ids: it is stored once.
  *
  * <p>Neither the message nor its reply can cross the network. Each node has its own {@link
  * StreamActors}.
  *
- * @param parts 1 to {@link AppendToStreams#MAX_STREAMS}, each for another stream
+ * @param parts 1 to {@link AppendToStreams#MAX_STREAMS}, each for a different stream
  */
 public record AppendAll(List<Part> parts, ActorRef<Reply> replyTo)
     implements NoSerializationVerificationNeeded {
@@ -45,8 +45,9 @@ public record AppendAll(List<Part> parts, ActorRef<Reply> replyTo)
    *
    * @param streams by stream id. If all events are stored: for each stream with events, {@link
    *     StreamReply.Appended}, or {@link StreamReply.AlreadyAppended} if an earlier append had
-   *     stored all of them. If not: the refusals of the streams that do not fit, all of the same
-   *     type. If that is not known: {@link StreamReply.Unknown} for at least one stream
+   *     stored all of them. If not: the refusals of the streams that do not meet their conditions,
+   *     all of the same type. If that is not known: {@link StreamReply.Unknown} for at least one
+   *     stream
    */
   public record Reply(Map<String, StreamReply.ToAppend> streams)
       implements NoSerializationVerificationNeeded {

@@ -11,8 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityRef;
 
 /**
- * The actors of streams, for other actors that exchange messages with them instead of calling an
- * {@link io.holdfast.eventstore.EventStore}. Thread-safe.
+ * The stream actors, for other actors that exchange messages with them instead of calling an {@link
+ * io.holdfast.eventstore.EventStore}. Thread-safe.
  */
 public final class StreamActors {
   private final StreamHost sharding;
@@ -35,7 +35,7 @@ public final class StreamActors {
   }
 
   /**
-   * The same for the streams of another store than {@code holdfast}.
+   * The same for the streams of a store other than {@code holdfast}.
    *
    * @param config the path of the store's sections, as in {@link
    *     io.holdfast.eventstore.EventStoreBuilder#config}

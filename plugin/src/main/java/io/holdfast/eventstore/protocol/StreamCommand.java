@@ -86,13 +86,13 @@ public sealed interface StreamCommand extends StreamMessage {
    * stream. Every other reply means that they never will.
    *
    * <p>Only event stores send this, for {@link io.holdfast.eventstore.EventStore#appendAll}: the
-   * decision must be stored before a stream hears of it.
+   * decision must be stored before a stream is told about it.
    *
    * @param events may be empty: then the transaction only depends on the stream
    * @param expectedVersion the condition that the stream must meet
    * @param idsDrawnAt when the events' ids were generated for this message alone; see {@link
    *     Append}
-   * @param transaction a random id, which the stream has never got before. Empty to ask only
+   * @param transaction a random id, which the stream has never received before. Empty to ask only
    *     whether the events could be appended now; then nothing is written, and no decision follows
    */
   record Prepare(
@@ -125,7 +125,7 @@ public sealed interface StreamCommand extends StreamMessage {
   }
 
   /**
-   * Changes the stream as a whole. The stream executes changes and appends in one order.
+   * Changes the stream as a whole. The stream executes changes and appends in a single sequence.
    *
    * @param expectedVersion the condition that the stream must meet; no {@link
    *     ExpectedVersion.NoneMatching}

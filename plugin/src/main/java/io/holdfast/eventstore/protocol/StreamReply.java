@@ -141,7 +141,7 @@ public sealed interface StreamReply extends StreamMessage {
    * @param version the stream's version; 0 if it never had an event
    * @param deletedTo the highest deleted version: all events up to it are deleted; 0 if none is
    * @param closed whether the stream is closed, so that nothing can be appended any more
-   * @param metadataRevision how often the metadata was set
+   * @param metadataRevision how many times the metadata was set
    */
   record Info(
       long version, long deletedTo, boolean closed, StreamMetadata metadata, long metadataRevision)

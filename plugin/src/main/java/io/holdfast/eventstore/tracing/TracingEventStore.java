@@ -46,7 +46,7 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * An event store that traces another event store with OpenTelemetry. Thread-safe. Stages and
- * sources behave as those of the other store, and fail with the same exceptions.
+ * sources behave like those of the other store, and fail with the same exceptions.
  *
  * <p>Every operation is a span, except for those of {@link #subjects}. Its parent is the context
  * that is current on the caller's thread. Each appended event carries the context of the append's
@@ -345,8 +345,8 @@ public final class TracingEventStore extends ForwardingEventStore {
   /**
    * {@inheritDoc}
    *
-   * <p>Each delivered event is a span of its own. It has a link to the context of the event's
-   * append, and no parent: the subscription itself is not a span, because it does not end.
+   * <p>Each delivered event gets its own span. It has a link to the context of the event's append,
+   * and no parent: the subscription itself is not a span, because it does not end.
    */
   @Override
   public Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(

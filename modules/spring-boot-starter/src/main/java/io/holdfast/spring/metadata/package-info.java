@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A part of the build, which is in no jar. */
+/** Build-time code that is not packaged in any jar. */
 @NullMarked
 package io.holdfast.spring.metadata;
 
