@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
- * reads the writer logs of these times, so its cost does not grow with the store. It also reads
- * those of later imports. If the logs do not cover the times, it reads all streams, and {@linkplain
- * Page#scanReason says so}. It writes nothing. A search in the logs has {@linkplain Page#caveat
- * limits}.
+ * reads the writer logs for that time range, so its cost does not grow with the store. It also
+ * reads those of later imports. If the logs do not cover the range, it reads all streams, and
+ * {@linkplain Page#scanReason says so}. It writes nothing. A search in the logs has {@linkplain
+ * Page#caveat limits}.
  *
  * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
  * wrapper {@linkplain ForwardingEventStore#allowsSearch allows it}. For the events of persistent
@@ -42,14 +42,15 @@ public final class EventSearch {
    * The result of a limited amount of work: it reads about 4 MB of events at most. A page without
    * events need not be the last one.
    *
-   * @param events the matches, roughly in the order of time. In a scan, they come stream by stream
+   * @param events the matches, in roughly chronological order. In a scan, they come stream by
+   *     stream
    * @param unreadable the events that may match, but that the store's serializer cannot read
    * @param examined how many stored events were read for this page
-   * @param progress the estimated part of the search that is done, 0–1
+   * @param progress the estimated fraction of the search that is done, 0–1
    * @param searchedTo the time up to which the logs are searched; only events that were logged late
    *     may still follow with an earlier time. A scan stays at the search's beginning. On the last
    *     page, it is the search's end
-   * @param scanReason why all streams are read; empty if only the logs of the times are
+   * @param scanReason why all streams are read; empty if only the logs for the time range are
    * @param continueFrom for {@link EventSearch#continueFrom}; empty if the search is complete. It
    *     fits into a URL, and is valid on all nodes with this version of Holdfast
    */
@@ -67,7 +68,7 @@ public final class EventSearch {
     }
 
     /**
-     * A text for people that says which events the search may miss or repeat; empty if it reads
+     * A human-readable description of which events the search may miss or repeat; empty if it reads
      * {@linkplain EventSearch#inAllStreams all streams}.
      */
     public Optional<String> caveat() {
@@ -84,7 +85,8 @@ public final class EventSearch {
   }
 
   /**
-   * All events from one time to before another. Each further condition narrows the search.
+   * All events in a time range, including its start and excluding its end. Each further condition
+   * narrows the search.
    *
    * @throws IllegalArgumentException if {@code from} is after {@code to}
    */
@@ -109,8 +111,8 @@ public final class EventSearch {
   }
 
   /**
-   * Reads all streams. Use it if a node has written events with other times than those of its
-   * system clock, or if that clock was set back by more than a minute.
+   * Reads all streams. Use it if a node has written events with timestamps that did not come from
+   * its system clock, or if that clock was set back by more than a minute.
    */
   public EventSearch inAllStreams() {
     return new EventSearch(query.scanning(), correlationId);
@@ -126,8 +128,8 @@ public final class EventSearch {
    *
    * @return fails with an {@link EventStoreException}. After an {@link UnavailableException}, read
    *     the same page again. A {@link RejectedException} says that a wrapper does not allow
-   *     searches, that the cursor belongs to other times or another store, or that log rows for it
-   *     are gone
+   *     searches, that the cursor belongs to another time range or another store, or that log rows
+   *     for it are gone
    */
   public CompletionStage<Page> readPage(EventStore store) {
     return DecodedSearch.read(requireNonNull(store, "store"), query, correlationId);

@@ -21,25 +21,36 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * An event store: streams of events, each with versions 1, 2, 3, … without gaps.
+ * Stores streams of events, with five core operations.
+ *
+ * <ul>
+ *   <li>{@link #append} appends one event to a stream.
+ *   <li>{@link #appendBatch} appends several events to a stream atomically.
+ *   <li>{@link #readStream(String, ReadStreamOptions) readStream} reads a page of events.
+ *   <li>{@link #getStreamVersion(String) getStreamVersion} returns a stream's current version.
+ *   <li>{@link #streamExists(String) streamExists} checks whether a stream has any events.
+ * </ul>
+ *
+ * <p>The events of a stream have the versions 1, 2, 3, … without gaps. For optimistic concurrency,
+ * an append can specify the version that it expects the stream to have.
  *
  * <p>All operations are asynchronous and never block the caller. Any number of threads and nodes
  * may use a stream at the same time. Readers see each append as a whole, and all readers see a
  * stream's appends in the same order. Stages complete on threads of the actor system while it runs:
  * do not block there.
  *
- * <p>An acknowledged append survives a crash of Cassandra's nodes only if these have {@code
+ * <p>An acknowledged append survives a crash of Cassandra nodes only if they use {@code
  * commitlog_sync: batch} or {@code group}.
  *
  * <p>A stage that fails does so with an {@link EventStoreException}. <em>Rejected</em> input is
- * found before anything is written. A <em>conflict</em> is a {@link ConcurrencyException}. After an
- * {@link UnavailableException} nothing is stored; after an {@link UnknownOutcomeException} the
+ * detected before anything is written. A <em>conflict</em> is a {@link ConcurrencyException}. After
+ * an {@link UnavailableException} nothing is stored; after an {@link UnknownOutcomeException} the
  * events may be stored. A null argument does not fail the stage: the call itself throws a {@link
- * NullPointerException} with the argument's name, also where it returns a source.
+ * NullPointerException} with the argument's name, even if it returns a source.
  *
  * <p>Cancelling a stage, or completing it in another way, only ends the caller's wait. The
- * operation continues, and an append may still be stored. {@link #withTimeout} limits the time of a
- * call.
+ * operation continues, and an append may still be stored. {@link #withTimeout} limits how long a
+ * call may take.
  *
  * <pre>{@code
  * EventStore store = EventStore.start(system, OrderPlaced.class);
@@ -47,7 +58,7 @@ import org.apache.pekko.stream.javadsl.Source;
  *     .thenAccept(result -> log.info("Order|17 is at version {}", result.currentVersion()));
  * }</pre>
  *
- * <p>{@link #streams} gives shorter calls and typed events for the streams of one type of entities.
+ * <p>{@link #streams} gives shorter calls and typed events for the streams of one entity type.
  *
  * <p>To wrap a store, extend {@link ForwardingEventStore}. Any other wrapper should also delegate
  * {@link #config}, {@link #withTimeout}, {@link #ready}, {@link #appendAll}, {@link #tryAppendAll},
@@ -79,7 +90,7 @@ public interface EventStore {
 
   /**
    * The path of the store's sections in the configuration, as given to {@link
-   * EventStoreBuilder#config}; {@code holdfast} by default. Empty for a store in memory, which has
+   * EventStoreBuilder#config}; {@code holdfast} by default. Empty for an in-memory store, which has
    * no keyspace.
    */
   default String config() {
@@ -88,7 +99,7 @@ public interface EventStore {
 
   /**
    * The stored types that this store's serializer may read as other types. A store that wraps
-   * another one must return the changes of that one.
+   * another one must return the changes of the wrapped store.
    */
   default List<TypeChange> typeChanges() {
     return List.of();
@@ -96,7 +107,7 @@ public interface EventStore {
 
   /**
    * The {@linkplain io.holdfast.serialization.EventSerializer#knownTypes known types} of the
-   * store's serializer. A store that wraps another one must return the types of that one.
+   * store's serializer. A store that wraps another one must return the types of the wrapped store.
    */
   default Map<String, Integer> knownTypes() {
     return Map.of();
@@ -104,17 +115,17 @@ public interface EventStore {
 
   /**
    * The serializer of the store's payloads, without the encryption for {@linkplain Subjects
-   * subjects}. A store that wraps another one must return the serializer of that one.
+   * subjects}. A store that wraps another one must return the serializer of the wrapped store.
    */
   default Optional<EventSerializer> serializer() {
     return Optional.empty();
   }
 
   /**
-   * The streams of one type of entities, such as all orders, with shorter calls and typed events.
+   * The streams of one entity type, such as all orders, with shorter calls and typed events.
    *
-   * @param entityType the beginning of the stream ids, up to the {@code |}: {@code Order} for
-   *     {@code Order|17}
+   * @param entityType the prefix of the stream ids, up to the {@code |}: {@code Order} for {@code
+   *     Order|17}
    * @param eventType a type that all events of these streams have, such as a sealed interface
    */
   default <E> TypedStreams<E> streams(String entityType, Class<E> eventType) {
@@ -127,15 +138,15 @@ public interface EventStore {
    * whose request was not sent yet; it is not sent later either. All others fail with an {@link
    * UnknownOutcomeException}, because the events may be stored.
    *
-   * <p>Sources are not limited. The time-outs of the configuration still apply, so a longer limit
-   * does not let an append be tried for longer. The limit of a view replaces that of the store from
+   * <p>Sources are not limited. The timeouts of the configuration still apply, so a longer limit
+   * does not make an append retry for longer. The limit of a view replaces that of the store from
    * which it was made.
    *
    * <pre>{@code
    * store.withTimeout(Duration.ofMillis(500)).append(input)
    * }</pre>
    *
-   * @param timeout above zero
+   * @param timeout must be positive
    */
   default EventStore withTimeout(Duration timeout) {
     throw new UnsupportedOperationException(lacks("withTimeout"));
@@ -147,8 +158,8 @@ public interface EventStore {
    * an append is tried ({@code holdfast.event-store.append-timeout}). Later failures are still
    * possible.
    *
-   * @return fails with {@link UnavailableException} when that time is over. Fails immediately if
-   *     waiting would not help, because a setting is wrong or the actor system is shutting down.
+   * @return fails with {@link UnavailableException} when that time has elapsed. Fails immediately
+   *     if waiting would not help, because a setting is wrong or the actor system is shutting down.
    *     The message gives the reason
    */
   default CompletionStage<Void> ready() {
@@ -159,7 +170,7 @@ public interface EventStore {
    * Appends one event. When the stage completes, the event is stored.
    *
    * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
-   *     nothing is written then
+   *     in that case, nothing is written
    */
   <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input);
 
@@ -168,7 +179,7 @@ public interface EventStore {
    * expected version is checked, and the result has the current version.
    *
    * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
-   *     nothing is written then
+   *     in that case, nothing is written
    */
   CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input);
 
@@ -194,7 +205,7 @@ public interface EventStore {
    *
    * @return for each stream with events, its stored events and their last version. Fails with
    *     {@link ConcurrencyException}, which names all streams that do not meet their conditions, if
-   *     any does not; nothing is written then
+   *     any does not; in that case, nothing is written
    */
   default CompletionStage<Map<String, AppendBatchResult>> appendAll(AppendToStreams input) {
     return CompletableFuture.failedFuture(new RejectedException("*", lacks("appendAll")));
@@ -223,13 +234,13 @@ public interface EventStore {
    * none (see {@link io.holdfast.serialization.Upcaster}).
    *
    * <p>By default, the read sees every append that was acknowledged before it began, by any node.
-   * The options can ask for less; see {@link ReadConsistency}.
+   * The options can request a weaker guarantee; see {@link ReadConsistency}.
    */
   CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options);
 
   /**
    * Reads a smaller page, for a caller that continues at {@link ReadStreamResult#continueFrom} and
-   * wants to hold little memory. The store's limits apply, too. The default implementation ignores
+   * wants to limit memory use. The store's limits apply, too. The default implementation ignores
    * the size, so a decorator should pass this call on.
    *
    * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
@@ -260,7 +271,7 @@ public interface EventStore {
   }
 
   /**
-   * Reads events like {@link #readStream}, but as a source with back-pressure and without a maximum
+   * Reads events like {@link #readStream}, but as a source with backpressure and without a maximum
    * number of events. Only a few pages are in memory at a time. The source ends at the version that
    * the stream had when the source was run. It can be run any number of times, and fails with an
    * {@link EventStoreException}.
@@ -268,16 +279,17 @@ public interface EventStore {
   Source<StreamDomainEvent<?>, NotUsed> streamEvents(String streamId, ReadStreamOptions options);
 
   /**
-   * Reads the events of one stream from a version on: first the stored events, then new ones as
-   * they are appended. Each event comes exactly once, in order and without a gap. Events that are
-   * deleted or no longer kept are left out.
+   * Reads the events of one stream starting at a version: first the stored events, then new ones as
+   * they are appended. Each event is delivered exactly once, in order and without gaps. Events that
+   * are deleted or no longer kept are left out.
    *
-   * <p>The source has back-pressure, and only a few pages are in memory at a time. It reads from
+   * <p>The source has backpressure, and only a few pages are in memory at a time. It reads from
    * storage, so it does not matter on which node the stream lives, or whether the stream moves. The
-   * source does not end. If storage fails, it continues by itself when storage is available again.
+   * source does not end. If storage fails, it resumes automatically when storage is available
+   * again.
    *
-   * <p>The source fails with an {@link EventStoreException} if the stream gives no answer at the
-   * beginning, if an event cannot be deserialized, or if it is {@linkplain DamagedDataException
+   * <p>The source fails with an {@link EventStoreException} if the stream does not respond when the
+   * source starts, if an event cannot be deserialized, or if it is {@linkplain DamagedDataException
    * damaged}. Subscribe again from the version after the last event that was handled.
    *
    * @param fromVersion the first version, from 1; may be higher than the stream's version
@@ -285,18 +297,18 @@ public interface EventStore {
   Source<StreamDomainEvent<?>, NotUsed> subscribeToStream(String streamId, long fromVersion);
 
   /**
-   * Reads the events of all streams that match the filter, from an offset in the feed on: first the
-   * stored events, then new ones. Every acknowledged event is delivered, no matter when and by
+   * Reads the events of all streams that match the filter, starting at an offset in the feed: first
+   * the stored events, then new ones. Every acknowledged event is delivered, no matter when and by
    * which node it was written. A delivered event never disappears afterwards. The events of each
    * stream come in version order; there is no guaranteed order between events of different streams.
    * After a stream has moved to another node, an event may be delivered again. Handlers must
    * therefore be idempotent. Recognize an event by its stream and id, or by its stream, version and
    * part. An id alone is unique only within its stream.
    *
-   * <p>The source has back-pressure and uses bounded memory; subscribers of one node share the data
+   * <p>The source has backpressure and uses bounded memory; subscribers of one node share the data
    * that they read. Deleted events are left out. Events beyond the limits in a stream's metadata
    * may be delivered until storage has deleted them. The source does not end. If storage fails, it
-   * continues by itself when storage is available again.
+   * resumes automatically when storage is available again.
    *
    * <p>The source fails with an {@link EventStoreException} if it cannot begin: subscribe again
    * from the offset of the last event that was handled. It fails with an {@link
@@ -306,8 +318,8 @@ public interface EventStore {
    * {@link FeedFilter#exceptStream}.
    *
    * <p>An offset of another store's feed is refused: the source fails with a {@link
-   * RejectedException} whose cause is a {@link io.holdfast.feed.ForeignOffsetException}. If rows of
-   * the log that the offset needs are deleted, the cause is an {@link
+   * RejectedException} whose cause is a {@link io.holdfast.feed.ForeignOffsetException}. If log
+   * rows that the offset needs are deleted, the cause is an {@link
    * io.holdfast.feed.ExpiredOffsetException}. If {@code holdfast.journal.feed} is off, there is no
    * feed, and the source also fails with a {@link RejectedException}.
    */
@@ -321,15 +333,15 @@ public interface EventStore {
   Source<FeedEvent, NotUsed> readAll(FeedFilter filter, FeedOffset from);
 
   /**
-   * Resolves an offset to a fixed place in this store's feed. The offset of an event and {@link
+   * Resolves an offset to a fixed position in this store's feed. The offset of an event and {@link
    * FeedOffset#beginning} are returned unchanged. {@link FeedOffset#now}, {@link
    * FeedOffset#since(java.time.Instant)} and {@link FeedOffset#streamsFirst} are resolved, so that
-   * all readers that begin at the result begin at the same place. Use this method to check an
+   * all readers that begin at the result begin at the same position. Use this method to check an
    * offset before a subscription begins.
    *
    * @return fails with {@link RejectedException} if there is no feed, if the offset does not belong
-   *     to this feed, or if rows of the log that it needs are deleted. In the last two cases, the
-   *     cause is a {@link io.holdfast.feed.ForeignOffsetException} or an {@link
+   *     to this feed, or if log rows that it needs are deleted. In the last two cases, the cause is
+   *     a {@link io.holdfast.feed.ForeignOffsetException} or an {@link
    *     io.holdfast.feed.ExpiredOffsetException}
    */
   default CompletionStage<FeedOffset> findOffset(FeedOffset from) {
@@ -423,12 +435,12 @@ public interface EventStore {
   }
 
   /**
-   * Saves a state that follows from a stream's events. It replaces the snapshot of the same name
-   * and schema version, unless that one has a higher version, and those of lower schema versions.
-   * When an event that the state includes is deleted, the snapshot is deleted as well.
+   * Saves a state derived from a stream's events. It replaces the snapshot of the same name and
+   * schema version, unless that one has a higher version, and those of lower schema versions. When
+   * an event that the state includes is deleted, the snapshot is deleted as well.
    *
    * <p>The store's serializer converts the state like the payload of an event, and may encrypt it.
-   * It may have up to 1 MiB then.
+   * The result can be up to 1 MiB.
    *
    * @return may fail at any time without harm, because a snapshot is only a copy
    */
@@ -440,8 +452,8 @@ public interface EventStore {
   /**
    * Reads a snapshot whose state includes all events of a stream up to some version. Read the
    * events after {@link StreamSnapshot#version} to complete the state. If that read finds another
-   * {@linkplain ReadStreamResult#stream first version}, events were deleted meanwhile, and the
-   * snapshot no longer counts.
+   * {@linkplain ReadStreamResult#stream first version}, events were deleted in the meantime, and
+   * the snapshot is no longer valid.
    *
    * @param stream the stream, as {@link #getStreamInfo} or a read has returned it
    * @return empty if there is no such snapshot, or if the serializer cannot read it any more
@@ -460,7 +472,7 @@ public interface EventStore {
   CompletionStage<StreamInfo> truncateStream(String streamId, long beforeVersion);
 
   /**
-   * Permanently deletes all events that the stream has at one moment of the call. These include
+   * Permanently deletes all events that the stream has at some point during the call. These include
    * every event that was acknowledged before the call. An event that is appended during the call
    * may remain. A stream without events no longer exists. If it is written again, its versions
    * continue where they were.
@@ -512,13 +524,13 @@ public interface EventStore {
    * Replaces the stream's metadata. The stream does not have to exist yet. If several calls run at
    * the same time, the metadata of one of them remains.
    *
-   * @return the stream with its new metadata. Fails with {@link UnknownOutcomeException} also if an
+   * @return the stream with its new metadata. Also fails with {@link UnknownOutcomeException} if an
    *     answer was lost and other calls have set the metadata since then
    */
   CompletionStage<StreamInfo> setStreamMetadata(String streamId, StreamMetadata metadata);
 
   /**
-   * The persons, or other subjects, whose data can be erased from all streams.
+   * The people, or other subjects, whose data can be erased from all streams.
    *
    * @throws IllegalStateException if the store was started without {@link
    *     EventStoreBuilder#encryption}

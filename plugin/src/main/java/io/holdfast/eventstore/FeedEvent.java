@@ -11,7 +11,7 @@ import java.util.List;
  * An event of the feed of all streams.
  *
  * @param event the event
- * @param offset the place after the event, from which a reader can continue. If an {@link
+ * @param offset the position after the event, from which a reader can continue. If an {@link
  *     io.holdfast.serialization.Upcaster} turns one stored event into several, each has its own
  * @param last whether no further part of the same stored event follows
  * @param storedBytes the size of the stored payload; 0 if it is not known

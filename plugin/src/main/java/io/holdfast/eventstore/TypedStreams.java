@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The streams of one type of entities, such as all orders of a shop. The order {@code 17} has the
+ * The streams of one entity type, such as all orders of a shop. Order {@code 17} is stored in the
  * stream {@code Order|17}.
  *
  * <pre>{@code
@@ -28,11 +28,11 @@ import java.util.function.Function;
  * same. For all other operations, {@link #streamId} gives the id of the stream, and {@link #typed}
  * converts the events. Immutable and thread-safe.
  *
- * <p>The id of an entity is rejected if it is empty or contains a {@code |}. So the id of a stream
- * cannot be taken for that of an entity.
+ * <p>The id of an entity is rejected if it is empty or contains a {@code |}. This prevents a stream
+ * id from being mistaken for an entity id.
  *
  * @param store the store that has the streams. Its serializer must know the classes of the events
- * @param entityType the beginning of the stream ids, up to the {@code |}
+ * @param entityType the prefix of the stream ids, up to the {@code |}
  * @param eventType a type that all events of these streams have
  */
 @SuppressWarnings("varargs") // The arrays of events are only read.

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stream or its storage cannot be used at the moment. Nothing was written. The operation may
- * succeed if it is tried again later; after a {@link DamagedDataException}, only after a repair.
+ * succeed if it is retried later; after a {@link DamagedDataException}, only after a repair.
  */
 public non-sealed class UnavailableException extends EventStoreException {
   private static final long serialVersionUID = 1L;

@@ -45,8 +45,8 @@ public final class UnreadableEventException extends RejectedException {
   }
 
   /**
-   * The place after the event in the feed, from which a reader can continue; empty if the event was
-   * read from its stream.
+   * The position after the event in the feed, from which a reader can continue; empty if the event
+   * was read from its stream.
    */
   public Optional<FeedOffset> offset() {
     return Optional.ofNullable(offset);

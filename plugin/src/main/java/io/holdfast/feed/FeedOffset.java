@@ -32,7 +32,7 @@ public abstract class FeedOffset extends Offset {
   protected FeedOffset() {}
 
   /**
-   * The place before the first event that was logged. If old rows of the log are deleted ({@code
+   * The position before the first event that was logged. If old log rows are deleted ({@code
    * feed.retention}), readers that begin there fail with an {@link ExpiredOffsetException}, and
    * {@link #streamsFirst} takes its place.
    */
@@ -64,7 +64,7 @@ public abstract class FeedOffset extends Offset {
   }
 
   /**
-   * The place before the first event that was logged at this time or later, by the clock of the
+   * The position before the first event that was logged at this time or later, by the clock of the
    * node that wrote it. Some earlier events may follow as well.
    */
   public static FeedOffset since(Instant time) {

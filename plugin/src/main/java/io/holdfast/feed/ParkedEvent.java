@@ -13,7 +13,7 @@ import java.util.UUID;
  * @param instance the instance that has the event's stream, from 0
  * @param streamId the id of the event's stream
  * @param version the event's version in its stream
- * @param offset the place after the event in the feed
+ * @param offset the position after the event in the feed
  * @param attempts how many times the handler was called with the event, or the event was read; 0 if
  *     it is only waiting, behind an earlier event of its stream or for a newer build
  * @param error the failure of the last attempt; without messages if the event has a subject

@@ -271,7 +271,7 @@ public final class HoldfastReadJournal
    *
    * @param offset a {@link FeedOffset}; {@link Offset#noOffset()} for the beginning; a {@link
    *     TimestampOffset} has the same meaning as {@link FeedOffset#since(java.time.Instant)}. If
-   *     rows of the log that it needs are deleted, the source fails with an {@link
+   *     log rows that it needs are deleted, the source fails with an {@link
    *     io.holdfast.feed.ExpiredOffsetException}
    * @param <E> the type of the events; not checked
    */

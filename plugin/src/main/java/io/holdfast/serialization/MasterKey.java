@@ -32,7 +32,8 @@ public interface MasterKey {
   /**
    * Decrypts a key that {@link #encrypt} has returned on any node, recently or years ago.
    *
-   * @throws Exception also if another master key, or another subject, was given to {@code encrypt}
+   * @throws Exception on any failure, including if a different master key or subject was passed to
+   *     {@code encrypt}
    */
   byte[] decrypt(byte[] encrypted, byte[] subject) throws Exception;
 

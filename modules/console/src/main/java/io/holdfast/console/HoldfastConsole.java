@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * HoldfastConsole.start(system, store);
  * }</pre>
  *
- * <p>The section {@code holdfast.console} of the actor system's configuration has its settings. By
- * default it listens on 127.0.0.1:7627, logs a link with a new token, allows no actions and
+ * <p>Its settings are in the {@code holdfast.console} section of the actor system's configuration.
+ * By default it listens on 127.0.0.1:7627, logs a link with a new token, allows no actions and
  * decrypts nothing. It stops with the actor system.
  *
  * <p>It shows the whole keyspace: a wrapper of the store cannot hide or change events.
@@ -37,7 +37,8 @@ public final class HoldfastConsole implements AutoCloseable {
   }
 
   /**
-   * Starts the console. Blocks until it listens, but does not wait for Cassandra or the cluster.
+   * Starts the console. Blocks until it is listening, but does not wait for Cassandra or the
+   * cluster.
    *
    * @throws IllegalArgumentException if a setting is wrong, the port is in use, or the store is in
    *     memory

@@ -29,7 +29,7 @@ import scala.concurrent.ExecutionContextExecutor;
 
 /**
  * Keeps tables of a SQL database up to date with events. Each event takes effect exactly once, in
- * the order of its stream.
+ * stream order.
  *
  * <pre>{@code
  * JdbcReadModel list =
@@ -37,9 +37,9 @@ import scala.concurrent.ExecutionContextExecutor;
  *         .start(system);
  * }</pre>
  *
- * <p>The read model is a {@link DurableSubscription} whose offsets are in the same database. So it
- * also continues at the right event after that database was restored from a backup. Thread-safe; no
- * method blocks.
+ * <p>The read model is a {@link DurableSubscription} whose offsets are in the same database. It
+ * therefore resumes at the right event even after that database is restored from a backup.
+ * Thread-safe; no method blocks.
  */
 public final class JdbcReadModel {
   /** How long a rebuild waits for the start, like the operations of a subscription. */
@@ -108,7 +108,7 @@ public final class JdbcReadModel {
    * Renames a read model like {@link DurableSubscription#rename}, together with its rows in
    * Holdfast's tables. Under the new name, it continues with the next event.
    *
-   * @return also fails with {@link RejectedException} if the database has no offset of it
+   * @return also fails with {@link RejectedException} if the database has no offset for it
    */
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String from, String to) {
@@ -127,12 +127,13 @@ public final class JdbcReadModel {
   }
 
   /**
-   * Starts the read model on this node; call it on every node. It waits neither for Cassandra nor
+   * Starts the read model on this node; call it on every node. It does not wait for Cassandra or
    * for the database. After its subscription has {@linkplain DurableSubscription#stop stopped}, it
    * may be started again.
    *
    * @return this read model
-   * @throws IllegalStateException if it is started already, or if a subscription with its name is
+   * @throws IllegalStateException if it, or a subscription with the same name, has already been
+   *     started
    */
   public JdbcReadModel start(ActorSystem<?> system) {
     TransactionRunner withoutFramework = PlainTransactions::run;
@@ -219,10 +220,10 @@ public final class JdbcReadModel {
   }
 
   /**
-   * Empties the read model and lets it begin again, in one transaction. Call it on any one node,
-   * while the instances run. A paused subscription stays paused.
+   * Empties the read model and restarts it, in one transaction. Call it on any one node, while the
+   * instances run. A paused subscription stays paused.
    *
-   * @param clear deletes the application's rows. It must use no statement that commits by itself,
+   * @param clear deletes the application's rows. It must not use statements that commit implicitly,
    *     such as {@code TRUNCATE} in H2
    * @return completes when the transaction is committed; {@link DurableSubscription#awaitCaughtUp}
    *     then waits for the new rows. Fails with {@link RejectedException} if the feed cannot be

@@ -37,15 +37,15 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
-   * Selects events; by default all of the streams. A new filter applies to earlier events only
-   * after a rebuild.
+   * Selects events; by default all events of the streams. A new filter applies to earlier events
+   * only after a rebuild.
    */
   public JdbcReadModelBuilder filter(FeedFilter filter) {
     this.filter = requireNonNull(filter, "filter");
     return this;
   }
 
-  /** Sets where the read model begins at its very first start; by default at the beginning. */
+  /** Sets where the read model begins the first time it runs; by default at the beginning. */
   public JdbcReadModelBuilder from(FeedOffset from) {
     subscription().from(from);
     return this;
@@ -61,8 +61,8 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
-   * Sets the most events of a transaction, 1–10,000; by default 1,000. No transaction waits for
-   * more events.
+   * Sets the maximum number of events per transaction, 1–10,000; by default 1,000. No transaction
+   * waits for more events.
    */
   public JdbcReadModelBuilder batchSize(int events) {
     this.batchSize = events;
@@ -70,8 +70,7 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
-   * Sets what happens when the handler keeps failing at an event; by default it is retried for
-   * ever.
+   * Sets what happens when the handler keeps failing on an event; by default it is retried forever.
    *
    * @throws IllegalArgumentException if the policy does not keep the order of a stream
    */
@@ -87,8 +86,8 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets how long a transaction may take; by default there is no limit. A longer one is cancelled
-   * and tried again with fewer events, and parks nothing. Locks are awaited for half of this time,
-   * and at most for 5 seconds.
+   * and retried with fewer events, and parks nothing. The lock timeout is half of this time, but at
+   * most 5 seconds.
    */
   public JdbcReadModelBuilder handlerTimeout(Duration timeout) {
     subscription().handlerTimeout(timeout);
@@ -98,9 +97,9 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets whether the tables of {@link JdbcReadModel#schema} are created if a start or a rebuild
-   * finds them missing, and altered if an earlier release has created them unfit; by default they
-   * are. Otherwise the read model waits for them. It also waits if a read model in the database
-   * would go on from its offset without the rows of a missing table.
+   * finds them missing, and altered if an earlier release created them with an unsuitable
+   * definition; by default they are. Otherwise the read model waits for them. It also waits if a
+   * read model in the database would continue from its offset without the rows of a missing table.
    */
   public JdbcReadModelBuilder createTables(boolean create) {
     this.createsTables = create;
@@ -109,13 +108,14 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets the callback that removes the data of an erased subject from the tables. It gets the
-   * subject's id, after the last event of that subject that can take effect in clear. It must be
-   * idempotent: each instance runs it for each subject, and may repeat it after a restore, a
+   * subject's id, after the last event of that subject that can take effect in plaintext. It must
+   * be idempotent: each instance runs it for each subject, and may repeat it after a restore, a
    * rescale, or a rebuild from a later offset. The first start runs it for all earlier erasures;
-   * see {@link #skipEarlierErasures}. A failure is retried without a limit. {@link
+   * see {@link #skipEarlierErasures}. A failure is retried indefinitely. {@link
    * DurableSubscription#awaitCaughtUp} waits for it.
    *
-   * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
+   * <p>Starting the subscription throws an {@link IllegalStateException} if the store has no
+   * encryption.
    */
   public JdbcReadModelBuilder onErased(JdbcHandler<String> callback) {
     this.onErased = Optional.of(requireNonNull(callback, "callback"));
@@ -143,8 +143,8 @@ public final class JdbcReadModelBuilder {
   }
 
   /**
-   * Defines a read model of one type of entities. The handler does not get {@linkplain
-   * ErasedPayload erased} events.
+   * Defines a read model of one entity type. The handler does not get {@linkplain ErasedPayload
+   * erased} events.
    */
   public <E> JdbcReadModel build(
       TypedStreams<E> streams, JdbcHandler<StreamDomainEvent<E>> handler) {

@@ -30,8 +30,8 @@ public interface TransactionRunner {
   /**
    * Runs one transaction on this thread, and returns when it is committed.
    *
-   * <p>Here and in {@link #call}, report a failure of optimistic locking as a {@code SQLException}
-   * with the state {@code 40V01}. The read model then tries again at once, and counts the failure
+   * <p>Here and in {@link #call}, report a failed optimistic lock as a {@code SQLException} with
+   * the state {@code 40V01}. The read model then retries immediately, and counts the failure
    * against the event only if it recurs.
    *
    * @throws Exception if the commit fails; or if the participant fails, after a rollback
@@ -42,7 +42,7 @@ public interface TransactionRunner {
    * Runs a piece of the application's code, within {@link Participant#work}.
    *
    * @param connection the transaction's connection, which refuses to end it. The application's code
-   *     should get no other one from the framework
+   *     should not get any other connection from the framework
    */
   default void call(DataSource dataSource, Connection connection, JdbcWork code) throws Exception {
     code.run(connection);

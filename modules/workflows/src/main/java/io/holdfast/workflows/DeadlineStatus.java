@@ -8,8 +8,8 @@ package io.holdfast.workflows;
  * @param overdue deadlines that are more than a second late, and have not failed. Those that the
  *     manager's subscription has not reached yet count in its lag instead
  * @param failing deadlines whose last attempt has failed. They are retried until they succeed
- * @param interruptions how often this node could not read or write the streams of the deadlines,
- *     since its start. Meanwhile it fires none, and counts none
+ * @param interruptions how many times this node could not read or write the streams of the
+ *     deadlines since it started. During an interruption, it neither fires nor counts deadlines
  */
 public record DeadlineStatus(long overdue, long failing, long interruptions) {
   static final DeadlineStatus NONE = new DeadlineStatus(0, 0, 0);

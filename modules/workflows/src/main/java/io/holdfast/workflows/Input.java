@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
 
-/** Something to which a process reacts. Only tests need to make one; see {@link #event}. */
+/** Something to which a process reacts. Only tests need to create one; see {@link #event}. */
 public sealed interface Input {
   /**
    * An event of an entity.
@@ -20,7 +20,7 @@ public sealed interface Input {
     }
   }
 
-  /** The time has come for a message that the process has {@linkplain Step#schedule scheduled}. */
+  /** A message that the process has {@linkplain Step#schedule scheduled} is due. */
   record Deadline(Object payload) implements Input {
     public Deadline {
       requireNonNull(payload, "payload");

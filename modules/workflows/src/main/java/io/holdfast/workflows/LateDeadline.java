@@ -6,7 +6,7 @@ import java.time.Instant;
 /**
  * A deadline or a timed command that is overdue or failing; see {@link Workflows#lateDeadlines}.
  *
- * @param version its place in the stream of its process
- * @param failures how often it has failed; 0 if it only waits
+ * @param version its position in the stream of its process
+ * @param failures how many times it has failed; 0 if it is only waiting
  */
 public record LateDeadline(String processId, long version, Instant due, int failures) {}

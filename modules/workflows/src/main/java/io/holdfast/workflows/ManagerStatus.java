@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * A process manager, as one node sees it.
  *
- * @param waitsFor a text for people that says what the overdue deadlines wait for; empty if there
- *     are none
+ * @param waitsFor a human-readable description of what the overdue deadlines are waiting for; empty
+ *     if there are none
  * @param refusals how many refusals of commands this node has stored since its start
  */
 public record ManagerStatus(DeadlineStatus deadlines, Optional<String> waitsFor, long refusals) {}

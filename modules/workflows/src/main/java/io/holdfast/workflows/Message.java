@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A command or a deadline that follows from a {@link Step}.
+ * A command or a deadline produced by a {@link Step}.
  *
  * @param target the entity that gets it as a command; empty if the process itself gets it
  * @param due empty for a command that is sent immediately

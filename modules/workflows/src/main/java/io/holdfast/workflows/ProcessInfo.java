@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the state after all its events; {@code null} if the manager has none, or does not
  *     declare the class of a stored event
  * @param ended whether it ignores all further inputs
- * @param openCommands the untimed commands that have no answer yet, in the order of their sending
+ * @param openCommands the untimed commands that have no answer yet, in send order
  * @param deadlines the deadlines and timed commands that are still to come, the earliest first
  * @param refusals its last 100 refused commands, the oldest first
  */

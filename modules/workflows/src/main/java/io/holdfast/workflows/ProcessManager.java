@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of one kind of process, as pure functions: which process an event belongs to, and what
- * follows from its state and an input. The pattern is also known as a saga. {@link Workflows} runs
- * it. Immutable: each method returns a new manager.
+ * The rules of one kind of process, as pure functions: which process an event belongs to, and how
+ * the process reacts to an input in a given state. The pattern is also known as a saga. {@link
+ * Workflows} runs it. Immutable: each method returns a new manager.
  *
  * <pre>{@code
  * ProcessManager.named("Expiry")
@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  *         step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
  * }</pre>
  *
- * <p>The events of one stream come in order. Those of different streams come in any order. A
- * deadline comes after all events that were acknowledged before its time. A function may be called
- * several times for one input, but only one result is stored. The functions must not block. If
- * several fit an input, the one that was added first is used.
+ * <p>The events of one stream arrive in order. Those of different streams can arrive in any order.
+ * A deadline comes after all events that were acknowledged before its time. A function may be
+ * called several times for one input, but only one result is stored. The functions must not block.
+ * If several match an input, the one that was added first is used.
  *
  * @param <S> the type of the state, which must be immutable
  * @param <E> the type of the process's own events
  */
 public final class ProcessManager<S, E> {
-  /** Adds to a step what follows from an input, or returns the step as it is. */
+  /** Adds the effects of an input to a step, or returns the step unchanged. */
   @FunctionalInterface
   public interface Reaction<S, E, T> {
     Step<S, E> react(Step<S, E> step, T input);
@@ -133,17 +133,17 @@ public final class ProcessManager<S, E> {
 
   /**
    * Sets where the manager begins at its first start on any node, such as {@link FeedOffset#now}.
-   * By default, it gets all events that the store already has. The place is stored, so a reset of
-   * the subscription brings no earlier event.
+   * By default, it gets all events that the store already has. The position is stored, so a reset
+   * of the subscription does not deliver earlier events.
    */
   public ProcessManager<S, E> from(FeedOffset offset) {
     return withOptions(new Options<>(requireNonNull(offset, "offset"), storedName(), snapshots()));
   }
 
   /**
-   * Lets a renamed manager go on with the streams and the subscription of its first name. Without
-   * this, it would be a new manager, and act on all events again. Nodes with the old and the new
-   * name can run side by side.
+   * Lets a renamed manager continue with the streams and the subscription of its original name.
+   * Without this, it would be a new manager, and act on all events again. Nodes with the old and
+   * the new name can run side by side.
    */
   public ProcessManager<S, E> storedAs(String firstName) {
     return withOptions(new Options<>(from(), checked(firstName), snapshots()));
@@ -163,7 +163,7 @@ public final class ProcessManager<S, E> {
   }
 
   /**
-   * Reacts to events of one type of entities. Each entity has a process with its own id.
+   * Reacts to events of one entity type. Each entity has a process with its own id.
    *
    * @param entityType {@code Order} for the streams {@code Order|17}. Streams without a {@code |},
    *     such as {@code Order-17}, count, too; the id of their entity is the whole id of the stream
@@ -176,7 +176,7 @@ public final class ProcessManager<S, E> {
    * Reacts to events that name their process.
    *
    * @param processId returns an id without a {@code |}; {@code null} if the event belongs to no
-   *     process. Ids are never erased, so they must not be personal
+   *     process. Ids are never erased, so they must not contain personal data
    */
   public <T> ProcessManager<S, E> on(
       String entityType,
@@ -224,8 +224,8 @@ public final class ProcessManager<S, E> {
 
   /**
    * Reacts if a decider accepts a command that a process has {@linkplain Step#send sent}, with or
-   * without events. The step is stored in one transaction with these events. So the function may
-   * also be called for a command that is then refused; that step is not stored.
+   * without events. The step is stored in one transaction with these events. The function may
+   * therefore also be called for a command that is then refused; that step is not stored.
    */
   public <C> ProcessManager<S, E> onAccepted(Class<C> type, Reaction<S, E, C> reaction) {
     return with(new Rule<>(Input.Event.class, "", type, event -> null, ofPayload(type, reaction)));
@@ -272,12 +272,12 @@ public final class ProcessManager<S, E> {
     return ruleFor(event).map(rule -> rule.processId().apply(event));
   }
 
-  /** Whether one of the functions fits an input. */
+  /** Whether one of the functions matches an input. */
   public boolean reactsTo(Input input) {
     return ruleFor(input).isPresent();
   }
 
-  /** The step that follows from an input. Stores nothing. */
+  /** The step that results from an input. Stores nothing. */
   public Step<S, E> react(String processId, S state, Input input, Instant time) {
     String sourceId = sourceIdOf(input, processId);
     Step<S, E> step = new Step<>(new Step.Start<>(this, processId, sourceId, time, state));

@@ -12,17 +12,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reaction of a process: what it knows, and what follows. A function of a {@link
- * ProcessManager} gets a step from which nothing follows, and returns it with events, commands and
- * deadlines added. These are stored together, and carried out afterwards. Immutable: each method
- * returns a new step.
+ * One reaction of a process: its context and its effects. A function of a {@link ProcessManager}
+ * gets a step without effects, and returns it with events, commands and deadlines added. These are
+ * stored together, and carried out afterwards. Immutable: each method returns a new step.
  *
  * <pre>{@code
  * (step, paid) -> step.record(new Started()).send(step.processId(), new Ship())
  * }</pre>
  *
  * <p>A time may be from 1970 to the year 9999. One in the past is due immediately. A method that
- * gets another time, or a message that the manager has not declared, throws an {@link
+ * gets a time outside this range, or a message that the manager has not declared, throws an {@link
  * IllegalArgumentException}.
  *
  * @param <S> the type of the process's state
@@ -110,8 +109,8 @@ public final class Step<S, E> {
   }
 
   /**
-   * Sends a command at a time, also if the process has ended by then. A refusal is final, and no
-   * function gets it, so the decider simply refuses a command that no longer matters.
+   * Sends a command at the given time, even if the process has ended by then. A refusal is final,
+   * and no function gets it, so the decider simply refuses a command that no longer matters.
    */
   public Step<S, E> sendAt(Instant time, String target, Object command) {
     return command(target, command, Optional.of(checked(time)));
@@ -123,8 +122,8 @@ public final class Step<S, E> {
   }
 
   /**
-   * Gives this process a message at a time, unless it has ended by then. There is no way to cancel
-   * it: the function for the message looks at the state.
+   * Delivers a message to this process at the given time, unless it has ended by then. There is no
+   * way to cancel it: the function for the message looks at the state.
    *
    * @param message of a class that {@link ProcessManager#onDeadline} names
    */
@@ -147,8 +146,8 @@ public final class Step<S, E> {
   }
 
   /**
-   * Ends the process as soon as all commands of {@link #send} have their answers. Until then it
-   * reacts to these answers, and may send further commands, but it ignores events and deadlines.
+   * Ends the process as soon as all commands sent with {@link #send} have been answered. Until then
+   * it reacts to these answers, and may send further commands, but it ignores events and deadlines.
    */
   public Step<S, E> endWhenAnswered() {
     return new Step<>(start, events, messages, ProcessState.Phase.ENDING);

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim is refused because the key has another owner, or a release because it has not this one.
- * The message does not name the key, which may be personal.
+ * A claim is refused because the key has another owner, or a release because the key does not
+ * belong to this owner. The message does not name the key, which may be personal data.
  */
 public final class UniqueKeyException extends CommandRefusedException {
   private static final long serialVersionUID = 1L;

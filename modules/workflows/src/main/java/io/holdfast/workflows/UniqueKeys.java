@@ -32,9 +32,9 @@ import javax.crypto.spec.SecretKeySpec;
  * }</pre>
  *
  * <p>Each key has the stream {@code NAME.key|HASH}. The hash is an HMAC-SHA256 with a secret, so
- * the key itself is stored nowhere, and cannot be guessed without the secret. The ids of owners are
- * stored in clear. The methods throw an {@link IllegalArgumentException} if a key is empty after
- * its normalization.
+ * the key itself is never stored, and cannot be guessed without the secret. The ids of owners are
+ * stored in plaintext. The methods throw an {@link IllegalArgumentException} if a key is empty
+ * after normalization.
  */
 public final class UniqueKeys {
   private static final String ALGORITHM = "HmacSHA256";
@@ -69,12 +69,12 @@ public final class UniqueKeys {
   }
 
   /**
-   * Opens the keys of one kind. The first call for a name stores a hash of the secret. So a node
-   * with another secret cannot give a key to a second owner: it cannot open the keys.
+   * Opens the keys of one kind. The first call for a name stores a hash of the secret. A node with
+   * a different secret therefore cannot give a key to a second owner: it cannot open the keys.
    *
    * @param store the store of the owners' command services
    * @param name 1–100 characters without a {@code |}
-   * @param secret at least 16 random characters, the same on all nodes and for ever
+   * @param secret at least 16 random characters, the same on all nodes and never changed
    * @param normalize returns the same string for keys that count as the same, for example in lower
    *     case. A pure function, which must not change for keys that are claimed
    * @return fails with {@link RejectedException} if the keys were opened with another secret, and

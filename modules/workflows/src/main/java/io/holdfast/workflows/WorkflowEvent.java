@@ -15,7 +15,7 @@ public sealed interface WorkflowEvent {
   record ProcessCommandQueued(String id, String target) implements WorkflowEvent {}
 
   /**
-   * The event before this one is a message to deliver at a time.
+   * The event before this one is a message to deliver at a given time.
    *
    * @param target gets it as a command; empty if the process itself gets it
    */
@@ -29,7 +29,7 @@ public sealed interface WorkflowEvent {
   record ProcessCommandAnswered(String id, boolean accepted) implements WorkflowEvent {}
 
   /**
-   * Nothing follows from an input. The event has the input's id, so that it is not taken again. The
+   * An input had no effect. The event has the input's id, so that it is not processed again. The
    * module's notes, whose content is their metadata, have this payload, too.
    */
   record ProcessInputIgnored() implements WorkflowEvent {}
@@ -38,10 +38,10 @@ public sealed interface WorkflowEvent {
   record ProcessEnded() implements WorkflowEvent {}
 
   /**
-   * A deadline waits. It has no data of the application, so it can be copied and counted without
+   * A deadline is pending. It contains no application data, so it can be copied and counted without
    * the application's classes or keys.
    *
-   * @param version the place of its {@link ProcessDeadlineSet} in the stream of the process
+   * @param version the position of its {@link ProcessDeadlineSet} in the stream of the process
    * @param attemptMillis when it is tried next: its due time, or a later one after a failure
    */
   record DeadlineQueued(

@@ -33,12 +33,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *     Workflows.builder(system, store).service(BookingCommand.class, bookings).run(expiry).start();
  * }</pre>
  *
- * <p>Each input and each command takes effect once, whichever node dies. A deadline never fires
- * before its time by the clock of the node that fires it, nor before the manager has taken the
- * events that were acknowledged by then. Everything is retried through an outage of any length. If
- * a function of the application fails at an event or a command, the manager's {@link #subscription}
- * parks that stream; if it fails at a deadline, that deadline is retried with a backoff of up to
- * five minutes. All others go on.
+ * <p>Each input and each command takes effect once, no matter which node dies. A deadline never
+ * fires before its time by the clock of the node that fires it, nor before the manager has
+ * processed the events that were acknowledged by then. Everything is retried through an outage of
+ * any length. If an application function fails on an event or a command, the manager's {@link
+ * #subscription} parks that stream; if it fails on a deadline, that deadline is retried with a
+ * backoff of up to five minutes. All others continue.
  */
 public final class Workflows {
   private final ActorSystem<?> system;
@@ -125,7 +125,7 @@ public final class Workflows {
      * system.
      *
      * @throws IllegalArgumentException if the serializer does not know {@link WorkflowEvent}, or if
-     *     a command has not exactly one service. Nothing is started then
+     *     a command does not have exactly one service. In that case, nothing is started
      * @throws IllegalStateException if a manager is already started on this actor system
      */
     public Workflows start() {
@@ -173,8 +173,8 @@ public final class Workflows {
   /**
    * The subscription {@code NAME.process}, which gives a manager its events and sends its commands.
    * Use it for the status, for parked events, and to add instances. While it is paused, a deadline
-   * fires only if no event waits. A reset to the beginning repeats no decision; a reset that could
-   * skip events is refused.
+   * fires only if no event is waiting. A reset to the beginning does not repeat any decisions; a
+   * reset that could skip events is refused.
    *
    * @throws IllegalArgumentException if no manager has this name
    */
@@ -252,8 +252,8 @@ public final class Workflows {
 
   /**
    * For tests on a single node: completes when the stored events and the due deadlines are handled,
-   * and so is all that follows from them. A parked event counts as handled, and so does a deadline
-   * that waits for its retry, or for a parked event.
+   * along with everything that they trigger. A parked event counts as handled, and so does a
+   * deadline that waits for its retry, or for a parked event.
    *
    * @param timeout up to a day
    * @return fails with a {@link TimeoutException} or a {@link NotHandledException}
@@ -287,7 +287,7 @@ public final class Workflows {
         system.executionContext());
   }
 
-  /** Stops the managers on this node. The other nodes, or the next start, go on with their work. */
+  /** Stops the managers on this node. The other nodes, or the next start, continue their work. */
   public CompletionStage<Void> stop() {
     stopDeadlines();
     return CompletableFuture.allOf(

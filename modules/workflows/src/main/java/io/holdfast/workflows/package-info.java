@@ -3,21 +3,21 @@
  * Deadlines, process managers and unique keys. All their data is in streams of the event store,
  * whose serializer must know {@link io.holdfast.workflows.WorkflowEvent}.
  *
- * <p>A {@link io.holdfast.workflows.ProcessManager} says with pure functions what follows from
+ * <p>A {@link io.holdfast.workflows.ProcessManager} uses pure functions to define the reactions to
  * events, deadlines and the answers to commands. {@link io.holdfast.workflows.Workflows} runs it.
  * {@link io.holdfast.workflows.UniqueKeys} gives each key, such as an email address, to one owner.
  *
- * <p>A <em>manager</em> has many <em>processes</em>, such as one for each booking, and each process
- * has a stream. An <em>input</em> is an event, a deadline or an answer to which a process reacts.
- * The result is a <em>step</em>: the process's own events, and its <em>messages</em>, which are
- * commands and deadlines. Inside, the expiry of a booking takes this path:
+ * <p>A <em>manager</em> has many <em>processes</em>, such as one per booking, and each process has
+ * a stream. An <em>input</em> is an event, a deadline or an answer to which a process reacts. The
+ * result is a <em>step</em>: the process's own events, and its <em>messages</em>, which are
+ * commands and deadlines. Internally, the expiry of a booking takes this path:
  *
  * <ol>
  *   <li>{@code Dispatch} gets the event {@code Placed} from the feed, and passes it on as an input.
  *   <li>{@code ProcessStreams} appends the step, with the message "send Expire in 15 minutes".
  *   <li>{@code Dispatch} gets that message from the feed, and notes its time in the {@code
  *       TimingWheel}.
- *   <li>At that time, the {@code Watermark} waits until all earlier events are taken.
+ *   <li>At that time, the {@code Watermark} waits until all earlier events are processed.
  *   <li>{@code DeadlineRunner} has the {@code Outbox} send the command, and store its answer.
  * </ol>
  */

@@ -6,7 +6,7 @@ import io.holdfast.eventstore.EventStore;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A {@link CommandService} that remembers no states: each command reads its stream. Thread-safe.
+ * A {@link CommandService} that does not cache states: each command reads its stream. Thread-safe.
  *
  * @deprecated Use {@link CommandService}, which has the same methods.
  */

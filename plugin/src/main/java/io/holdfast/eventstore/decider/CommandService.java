@@ -24,32 +24,32 @@ import org.jspecify.annotations.Nullable;
  * state, and lets the decider decide. It appends the new events in one atomic write at exactly the
  * version that it has folded (0 for a new stream).
  *
- * <p>The service remembers the states of the streams that it has used last. A command to such a
- * stream is a single append, without a read. The states of long streams can also be stored, {@link
+ * <p>The service caches the states of the most recently used streams. A command to such a stream is
+ * a single append, without a read. The states of long streams can also be stored; see {@link
  * #withSnapshots}.
  *
  * <p>Commands to one stream do not compete. While an append is in flight, up to 10,000 further
- * commands wait, each for at most the timeout of an append. They are then decided in order, each on
- * the state that the earlier ones have left, and share the next append. Commands to a mutable state
- * without a {@link StatePolicy}, or to a stream that limits its events, get an append each.
- * Services on different nodes take turns.
+ * commands wait, each for at most the timeout of an append. They are then decided in order, each
+ * against the state left by the earlier ones, and share the next append. Commands to a mutable
+ * state without a {@link StatePolicy}, or to a stream that limits its events, each get their own
+ * append. Services on different nodes take turns.
  *
- * <p>Commands through a wrapper of the store get an append each, unless it {@linkplain
+ * <p>Commands through a wrapper of the store each get their own append, unless it {@linkplain
  * io.holdfast.eventstore.ForwardingEventStore#allowsSharedAppends allows shared ones}. They wait
  * for as long as the commands before them make progress.
  *
  * <p>With a {@link ModelDecider}, no command waits for another. The service reads the events on
  * which the command depends, and appends the new events if no further event of this kind was
- * stored. It remembers nothing. It does not notice a deletion between the read and the append.
+ * stored. It caches nothing. It does not notice a deletion between the read and the append.
  *
- * <p>If another writer was faster, the service reads the new events, folds them, and decides again.
- * It does so in its turn or after a short random backoff, and a limited number of times. Every
- * command is therefore decided on all events before its own, even if other writers on other nodes
- * write to the same stream, delete it or truncate it.
+ * <p>If another writer got there first, the service reads the new events, folds them, and decides
+ * again. It does so in its turn or after a short random backoff, and a limited number of times.
+ * Every command is therefore decided on all events before its own, even if other writers on other
+ * nodes write to the same stream, delete it or truncate it.
  *
  * <p>Thread-safe; does not block. The decider runs on the caller's thread and on threads of the
  * event store. At most 1,000 events of a stream are in memory at a time. Create one service and use
- * it for all commands: another service does not know what this one remembers.
+ * it for all commands: another service does not know what this one caches.
  *
  * <pre>{@code
  * CommandService<Post, Long, AccountEvent> accounts =
@@ -91,8 +91,8 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * A service for one type of entities. Its methods take the ids of entities, as those of {@link
-   * TypedStreams} do. It decides a command at most 10 times, and remembers the states of 1,000
+   * A service for one entity type. Its methods take the ids of entities, as those of {@link
+   * TypedStreams} do. It decides a command at most 10 times, and caches the states of 1,000
    * entities.
    */
   public static <C, S, E> CommandService<C, S, E> of(
@@ -101,7 +101,7 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * A service that decides a command at most 10 times, and remembers the states of 1,000 streams.
+   * A service that decides a command at most 10 times, and caches the states of 1,000 streams.
    *
    * @param store a store whose serializer has names for the events' classes
    * @param eventType the common type of all events in the streams
@@ -148,9 +148,10 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * This service with another maximum for how often a command is decided. Command services take
-   * turns on a busy stream, but other writers do not. So a stream with many of these needs more
-   * attempts. A decision on a remembered state that turns out to be outdated does not count.
+   * Returns a copy with a different limit on how many times a command is decided. Command services
+   * take turns on a busy stream, but other writers do not. A stream with many other writers
+   * therefore needs more attempts. A decision on a cached state that turns out to be outdated does
+   * not count.
    *
    * @param attempts at least 1; with 1, a command fails with its first conflict
    */
@@ -163,10 +164,10 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * This service with room for the states of another number of streams. It begins with none. When
-   * the room is full, the state of the stream that was not used for the longest time is forgotten.
+   * Returns a copy that caches the states of a different number of streams. Its cache starts empty.
+   * When the cache is full, the least recently used state is evicted.
    *
-   * @param streams 0 to remember nothing, so that each command reads the stream
+   * @param streams 0 to disable the cache, so that each command reads the stream
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */
   public CommandService<C, S, E> withCachedStates(int streams) {
@@ -179,10 +180,10 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * This service, which also stores the states of long streams as {@linkplain
-   * io.holdfast.eventstore.StreamSnapshot snapshots}. If it does not remember a stream, it reads
-   * the latest snapshot and the events after it. Snapshots are saved in the background: no command
-   * waits for them, and none fails with them.
+   * Returns a copy that also stores the states of long streams as {@linkplain
+   * io.holdfast.eventstore.StreamSnapshot snapshots}. If a stream is not cached, it reads the
+   * latest snapshot and the events after it. Snapshots are saved in the background: no command
+   * waits for them, and a failed save does not fail a command.
    *
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */
@@ -199,7 +200,7 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * This service, which after a snapshot reads fewer than the last 100,000 events for their
+   * Returns a copy that, after a snapshot, reads fewer than the last 100,000 events for their
    * {@linkplain #handleOnce command ids}. It may then miss the id of an earlier event.
    *
    * @param events 1–100,000
@@ -220,16 +221,16 @@ public final class CommandService<C, S, E> {
   /**
    * The stream for an id as {@link #handle} takes it, such as {@code Account|17} for {@code 17}.
    *
-   * @throws io.holdfast.eventstore.RejectedException if this is no valid id of an entity
+   * @throws io.holdfast.eventstore.RejectedException if this is not a valid entity id
    */
   public String streamId(String id) {
     return streamIds.apply(requireNonNull(id, "id"));
   }
 
   /**
-   * This service over another view of the same streams, with the same remembered states and the
-   * same queues. An example is {@link io.holdfast.eventstore.tracing.TracingEventStore#within},
-   * which gives each request its own view.
+   * This service over another view of the same streams, with the same cached states and the same
+   * queues. An example is {@link io.holdfast.eventstore.tracing.TracingEventStore#within}, which
+   * gives each request its own view.
    *
    * @throws IllegalArgumentException if the other store has another {@link EventStore#config}
    */
@@ -263,12 +264,12 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * Loads the state after all events that were acknowledged before the call. Of a remembered
-   * stream, it reads only the new events.
+   * Loads the state after all events that were acknowledged before the call. For a cached stream,
+   * it reads only the new events.
    *
    * @param streamId the stream, as for {@link #handle}
-   * @return the result of a command from which no event follows: the state and its version. Fails
-   *     with the same exceptions as {@link #handle}, but never with a {@link ConcurrencyException}
+   * @return the result of a command that produces no events: the state and its version. Fails with
+   *     the same exceptions as {@link #handle}, but never with a {@link ConcurrencyException}
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */
   public CompletionStage<Decided<S, E>> load(String streamId) {
@@ -279,9 +280,9 @@ public final class CommandService<C, S, E> {
   }
 
   /**
-   * Loads the state after the events up to a version. It folds them with the present decider and
-   * upcasters, and neither uses nor changes remembered states and snapshots. Deleted and erased
-   * events count as they do for {@link #load}.
+   * Loads the state after the events up to a version. It folds them with the current decider and
+   * upcasters, and neither uses nor changes cached states and snapshots. Deleted and erased events
+   * count as they do for {@link #load}.
    *
    * @param version 0 for the initial state
    * @return fails like {@link #load}, and with a {@link io.holdfast.eventstore.RejectedException}
@@ -318,8 +319,8 @@ public final class CommandService<C, S, E> {
    *           {@link DecisionModel} does not accept an event of this command itself;
    *       <li>the last {@link ConcurrencyException}, if every attempt failed with one; nothing is
    *           written;
-   *       <li>{@link ClassCastException}, if an event has not the type that the decider expects;
-   *           nothing is written;
+   *       <li>{@link ClassCastException}, if an event does not have the type that the decider
+   *           expects; nothing is written;
    *       <li>{@link io.holdfast.eventstore.OverloadedException}, if too many commands wait for the
    *           stream; nothing is written;
    *       <li>any other exception of the store, which is not retried. After an {@link
@@ -339,13 +340,13 @@ public final class CommandService<C, S, E> {
   /**
    * Handles a command with an id, which takes effect once. Call it again after an unknown outcome,
    * on any node and after any restart. If the stream has events of a command with this id, the
-   * decider is not asked, and nothing is written. The result then has those events, except erased
-   * ones, and their version, together with the present state.
+   * decider is not called, and nothing is written. The result then has those events, except erased
+   * ones, and their version, together with the current state.
    *
    * <p>An id is remembered until 100,000 further events are in the stream, or until reads no longer
    * return its events. A command that was refused or had no events leaves no trace, and is decided
    * again. Snapshots have no ids, so the first command with an id after a snapshot reads the last
-   * 100,000 events. Commands are not compared: another one with the same id counts as a repeat.
+   * 100,000 events. Commands are not compared: another one with the same id counts as a retry.
    *
    * @param commandId 1–400 characters that name this command within its stream, such as a UUID. The
    *     events get the tag {@code holdfast-command:} with the id, and tags are never erased
@@ -431,7 +432,7 @@ public final class CommandService<C, S, E> {
    * A command that takes part in a {@linkplain Commands transaction}.
    *
    * @param streamId as for {@link #handle}
-   * @throws io.holdfast.eventstore.RejectedException if this is no valid id of an entity
+   * @throws io.holdfast.eventstore.RejectedException if this is not a valid entity id
    */
   public Commands command(String streamId, C command) {
     requireNonNull(command, "command");
@@ -442,7 +443,7 @@ public final class CommandService<C, S, E> {
   /**
    * A stream that takes part in a decision over {@linkplain SeveralStreams several streams}.
    *
-   * @param streamId as for {@link #handle}. The decision names the stream by its own id, also if
+   * @param streamId as for {@link #handle}. The decision names the stream by its own id, even if
    *     this is the id of an entity
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands to different streams that are one transaction: the events of all are stored, or none.
- * Each command is decided by the decider of its service, and one refusal refuses all. Immutable.
+ * Commands to different streams that form one transaction: the events of all are stored, or none.
+ * Each command is decided by the decider of its service, and if one is refused, the whole
+ * transaction is refused. Immutable.
  *
  * <pre>{@code
  * accounts.command("17", new Post(-30)).and(accounts.command("18", new Post(30))).handle();
@@ -105,9 +106,9 @@ public final class Commands {
    * orders.command("17", place).and(items.command("5", sell).withSharedCommit()).handle();
    * }</pre>
    *
-   * <p>They wait and share as the commands of a {@link CommandService} do. Two transactions share
-   * no commit if they have a further stream in common. If several streams are marked, the first one
-   * counts.
+   * <p>They wait and share as the commands of a {@link CommandService} do. Two transactions do not
+   * share a commit if they have another stream in common. If several streams are marked, the first
+   * one counts.
    */
   public Commands withSharedCommit() {
     Part busy = new Part(parts.get(0).streamId(), parts.get(0).decision(), /* isBusy= */ true);
@@ -120,8 +121,8 @@ public final class Commands {
   }
 
   /**
-   * Decides the commands, and appends their events. If another writer was faster on any of the
-   * streams, all commands are decided again.
+   * Decides the commands, and appends their events. If another writer changed any of the streams
+   * first, all commands are decided again.
    *
    * @return its state is the list of the streams' states, in the order of the commands. Fails as
    *     {@link CommandService#handle(String, Object, EventMetadata)} does

@@ -4,15 +4,15 @@ package io.holdfast.eventstore.decider;
 import java.util.List;
 
 /**
- * The decision logic for one kind of stream, as pure functions: which events follow from a command,
+ * The decision logic for one kind of stream, as pure functions: which events result from a command,
  * and how an event changes the state. The pattern and its name are Jérémie Chassaing's, <a
  * href="https://thinkbeforecoding.com/post/2021/12/17/functional-event-sourcing-decider">Functional
  * Event Sourcing Decider</a> (2021).
  *
  * <p>All three functions are pure: they change nothing but a mutable state that they are given, and
  * always return the same result for the same arguments. This matters because a {@link
- * CommandService} decides a command again, on a newer state, if another writer was faster. If a
- * decision needs more than the state, such as the current time, put it into the command. The
+ * CommandService} decides a command again, on a newer state, if another writer got there first. If
+ * a decision needs more than the state, such as the current time, put it into the command. The
  * functions must not block. One decider serves any number of streams and threads at the same time.
  *
  * @param <C> the type of the commands
@@ -36,10 +36,10 @@ public interface Decider<C, S, E> {
   }
 
   /**
-   * The events that follow from a command, in order; empty if nothing happens.
+   * The events that result from a command, in order; empty if nothing happens.
    *
    * @throws CommandRefusedException to refuse the command. Any other exception refuses it, too, but
-   *     cannot be told from a bug. The caller receives the exception unchanged
+   *     cannot be distinguished from a bug. The caller receives the exception unchanged
    */
   List<E> decide(C command, S state);
 
@@ -63,7 +63,8 @@ public interface Decider<C, S, E> {
 
   /**
    * Whether a state may hold personal data from {@linkplain
-   * io.holdfast.eventstore.EventStoreBuilder#encryption encrypted} events. Always the same.
+   * io.holdfast.eventstore.EventStoreBuilder#encryption encrypted} events. Must always return the
+   * same value.
    *
    * <p>Return false only if no erasure changes the state: {@link #evolve} must give the same result
    * for an event and its redacted form, and so must {@link #evolveErased} if there is no such form.
@@ -74,7 +75,9 @@ public interface Decider<C, S, E> {
     return true;
   }
 
-  /** Says that the state is immutable, or how it is copied. Always the same. */
+  /**
+   * Declares that the state is immutable, or how it is copied. Must always return the same value.
+   */
   default StatePolicy<S> statePolicy() {
     return StatePolicy.undeclared();
   }

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  *         StatePolicy.immutable());
  * }</pre>
  *
- * @param <S> the type of the state. It should be immutable, as that of a {@link Decider}
+ * @param <S> the type of the state. It should be immutable, like that of a {@link Decider}
  */
 public abstract class DecisionModel<S> {
   private DecisionModel() {}

@@ -6,8 +6,8 @@ import java.util.Set;
 
 /**
  * The decision logic for commands that depend on some events of a stream. Such a stream belongs to
- * many entities, such as all courses and students of a school. Two commands get in each other's way
- * only if one of them appends an event on which the other depends.
+ * many entities, such as all courses and students of a school. Two commands conflict only if one of
+ * them appends an event on which the other depends.
  *
  * <p>All functions are pure, and the same rules hold as for a {@link Decider}.
  *
@@ -20,15 +20,15 @@ public interface ModelDecider<C, S, E> {
   DecisionModel<S> model(C command);
 
   /**
-   * The events that follow from a command, in order; empty if nothing happens.
+   * The events that result from a command, in order; empty if nothing happens.
    *
    * @throws CommandRefusedException to refuse the command, as in {@link Decider#decide}
    */
   List<E> decide(C command, S state);
 
   /**
-   * The tags with which an event is stored. Models find the event by them, so name every entity on
-   * whose decisions it has an influence.
+   * The tags with which an event is stored. Models find the event by them, so name every entity
+   * whose decisions it affects.
    */
   Set<String> tags(E event);
 }

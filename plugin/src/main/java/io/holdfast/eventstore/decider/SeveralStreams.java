@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A few streams on whose states one decision depends. The events of the decision are stored in all
  * of these streams, or in none. The streams may be of different kinds: each comes from the {@link
- * CommandService} of its kind, and its state is folded, remembered and stored as there. Immutable.
+ * CommandService} of its kind, and its state is folded, cached and stored as that service does.
+ * Immutable.
  *
  * <pre>{@code
  * accounts
@@ -31,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  *                 "Account|2", account.decide(new Post(30), balances.to())));
  * }</pre>
  *
- * <p>If each stream has a command of its own, {@link Commands} is shorter, and needs no stream ids.
+ * <p>If each stream has its own command, {@link Commands} is shorter, and needs no stream ids.
  *
- * @param <S> the type of the states together
+ * @param <S> the type of the combined state
  */
 public final class SeveralStreams<S> {
   private final Map<String, CommandService<?, ?, ?>> services; // by stream id, in order
@@ -99,9 +100,9 @@ public final class SeveralStreams<S> {
 
   /**
    * Decides on the states of all streams, and appends the events. All streams must still have these
-   * states when the events are stored, also those that get no events. If another writer was faster,
-   * the decision is made again on the new states, as a {@link CommandService} does. The service of
-   * the first stream sets the number of attempts.
+   * states when the events are stored, including those that get no events. If another writer got
+   * there first, the decision is made again on the new states, as a {@link CommandService} does.
+   * The service of the first stream sets the number of attempts.
    *
    * @param decision returns the new events by stream id; empty if nothing happens. It throws an
    *     exception to refuse. A pure function, which may be called several times

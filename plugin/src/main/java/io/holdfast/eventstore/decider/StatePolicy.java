@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
  */
 public sealed interface StatePolicy<S> {
   /**
-   * Nobody changes a state or its parts. Commands, callers and snapshots all get the same object.
+   * A state and its parts are never modified. Commands, callers and snapshots all get the same
+   * object.
    */
   static <S> StatePolicy<S> immutable() {
     return new Immutable<>();
@@ -38,8 +39,8 @@ public sealed interface StatePolicy<S> {
    *
    * <ul>
    *   <li>The service inspects records, arrays, collections, JSON trees, and classes whose package
-   *       has the same first two names, such as {@code com.example}, as that of the decider or its
-   *       events. Other objects, except values such as strings and times, cannot be copied or
+   *       has the same first two segments, such as {@code com.example}, as that of the decider or
+   *       its events. Other objects, except values such as strings and times, cannot be copied or
    *       restored. The service warns about them, and reads the stream again after a failed
    *       attempt.
    *   <li>Callers get a copy of the state. If the state refers to a mutable constant, {@code ==}

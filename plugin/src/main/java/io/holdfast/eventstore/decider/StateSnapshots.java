@@ -4,13 +4,13 @@ package io.holdfast.eventstore.decider;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Says how a {@link CommandService} stores states of long streams, so that it need not read such a
- * stream from its first event. See {@link CommandService#withSnapshots}.
+ * Configures how a {@link CommandService} stores states of long streams, so that it need not read
+ * such a stream from its first event. See {@link CommandService#withSnapshots}.
  *
  * @param name a name for the kind of state, such as {@code balance}. Deciders that share a stream
  *     need different names
- * @param schemaVersion the version of the state, from 1. Raise it when the state has other fields,
- *     or when {@code evolve} computes it in another way. Snapshots of other versions are ignored
+ * @param schemaVersion the version of the state, from 1. Raise it when the state's fields change,
+ *     or when {@code evolve} computes it differently. Snapshots of other versions are ignored
  * @param stateType a type that all states have. Their classes must be registered with the store's
  *     serializer
  * @param interval the number of events between two snapshots of a stream, from 1
@@ -37,8 +37,8 @@ public record StateSnapshots<S>(String name, int schemaVersion, Class<S> stateTy
   }
 
   /**
-   * The same snapshots after another number of events. With fewer events, a read is shorter, and
-   * states are written more often.
+   * Returns a copy with a different interval. With fewer events, a read is shorter, and states are
+   * written more often.
    */
   public StateSnapshots<S> withInterval(int events) {
     return new StateSnapshots<>(name, schemaVersion, stateType, events);

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * A named consumer of the feed of all events that stores its place in Cassandra. The subscription
- * has one or more instances, which run on the nodes of the cluster. Each instance has its own range
- * of slices, and handles the events of that range one after the other, in the order of the feed.
+ * A named consumer of the feed of all events that stores its position in Cassandra. The
+ * subscription has one or more instances, which run on the nodes of the cluster. Each instance has
+ * its own range of slices, and handles the events of that range one after the other, in feed order.
  *
  * <p>Every event that matches the filter is handled at least once, or parked. After a crash or a
  * move to another node, an instance may handle its most recent events again, with the handler of
@@ -40,8 +40,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * <p>Stages of all methods but {@link #awaitHandled} and {@link #awaitCaughtUp} fail, unwrapped,
  * with {@link RejectedException} if the subscription could not be started, as {@link #started}
  * does; with {@link UnavailableException} if nothing was done; and with {@link
- * UnknownOutcomeException} if a change may have been made: retry it then. Thread-safe; no method
- * blocks.
+ * UnknownOutcomeException} if a change may have been made: in that case, retry it. Thread-safe; no
+ * method blocks.
  */
 public final class DurableSubscription {
   private final SubscriptionControl control;
@@ -53,8 +53,8 @@ public final class DurableSubscription {
   /**
    * Configures a subscription.
    *
-   * @param name the name under which the place is stored, 1–200 characters. Subscriptions with the
-   *     same name are the same subscription
+   * @param name the name under which the position is stored, 1–200 characters. Subscriptions with
+   *     the same name are the same subscription
    */
   public static DurableSubscriptionBuilder named(String name) {
     return new DurableSubscriptionBuilder(requireNonNull(name, "name"));
@@ -62,13 +62,14 @@ public final class DurableSubscription {
 
   /**
    * Deletes a subscription with its offsets and parked events. Nodes that still run it stop it, and
-   * their handlers get up to 30 seconds to finish. A later start with the name begins anew, so
-   * remove the subscription from the application first. Succeeds if there is none.
+   * their handlers get up to 30 seconds to finish. A subscription started later under the same name
+   * begins from scratch, so remove the subscription from the application first. Succeeds if there
+   * is none.
    *
    * @return fails with {@link RejectedException} for a read model in SQL, which {@code
-   *     JdbcReadModel.delete} deletes, and during a renaming. Fails with {@link
-   *     UnknownOutcomeException} otherwise: call it again, also after a crash. Until then, the name
-   *     may be refused to each start
+   *     JdbcReadModel.delete} deletes, and during a rename. Fails with {@link
+   *     UnknownOutcomeException} otherwise: call it again, even after a crash. Until then, any
+   *     start under this name may be refused
    */
   public static CompletionStage<Void> delete(ActorSystem<?> system, EventStore store, String name) {
     named(name); // Throws if the name is invalid.
@@ -79,13 +80,13 @@ public final class DurableSubscription {
   /**
    * Gives a subscription another name, with its offsets, parked events and number of instances.
    * Nodes that run it stop it, as for {@link #delete}. Start it under the new name afterwards. A
-   * start with the old name is refused until that name is deleted. Succeeds if this renaming is
-   * done already, so each node may call it before its start.
+   * start with the old name is refused until that name is deleted. Succeeds if this rename has
+   * already been done, so each node may call it before its start.
    *
    * @return fails with {@link RejectedException} if there is no such subscription, if the new name
    *     is taken, while the number of instances changes, and for a read model in SQL, which {@code
    *     JdbcReadModel.rename} renames. Fails with {@link UnknownOutcomeException} otherwise: call
-   *     it again, also after a crash. Until then, both names may be refused to each start
+   *     it again, even after a crash. Until then, any start under either name may be refused
    */
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, String from, String to) {
@@ -95,7 +96,7 @@ public final class DurableSubscription {
         .retire(from, /* ledger= */ Optional.empty(), names -> names.rename(from, to));
   }
 
-  /** The name under which the place is stored. */
+  /** The name under which the position is stored. */
   public String name() {
     return control.name();
   }
@@ -107,8 +108,8 @@ public final class DurableSubscription {
    * @return this subscription. Fails with {@link RejectedException} if another service uses the
    *     name, if the subscription was started earlier with another number of instances and never
    *     {@linkplain #rescale rescaled}, if it should begin at an offset of another store's feed, or
-   *     if {@code holdfast.journal.feed} is off. If Cassandra does not answer, the start is tried
-   *     again without a timeout
+   *     if {@code holdfast.journal.feed} is off. If Cassandra does not answer, the start is retried
+   *     without a timeout
    */
   public CompletionStage<DurableSubscription> started() {
     return control.started(this);
@@ -117,7 +118,8 @@ public final class DurableSubscription {
   /**
    * Stops the subscription on this node only. Its instances finish their events, store their
    * offsets, and move to the other nodes. A call of the handler is interrupted after 20 seconds,
-   * and abandoned after another 20. Waits fail on this node from then on. Can be repeated.
+   * and abandoned after another 20. Waits fail on this node from then on. Can be called more than
+   * once.
    *
    * @return the same as {@link #stopped}
    */
@@ -126,7 +128,7 @@ public final class DurableSubscription {
   }
 
   /**
-   * Completes when this node no longer takes part: after {@link #stop}, a deletion, a renaming, a
+   * Completes when this node no longer takes part: after {@link #stop}, a deletion, a rename, a
    * refused start, or the end of the actor system. The name may then be started here again. Never
    * fails.
    */
@@ -149,12 +151,13 @@ public final class DurableSubscription {
    * does not match the filter, and soon if it was deleted before it was handled.
    *
    * <p>The events of other streams may not be handled yet. After a {@link #reset}, events must be
-   * handled again. Calls on other nodes than that of the reset notice it within {@code
+   * handled again. Calls on nodes other than the one that made the reset notice it within {@code
    * holdfast.subscription.poll-interval}.
    *
    * @param timeout up to a day
    * @return fails with a {@link NotHandledException}, and with no other exception. The exception
-   *     says why: the time is over, with how far the instance is behind; or the event is parked
+   *     says why: either the timeout has expired (it then reports the instance's lag), or the event
+   *     is parked
    */
   public CompletionStage<Void> awaitHandled(AppendResult<?> appended, Duration timeout) {
     return control.awaitHandled(
@@ -194,7 +197,7 @@ public final class DurableSubscription {
 
   /**
    * Waits like {@link #awaitHandled(AppendResult, Duration)} for a stored event, for example one
-   * whose version a client got from an earlier request. Reads the stream's version first, also if
+   * whose version a client got from an earlier request. Reads the stream's version first, even if
    * the filter excludes the stream.
    *
    * @param streamId the whole id, such as {@code Order|17}, and not the id of an entity
@@ -213,11 +216,11 @@ public final class DurableSubscription {
    * subscription has {@link DurableSubscriptionBuilder#onErased(ErasureHandler) onErased}, the call
    * also waits until all instances have run that for all earlier erasures.
    *
-   * <p>Use it before a read model that was built anew replaces another one, and in tests. For the
-   * events of one append, {@link #awaitHandled} costs less.
+   * <p>Use it before a rebuilt read model replaces another one, and in tests. For the events of one
+   * append, {@link #awaitHandled} costs less.
    *
    * @param timeout up to a day
-   * @return fails with a {@link NotHandledException}, and with no other exception. After a time-out
+   * @return fails with a {@link NotHandledException}, and with no other exception. After a timeout
    *     it says how far an instance is behind
    */
   public CompletionStage<Void> awaitCaughtUp(Duration timeout) {
@@ -236,15 +239,15 @@ public final class DurableSubscription {
     return control.awaitPassed(requireNonNull(timeout, "timeout"));
   }
 
-  /** By stream, the {@link #parked} events and those that are set aside for their retries. */
+  /** The {@link #parked} events and those that are set aside to be retried, grouped by stream. */
   public CompletionStage<List<UnhandledEvents>> unhandled() {
     return control.unhandled();
   }
 
   /**
-   * Whether this node runs an instance now, also if it is paused. Use it to place work beside the
-   * instance. It is not a lock: a node that is cut off may not know that the instance has moved.
-   * Makes no request.
+   * Whether this node runs an instance now, even if it is paused. Use it to run work on the same
+   * node as the instance. It is not a lock: a node that is cut off may not know that the instance
+   * has moved. Makes no request.
    */
   public boolean runsHere(int instance) {
     return control.runsHere(instance);
@@ -264,8 +267,8 @@ public final class DurableSubscription {
   }
 
   /**
-   * Frees instances and replays from calls of the handler that hang, on all nodes. Within two times
-   * {@code holdfast.subscription.poll-interval}, these calls fail as after a {@linkplain
+   * Frees instances and replays from hung handler calls, on all nodes. Within twice {@code
+   * holdfast.subscription.poll-interval}, these calls fail as after a {@linkplain
    * DurableSubscriptionBuilder#handlerTimeout timeout}.
    */
   public CompletionStage<Void> interrupt() {
@@ -273,22 +276,22 @@ public final class DurableSubscription {
   }
 
   /**
-   * Declares that a rollback lasts. Until then, a build that has come back parks the events that
-   * only the newer build selects or knows. Now its own filter applies to these events and to later
-   * ones: it skips those that it excludes, and only a reset or a rebuild brings them back. A
+   * Declares that a rollback is permanent. Until then, a build that has come back parks the events
+   * that only the newer build selects or knows. Now its own filter applies to these events and to
+   * later ones: it skips those that it excludes, and only a reset or a rebuild brings them back. A
    * handler of typed streams also skips the types that only the newer build knew.
    *
-   * @return fails with a {@link io.holdfast.eventstore.RejectedException} if the subscription waits
-   *     for no newer build
+   * @return fails with a {@link io.holdfast.eventstore.RejectedException} if the subscription is
+   *     not waiting for a newer build
    */
   public CompletionStage<Void> acceptRollback() {
     return control.acceptRollback();
   }
 
   /**
-   * Lets all instances begin again at another place, for example at the beginning to rebuild a read
+   * Restarts all instances at another position, for example at the beginning to rebuild a read
    * model. The handler must be prepared for this. A paused subscription stays paused. A parked
-   * event stays parked until its instance comes to it again. Fails with {@link RejectedException}
+   * event stays parked until its instance reaches it again. Fails with {@link RejectedException}
    * while the number of instances changes, or if a {@link TransactionalFeedHandler} stores the
    * offset: change the offset there instead, while the subscription is paused. It is also rejected
    * if it might skip events, and the subscription {@linkplain
@@ -306,15 +309,15 @@ public final class DurableSubscription {
   /**
    * Changes the number of instances. Each instance finishes its current event, and the new ones
    * continue exactly there: no event is lost, each stream stays in order, and parked events stay
-   * parked. The change survives crashes. From then on the stored number counts, whichever number a
+   * parked. The change survives crashes. From then on the stored number applies, whichever number a
    * node starts with.
    *
    * @param instances a divisor of 1,024
    * @return completes when the old instances have ended. Fails with {@link RejectedException} while
    *     a change to another number is in progress, or if the filter or {@linkplain
    *     TransactionalFeedHandler#allowsRescaling the handler} does not allow the number. Fails with
-   *     {@link UnknownOutcomeException} after a minute; the change goes on then
-   * @throws IllegalArgumentException if the number is no divisor of 1,024
+   *     {@link UnknownOutcomeException} after a minute; the change continues regardless
+   * @throws IllegalArgumentException if the number is not a divisor of 1,024
    */
   public CompletionStage<Void> rescale(int instances) {
     return control.rescale(DurableSubscriptionBuilder.checkedInstances(name(), instances));
@@ -329,7 +332,7 @@ public final class DurableSubscription {
    * Passes all parked events to this node's handler again, one after the other. Events that it
    * handles are removed, and so are events that are no longer in their streams. The instances
    * continue with other events in the meantime. With {@link FailurePolicy#parkEvent}, the handler
-   * must accept an event although it has handled later ones of the same stream. With the other
+   * must accept an event even if it has handled later ones of the same stream. With the other
    * policies, each stream is replayed in order: an event stays parked, and counts as failed, while
    * an earlier one does. If this method fails, some of the events may have been handled: call it
    * again.

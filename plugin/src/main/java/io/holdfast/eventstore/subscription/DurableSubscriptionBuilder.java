@@ -56,8 +56,8 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Selects the events to handle. The default is all events. If a subscription is started again
-   * with another filter, the new filter applies from the subscription's place on. Earlier events
-   * that the old filter left out are not handled: if they matter, call {@link
+   * with another filter, the new filter applies from the subscription's position onwards. Earlier
+   * events that the old filter left out are not handled: if they matter, call {@link
    * DurableSubscription#reset}. A return to an earlier filter counts as a {@linkplain
    * DurableSubscription#acceptRollback rollback}.
    */
@@ -68,7 +68,7 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Sets where the subscription begins when it is started for the first time on any node. The
-   * default is the beginning. Later starts continue at the stored place.
+   * default is the beginning. Later starts continue at the stored position.
    */
   public DurableSubscriptionBuilder from(FeedOffset from) {
     this.from = requireNonNull(from, "from");
@@ -79,7 +79,7 @@ public final class DurableSubscriptionBuilder {
    * Sets how many instances share the work, each with its own range of slices. The default is one.
    * After the first start, only {@link DurableSubscription#rescale} changes the number.
    *
-   * @param instances a divisor of 1,024; about two for each node
+   * @param instances a divisor of 1,024; about two per node
    */
   public DurableSubscriptionBuilder instances(int instances) {
     this.instances = checkedInstances(name, instances);
@@ -87,7 +87,7 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Sets what happens to an event at which the handler keeps failing. The default is {@link
+   * Sets what happens to an event on which the handler keeps failing. The default is {@link
    * FailurePolicy#parkEvent}, which lets later events of the stream overtake it. Most handlers need
    * one of the other policies.
    */
@@ -97,9 +97,9 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Refuses each reset but one to {@link FeedOffset#beginning} or {@link FeedOffset#streamsFirst},
-   * unless it is {@linkplain DurableSubscription#forceReset forced}. The command-line tool obeys
-   * this, too.
+   * Refuses every reset except one to {@link FeedOffset#beginning} or {@link
+   * FeedOffset#streamsFirst}, unless it is {@linkplain DurableSubscription#forceReset forced}. The
+   * command-line tool obeys this, too.
    */
   public DurableSubscriptionBuilder refuseSkipping() {
     refusesSkipping = true;
@@ -109,7 +109,7 @@ public final class DurableSubscriptionBuilder {
   /**
    * Limits the time for each call of the handler, until its stage has completed. By default there
    * is no limit. A call that takes longer counts as failed, and its thread is interrupted. Work
-   * that goes on nevertheless may take effect after later calls. But the next call of a {@link
+   * that continues regardless may take effect after later calls. However, the next call of a {@link
    * TransactionalFeedHandler} waits until the method has returned.
    *
    * @param timeout up to a day
@@ -127,11 +127,12 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Sets the callback for erasures, for a handler without transactions. It runs at least once after
-   * the last call in which the handler gets an event of the subject in clear. It waits while the
-   * subscription is paused. The first start, a reset and a rescale run it for all earlier erasures;
-   * see {@link #skipEarlierErasures}.
+   * the last call in which the handler gets an event of the subject in plaintext. It waits while
+   * the subscription is paused. The first start, a reset and a rescale run it for all earlier
+   * erasures; see {@link #skipEarlierErasures}.
    *
-   * <p>The start throws an {@link IllegalStateException} if the store has no encryption.
+   * <p>Starting the subscription throws an {@link IllegalStateException} if the store has no
+   * encryption.
    */
   public DurableSubscriptionBuilder onErased(ErasureHandler callback) {
     requireNonNull(callback, "callback");
@@ -142,10 +143,10 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Like {@link #onErased}, for {@link #startInTransactions}. No transaction with an event of the
-   * subject in clear commits after the last callback. A restore of the handler's database repeats
-   * the callbacks that it has undone. A rescale does not repeat those that all instances have
-   * finished. The handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow
-   * offsets in replays}.
+   * subject in plaintext commits after the last callback. A restore of the handler's database
+   * repeats the callbacks that it has undone. A rescale does not repeat those that all instances
+   * have finished. The handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays
+   * allow offsets in replays}.
    */
   public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
     requireNonNull(callback, "callback");
@@ -212,13 +213,13 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Starts the subscription for one type of entities. The handler gets the events of these streams
-   * that match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones,
-   * or those of other classes that the serializer knows. All else is as for the other {@code
+   * Starts the subscription for one entity type. The handler gets the events of these streams that
+   * match the filter, with their type. It does not get {@linkplain ErasedPayload erased} ones, or
+   * those of other classes that the serializer knows. Otherwise it behaves like the other {@code
    * start}.
    *
    * @param handler completes with any value when the event is handled. If the stage fails, or if
-   *     the handler throws an exception, the event is tried again; see {@link FeedEventHandler}. An
+   *     the handler throws an exception, the event is retried; see {@link FeedEventHandler}. An
    *     event of a type that the serializer does not know counts as such a failure
    */
   public <E> DurableSubscription start(
@@ -241,10 +242,10 @@ public final class DurableSubscriptionBuilder {
    * A batch has the events that have arrived while the handler was busy, up to the maximum; the
    * handler never waits for a batch to fill.
    *
-   * @param maxEvents the most events of a batch, 1–10,000. If an {@link
+   * @param maxEvents the maximum number of events per batch, 1–10,000. If an {@link
    *     io.holdfast.serialization.Upcaster} turns one stored event into several, they are in the
    *     same batch and count as one. If events are large, a batch has fewer: their stored payloads
-   *     have at most 8 MiB together, unless a single event has more
+   *     total at most 8 MiB, unless a single event is larger
    */
   public DurableSubscription startInBatches(
       ActorSystem<?> system, EventStore store, int maxEvents, FeedBatchHandler handler) {
@@ -256,7 +257,7 @@ public final class DurableSubscriptionBuilder {
    * Starts the subscription like {@link #startInBatches}, with a handler that stores the offset
    * together with the effects of the events, so that each event takes effect exactly once.
    *
-   * @param maxEvents the most events of a transaction, 1–10,000
+   * @param maxEvents the maximum number of events per transaction, 1–10,000
    */
   public DurableSubscription startInTransactions(
       ActorSystem<?> system, EventStore store, int maxEvents, TransactionalFeedHandler handler) {

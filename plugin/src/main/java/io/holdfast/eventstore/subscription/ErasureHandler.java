@@ -13,7 +13,7 @@ public interface ErasureHandler {
   /**
    * Removes all data of a subject, whichever instance has stored it.
    *
-   * @return completes with any value when the data is gone. A failure is retried without a limit
+   * @return completes with any value when the data is gone. A failure is retried indefinitely
    */
   CompletionStage<?> onErased(String subject) throws Exception;
 

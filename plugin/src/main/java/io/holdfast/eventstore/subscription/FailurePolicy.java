@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a durable subscription does with an event at which its handler keeps failing, or
+ * Decides what a durable subscription does with an event on which its handler keeps failing, or
  * which cannot be deserialized. An event is parked after {@code holdfast.subscription.max-attempts}
  * failures, or after a {@link ParkEventException}. Immutable.
  */
@@ -21,17 +21,17 @@ public final class FailurePolicy {
   }
 
   /**
-   * Retries the event until it is handled, also after a {@link ParkEventException}. All later
-   * events of its instance wait. The subscription recovers from an outage of any length by itself.
-   * Only a {@linkplain DurableSubscription#acceptRollback rollback} or an operator's {@code
-   * holdfast subscriptions skip} parks an event. Once an operator has used that command, later
-   * events of a parked event's stream are parked behind it, as under {@link #parkStream()}.
+   * Retries the event until it is handled, even after a {@link ParkEventException}. All later
+   * events of its instance wait. The subscription recovers from an outage of any length
+   * automatically. Only a {@linkplain DurableSubscription#acceptRollback rollback} or an operator's
+   * {@code holdfast subscriptions skip} parks an event. Once an operator has used that command,
+   * later events of a parked event's stream are parked behind it, as under {@link #parkStream()}.
    */
   public static FailurePolicy retryForever() {
     return new FailurePolicy(0);
   }
 
-  /** Like {@link #parkStream(int)}, with up to 1,000 parked events for each instance. */
+  /** Like {@link #parkStream(int)}, with up to 1,000 parked events per instance. */
   public static FailurePolicy parkStream() {
     return parkStream(DEFAULT_BOUND);
   }
@@ -59,7 +59,7 @@ public final class FailurePolicy {
     return new FailurePolicy(maxParked);
   }
 
-  /** Parks the event alone. Later events of its stream overtake it. */
+  /** Parks only the event. Later events of its stream overtake it. */
   public static FailurePolicy parkEvent() {
     return new FailurePolicy(UNBOUNDED);
   }
@@ -69,7 +69,10 @@ public final class FailurePolicy {
     return maxParked != UNBOUNDED;
   }
 
-  /** The most parked events of an instance; {@link Integer#MAX_VALUE} if there is no bound. */
+  /**
+   * The maximum number of parked events per instance; {@link Integer#MAX_VALUE} if there is no
+   * bound.
+   */
   public int maxParked() {
     return maxParked;
   }

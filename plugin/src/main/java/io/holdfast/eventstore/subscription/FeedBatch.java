@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * The work of one transaction of a {@link TransactionalFeedHandler}.
  *
- * @param events the events to handle, in the order of the feed. Empty if only the offset changes,
- *     because an event was parked, replayed, discarded or deleted, because none came for a long
- *     time, or because the number of instances changes
+ * @param events the events to handle, in feed order. Empty if only the offset changes, because an
+ *     event was parked, replayed, discarded or deleted, because none came for a long time, or
+ *     because the number of instances changes
  * @param offset the change of the stored offset that belongs to the transaction. Empty when parked
  *     events are replayed: the stored offset then stays as it is. But see {@link
  *     TransactionalFeedHandler#allowsOffsetsInReplays}. The events that {@link
@@ -26,11 +26,11 @@ public record FeedBatch(List<FeedEvent> events, Optional<OffsetChange> offset) {
 
   /**
    * Replaces the stored offset of one instance. The offsets are strings that are only stored and
-   * compared; they may have some thousand characters.
+   * compared; they may be several thousand characters long.
    *
    * @param instance the number of the instance, from 0
-   * @param before the offset that must be stored at present; empty if there must be none. If
-   *     another one is stored, another instance has taken over, and the transaction must fail
+   * @param before the offset that must currently be stored; empty if there must be none. If another
+   *     one is stored, another instance has taken over, and the transaction must fail
    * @param after the offset to store
    */
   public record OffsetChange(int instance, Optional<String> before, String after) {

@@ -13,8 +13,8 @@ import java.util.OptionalLong;
  * @param instance its number, from 0
  * @param slices the range of slices whose streams it handles
  * @param state the last state that it reported, if that is recent enough
- * @param offset the place that it has stored; the instance may be ahead of it
- * @param attempts how often in a row the current step has failed, if the state is {@link
+ * @param offset the position that it has stored; the instance may be ahead of it
+ * @param attempts how many consecutive times the current step has failed, if the state is {@link
  *     State#RETRYING}; otherwise 0
  * @param error the last failure, if the state is {@link State#RETRYING}. In another state, a
  *     warning that the filter names an entity type or a category that only persistent actors write;
@@ -53,8 +53,8 @@ public record InstanceStatus(
     /** It waits until the subscription is resumed. */
     PAUSED,
     /**
-     * The handler has failed or takes very long, or the feed fails or is held up. The instance
-     * keeps trying.
+     * The handler has failed or is taking a long time, or the feed fails or is held up. The
+     * instance keeps trying.
      */
     RETRYING,
     /** It has stopped normally. It continues on another node or after the next start. */

@@ -18,20 +18,20 @@ public final class NotHandledException extends RuntimeException {
 
   /** Why the wait has ended. */
   public enum Reason {
-    /** The time is over. The subscription will handle the event later. */
+    /** The timeout has expired. The subscription will handle the event later. */
     TIMED_OUT,
     /**
-     * The handler has failed too often, and the event is parked. It is handled when the parked
+     * The handler has failed too many times, and the event is parked. It is handled when the parked
      * events are replayed.
      */
     PARKED,
     /** The stream has no event with this version yet. */
     NOT_STORED,
-    /** 10,000 calls wait for the subscription on this node already. */
+    /** 10,000 calls are already waiting for the subscription on this node. */
     TOO_MANY_CALLS,
     /**
-     * This node cannot ask: the subscription was not started, the stream's version cannot be read,
-     * or the actor system has ended. The cause has the details.
+     * This node cannot check: the subscription was not started, the stream's version cannot be
+     * read, or the actor system has terminated. The cause has the details.
      */
     UNAVAILABLE
   }
@@ -42,16 +42,16 @@ public final class NotHandledException extends RuntimeException {
   private final State state;
   private final transient @Nullable Lag lag;
 
-  /** For any reason but a time-out. */
+  /** For any reason but a timeout. */
   public NotHandledException(
       Reason reason, String streamId, long version, String message, @Nullable Throwable cause) {
     this(reason, streamId, version, State.UNKNOWN, null, message, cause);
   }
 
   /**
-   * For a time-out.
+   * For a timeout.
    *
-   * @param state the last state that the instance has told
+   * @param state the last state that the instance has reported
    * @param lag how far the instance is behind; null if that is not known
    */
   public NotHandledException(
@@ -94,15 +94,15 @@ public final class NotHandledException extends RuntimeException {
   }
 
   /**
-   * After a time-out, the state of the instance that handles the stream. {@link State#UNKNOWN} if
-   * the instance gave no answer: it is just moving to another node, or no node runs it.
+   * After a timeout, the state of the instance that handles the stream. {@link State#UNKNOWN} if
+   * the instance gave no answer: it is currently moving to another node, or no node runs it.
    */
   public State state() {
     return state;
   }
 
   /**
-   * After a time-out, how far the instance was behind when it last looked. Empty if the instance
+   * After a timeout, how far the instance was behind when it last checked. Empty if the instance
    * gave no answer.
    */
   public Optional<Lag> lag() {

@@ -6,37 +6,37 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Handles the events of a durable subscription, and stores the subscription's offset together with
- * the effects, in one transaction of the application's database. So each event takes effect exactly
- * once, whichever node fails. The subscription asks the handler for the offset, and relies on no
- * other one.
+ * the effects, in one transaction of the application's database. Each event therefore takes effect
+ * exactly once, no matter which node fails. The subscription asks the handler for the offset, and
+ * relies on no other one.
  *
- * <p>For a SQL database, use {@code JdbcReadModel} of the module {@code holdfast-jdbc} instead.
+ * <p>For a SQL database, use {@code JdbcReadModel} from the {@code holdfast-jdbc} module instead.
  *
- * <p>{@link #offset} and {@link #handle} are called on threads of their own, and may block. A node
- * makes one call at a time for each instance, so the handler may keep one connection for each. A
- * call lasts until its stage has completed. After a {@linkplain
+ * <p>{@link #offset} and {@link #handle} are called on their own threads, and may block. A node
+ * makes one call at a time per instance, so the handler may keep one connection for each. A call
+ * lasts until its stage has completed. After a {@linkplain
  * DurableSubscriptionBuilder#handlerTimeout timeout} or an {@linkplain
  * DurableSubscription#interrupt interrupt}, it lasts until its method has returned. The replay of a
  * parked event counts as a call of the instance that has the event's stream. But its batch names no
- * instance, so give replays a connection of their own if there are several instances.
+ * instance, so give replays their own connection if there are several instances.
  *
  * <p>A transaction that exceeds the timeout parks nothing. It is retried with half as many events.
  *
  * <p>To rebuild, pause the subscription, wait until all instances are {@code PAUSED}, delete data
- * and offsets in one transaction, and resume. If retention has deleted rows of the log, set each
- * offset to the result of {@code store.findOffset(FeedOffset.streamsFirst())} instead.
+ * and offsets in one transaction, and resume. If retention has deleted log rows, set each offset to
+ * the result of {@code store.findOffset(FeedOffset.streamsFirst())} instead.
  */
 public interface TransactionalFeedHandler {
   /**
    * Reads the offset that the last committed transaction of an instance has stored. An instance
-   * asks before it begins to read the feed, also after a pause or a failure. To notice a restored
-   * database, it asks again in each poll interval. {@code status} and the waits of the subscription
-   * ask, too.
+   * asks before it begins to read the feed, including after a pause or a failure. To notice a
+   * restored database, it asks again in each poll interval. {@code status} and the waits of the
+   * subscription ask, too.
    *
-   * <p>After a restore, the subscription repeats the lost events. That includes events which were
-   * parked or set aside at the time of the backup, because the offset names them. Rebuild instead
-   * in two cases: the backup is older than a rescale; or a release that did not name parked events
-   * wrote its offsets, and one of those events has been handled since. See also {@link
+   * <p>After a restore, the subscription redelivers the lost events. That includes events which
+   * were parked or set aside at the time of the backup, because the offset names them. Rebuild
+   * instead in two cases: the backup is older than a rescale; or a release that did not name parked
+   * events wrote its offsets, and one of those events has been handled since. See also {@link
    * #allowsOffsetsInReplays}.
    *
    * @param instance the number of the instance, from 0
@@ -52,10 +52,10 @@ public interface TransactionalFeedHandler {
    *
    * <p>The transaction must fail if the stored offset is not the one that is to be replaced. While
    * two nodes each believe that the other is dead, both may run the same instance; this comparison
-   * lets only one of them commit. Compare and replace in one statement, or lock the row before.
+   * lets only one of them commit. Compare and replace in one statement, or lock the row first.
    *
    * @return completes with any value when the transaction is committed. After a failure, the
-   *     instance reads the offset: it shows whether the transaction was committed all the same
+   *     instance reads the offset: it shows whether the transaction was committed anyway
    * @throws Exception has the same effect as a failed stage
    */
   CompletionStage<?> handle(FeedBatch batch) throws Exception;
@@ -71,9 +71,8 @@ public interface TransactionalFeedHandler {
 
   /**
    * Whether calls for one instance may overlap; by default they never do. Return true if each call
-   * has a connection of its own. Reads of the offset and replays then do not wait for a
-   * transaction, and no call waits for one that ignores its timeout. The subscription asks once,
-   * when it starts.
+   * has its own connection. Reads of the offset and replays then do not wait for a transaction, and
+   * no call waits for one that ignores its timeout. The subscription asks once, when it starts.
    *
    * <p>Without overlapping calls, {@code status} waits up to one poll interval for its read of the
    * offset, and then uses the offset that the instance has last reported.
@@ -89,7 +88,7 @@ public interface TransactionalFeedHandler {
    *
    * <p>Without an offset, the instance records the replay some poll intervals later, in a
    * transaction without events. If the database loses the replay before that, rebuild. If it loses
-   * only that record, the event comes again.
+   * only that record, the event is redelivered.
    *
    * <p>If the event's instance is busy on another node, a replay with an offset may lose the race
    * for the offset, and count as failed: pause the subscription, and replay again. The retries of

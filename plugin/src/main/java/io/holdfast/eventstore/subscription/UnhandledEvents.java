@@ -3,7 +3,7 @@ package io.holdfast.eventstore.subscription;
 
 /**
  * The events of one stream that a subscription has gone past without handling them: they are
- * parked, are still retried, or wait behind such an event.
+ * parked, are still being retried, or wait behind such an event.
  *
  * @param fromVersion the first of them
  * @param toVersion the last of them. With {@link FailurePolicy#parkEvent}, some in between may be

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Durable subscriptions: named consumers of the feed of all events. The nodes of the cluster share
- * the work of a subscription, and its place is stored in Cassandra. Begin with {@link
+ * the work of a subscription, and its position is stored in Cassandra. Begin with {@link
  * io.holdfast.eventstore.subscription.DurableSubscription#named}, on every node of the cluster:
  *
  * <pre>{@code

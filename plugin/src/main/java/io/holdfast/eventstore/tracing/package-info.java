@@ -4,8 +4,8 @@
  * io.holdfast.eventstore.tracing.TracingEventStore} creates spans for another store's operations,
  * and stores the caller's trace context in the metadata of events.
  *
- * <p>No other package uses this one: an application without a tracing store needs no OpenTelemetry
- * on its class path.
+ * <p>No other package uses this one: an application without a tracing store does not need
+ * OpenTelemetry on its class path.
  */
 @NullMarked
 package io.holdfast.eventstore.tracing;
