@@ -301,8 +301,7 @@ public interface EventStore {
    * the stored events, then new ones. Every acknowledged event is delivered, no matter when and by
    * which node it was written. A delivered event never disappears afterwards. The events of each
    * stream come in version order; there is no guaranteed order between events of different streams.
-   * After a stream has moved to another node, an event may be delivered again. Handlers must
-   * therefore be idempotent. Recognize an event by its stream and id, or by its stream, version and
+   * In the few cases that {@code docs/guide/feed.md} lists, an event may be delivered again. Recognize an event by its stream and id, or by its stream, version and
    * part. An id alone is unique only within its stream.
    *
    * <p>The source has backpressure and uses bounded memory; subscribers of one node share the data

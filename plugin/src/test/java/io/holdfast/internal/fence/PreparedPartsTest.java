@@ -17,7 +17,9 @@ class PreparedPartsTest {
   private final PreparedParts parts = new PreparedParts();
   private final UUID transaction = UUID.randomUUID();
   private final List<String> done = new ArrayList<>();
-  private final Runnable sendRow = () -> done.add("row");
+  private final Runnable sendRow = this::addRow; // Only the same object is deferred once.
+
+private void addRow() { done.add("row"); }
 
   private CompletionStage<Void> prepare(UUID id, CompletionStage<Decision> heard) {
     return parts.onDecision(

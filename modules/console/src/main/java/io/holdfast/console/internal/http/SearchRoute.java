@@ -79,10 +79,7 @@ final class SearchRoute extends Responder {
         .put("percent", (int) (100 * page.progress()))
         .put("searchedTo", page.searchedTo().toString())
         .put("scanReason", page.scanReason().orElse(null))
-<<<<<<< HEAD
-=======
         .put("caveat", page.caveat().orElse(null))
->>>>>>> ae385749 (Reject a search through a wrapper, and say what a search may miss)
         .put("next", page.continueFrom().orElse(null));
   }
 }
