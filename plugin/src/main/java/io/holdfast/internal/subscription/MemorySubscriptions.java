@@ -360,6 +360,11 @@ public final class MemorySubscriptions implements SubscriptionStore {
   }
 
   @Override
+  public CompletionStage<List<ParkedEvent>> firstParked(String name, int partition, int limit) {
+    return parked(name, partition).thenApply(rows -> rows.stream().limit(limit).toList());
+  }
+
+  @Override
   public CompletionStage<List<ParkedEvent>> parked(String name, int instance) {
     return parked(name, instance, event -> true);
   }

@@ -333,6 +333,12 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   @Override
+  public CompletionStage<List<ParkedEvent>> firstParked(String name, int partition, int limit) {
+    return parkedRows(table -> table.readFirst(name, partition, limit))
+        .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());
+  }
+
+  @Override
   public CompletionStage<List<ParkedEvent>> parked(String name, int instance) {
     return parkedRows(table -> table.read(name, instance))
         .thenApply(rows -> rows.stream().map(CassandraSubscriptions::parkedEvent).toList());

@@ -12,6 +12,8 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.retries.TooManyTombstonesException;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The parked events of one subscription, as rows of its store. An event gets a row each time that
@@ -46,6 +49,8 @@ public record ParkedRows(
     String name,
     Subscription definition,
     Supplier<CompletionStage<?>> confirmName) {
+  private static final int PARALLEL_READS = 8;
+
   /** Confirms no name. Only for callers that pass no event to a handler. */
   public ParkedRows(SubscriptionStore store, String name, Subscription definition) {
     this(store, name, definition, () -> completedFuture(null));
@@ -65,6 +70,44 @@ public record ParkedRows(
   /** All parked events, ordered by instance, stream and version. */
   public CompletionStage<List<ParkedEvent>> all() {
     return withRetried().thenApply(ParkedRows::withoutRetried);
+  }
+
+  /** Some of {@link #all}, in the same order, and whether there may be more. */
+  public record Listing(List<ParkedEvent> events, boolean orMore) {}
+
+  /** Those of {@link #all} that are among the first {@code limit} rows of their partition. */
+  public CompletionStage<Listing> first(int limit) {
+    List<Integer> partitions = IntStream.range(0, definition.partitions()).boxed().toList();
+    return Stages.results(partitions, partition -> store.firstParked(name, partition, limit + 1))
+        .thenCompose(this::confirmed)
+        .thenApply(
+            found -> {
+              List<ParkedEvent> whole =
+                  found.stream().flatMap(rows -> wholeEvents(rows, limit)).toList();
+              return new Listing(
+                  withoutRetried(latestOfEach(whole)),
+                  found.stream().anyMatch(rows -> rows.size() > limit));
+            });
+  }
+
+  /** Leaves out the event at which the read stopped, since its latest row may be missing. */
+  private static Stream<ParkedEvent> wholeEvents(List<ParkedEvent> rows, int limit) {
+    if (rows.size() <= limit) {
+      return rows.stream();
+    }
+    ParkedEvent cut = rows.get(limit);
+    return rows.stream()
+        .filter(row -> row.version() != cut.version() || !row.streamId().equals(cut.streamId()));
+  }
+
+  /** Those of {@link #all} in some streams, each up to a version. Reads no other rows. */
+  public CompletionStage<List<ParkedEvent>> upTo(Map<String, Long> lastVersions) {
+    List<ParkedEvent> rows = Collections.synchronizedList(new ArrayList<>());
+    return Stages.atATime(
+            PARALLEL_READS,
+            List.copyOf(lastVersions.entrySet()),
+            last -> storedRows(last.getKey(), 0, last.getValue()).thenAccept(rows::addAll))
+        .thenApply(done -> withoutRetried(latestOfEach(rows)));
   }
 
   /** Like {@link #all}, with the events that are still retried, and those behind them. */

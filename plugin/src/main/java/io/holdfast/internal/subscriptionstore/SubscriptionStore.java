@@ -309,6 +309,9 @@ public interface SubscriptionStore {
   /** All parked events of a partition, ordered by stream and version. */
   CompletionStage<List<ParkedEvent>> parked(String name, int partition);
 
+  /** The first rows of a partition; fewer than {@code limit} only if there are no more. */
+  CompletionStage<List<ParkedEvent>> firstParked(String name, int partition, int limit);
+
   /** The parked events of one stream in a range of versions, both inclusive. */
   CompletionStage<List<ParkedEvent>> parked(
       String name, int partition, String streamId, long fromVersion, long toVersion);

@@ -11,15 +11,22 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.datastax.oss.driver.api.core.uuid.Uuids;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.holdfast.console.HoldfastConsole;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.query.ToolSystems;
+import io.holdfast.internal.subscriptionstore.CassandraSubscriptions;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.TestCluster;
@@ -42,6 +49,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
@@ -333,6 +341,87 @@ class ConsoleTest {
         .as("a read of the feed ends in the burst")
         .doesNotContain("Effect|1");
     assertThat(read(console, "/streams/Cause%7C1/related")).contains("Effect|1");
+  }
+
+  @Test
+  void findsAnEffectThatAnEarlierRequestPassedBeforeItsCause(@TempDir Path folder)
+      throws IOException {
+    Instant since = Instant.now();
+    append("Chain|1", List.of(NewEvent.of("Noted", "").withId("first")));
+    append(
+        "Chain|3",
+        List.of(
+            NewEvent.of("Noted", "")
+                .withMetadata(EventMetadata.empty().withCausationId("second"))));
+    for (int i = 0; i < 6; i++) {
+      append("Between|" + i, Collections.nCopies(500, NewEvent.of("Noted", "")));
+    }
+    append(
+        "Chain|2",
+        List.of(
+            NewEvent.of("Noted", "")
+                .withId("second")
+                .withMetadata(EventMetadata.empty().withCausationId("first"))));
+
+    Path onePageEach =
+        Files.writeString(folder.resolve("short.conf"), "holdfast.console.search-time = 1 ms");
+    List<String> found = new ArrayList<>();
+    try (ToolConsole tool =
+        new ToolConsole(CASSANDRA.contactPoint(), keyspace, "--config=" + onePageEach)) {
+      String path = "/streams/Chain%7C1/related?since=" + since;
+      JsonNode answer = new ObjectMapper().readTree(read(tool.link(), path));
+      while (answer.hasNonNull("next")) {
+        answer =
+            new ObjectMapper()
+                .readTree(read(tool.link(), path + "&after=" + answer.get("next").asText()));
+        found.addAll(answer.findValuesAsText("streamId"));
+      }
+    }
+    assertThat(found).contains("Chain|2", "Chain|3");
+  }
+
+  @Test
+  void readsOnlyTheFirstParkedEventsButDropsAnyOne() {
+    ActorSystem<Void> system = cluster.node(0).system();
+    DurableSubscription many =
+        DurableSubscription.named("many")
+            .instances(1)
+            .filter(FeedFilter.all().entityType("Bad"))
+            .onFailure(FailurePolicy.parkEvent())
+            .start(system, store, event -> CompletableFuture.completedFuture(null));
+    get(many.started());
+    ParkedRows rows = get(ParkedRows.of(new CassandraSubscriptions(system, "holdfast"), "many"));
+    for (int version = 1; version <= 1_002; version++) {
+      get(
+          rows.park(
+              new ParkedEvent(
+                  0,
+                  "Bad|1",
+                  version,
+                  FeedOffset.beginning(),
+                  1,
+                  "failed",
+                  Instant.now(),
+                  Uuids.timeBased())));
+    }
+    assertThat(read(console, "/subscriptions"))
+        .contains("\"parkedEvents\":1000", "\"parkedAtLeast\":true");
+    assertThat(read(console, "/subscriptions/many/parked"))
+        .contains("\"atLeast\":true,\"total\":1000");
+
+    String two =
+        """
+        {"events": [{"streamId": "Bad|1", "version": 1002}, {"streamId": "Bad|1", "version": 7}]}""";
+    try (ToolConsole tool = new ToolConsole(CASSANDRA.contactPoint(), keyspace, "--actions")) {
+      HttpRequest.Builder drop =
+          request(tool.link(), "/subscriptions/many/parked/discard")
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofString(two));
+      assertThat(send(drop).body()).contains("\"discarded\":2");
+    }
+    assertThat(read(console, "/subscriptions/many/parked"))
+        .contains("\"total\":1000")
+        .doesNotContain("atLeast");
   }
 
   @Test

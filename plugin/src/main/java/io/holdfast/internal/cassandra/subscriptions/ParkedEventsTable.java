@@ -94,20 +94,27 @@ public final class ParkedEventsTable {
 
   /** All parked events, in the order of streams and versions. */
   public CompletionStage<List<ParkedRow>> read(String name, int instance) {
-    return allPages(name, instance, send(READING, SELECT, name, instance));
+    return pages(name, instance, send(READING, SELECT, name, instance), Integer.MAX_VALUE);
+  }
+
+  /** The first rows in that order; fewer than {@code limit} only if there are no more. */
+  public CompletionStage<List<ParkedRow>> readFirst(String name, int instance, int limit) {
+    var select = statements.get(SELECT).bind(name, instance).setPageSize(limit);
+    return pages(
+        name, instance, requests.send(select, "%s subscription '%s'", READING, name), limit);
   }
 
   /** The parked events of one stream in a range of versions, both inclusive. */
   public CompletionStage<List<ParkedRow>> read(
       String name, int instance, String streamId, long fromVersion, long toVersion) {
     var firstPage = send(READING, SELECT_RANGE, name, instance, streamId, fromVersion, toVersion);
-    return allPages(name, instance, firstPage);
+    return pages(name, instance, firstPage, Integer.MAX_VALUE);
   }
 
-  private CompletionStage<List<ParkedRow>> allPages(
-      String name, int instance, CompletionStage<AsyncResultSet> firstPage) {
+  private CompletionStage<List<ParkedRow>> pages(
+      String name, int instance, CompletionStage<AsyncResultSet> firstPage, int limit) {
     return firstPage
-        .thenCompose(page -> readOn(name, instance, page, new ArrayList<>()))
+        .thenCompose(page -> readOn(name, instance, page, new ArrayList<>(), limit))
         .exceptionallyCompose(
             failure ->
                 failedFuture(
@@ -125,16 +132,16 @@ public final class ParkedEventsTable {
   }
 
   private CompletionStage<List<ParkedRow>> readOn(
-      String name, int instance, AsyncResultSet page, List<ParkedRow> found) {
+      String name, int instance, AsyncResultSet page, List<ParkedRow> found, int limit) {
     for (Row row : page.currentPage()) {
-      if (isWhole(row)) {
+      if (isWhole(row) && found.size() < limit) {
         found.add(parked(instance, row));
       }
     }
-    return page.hasMorePages()
+    return page.hasMorePages() && found.size() < limit
         ? requests
             .nextPage(page, "read the parked events of subscription '%s'", name)
-            .thenCompose(next -> readOn(name, instance, next, found))
+            .thenCompose(next -> readOn(name, instance, next, found, limit))
         : completedFuture(found);
   }
 

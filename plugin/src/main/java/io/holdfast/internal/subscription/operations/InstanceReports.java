@@ -13,12 +13,14 @@ import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /** Reads the stored reports of a subscription's instances. It writes nothing. */
-record InstanceReports(SubscriptionNodes nodes, OperatorFeed feed, Subscription definition) {
+record InstanceReports(
+    SubscriptionNodes nodes, OperatorFeed feed, Subscription definition, boolean countsParked) {
   private static final int PARALLELISM = 8;
 
   CompletionStage<Overview> read() {
@@ -62,7 +64,9 @@ record InstanceReports(SubscriptionNodes nodes, OperatorFeed feed, Subscription 
                         : "the tool could not count the events after its offset: "
                             + Stages.unwrap(failure).getMessage()))
         .thenCombine(
-            new ParkedRows(nodes.store(), nodes.name(), definition).count(instance),
+            countsParked
+                ? new ParkedRows(nodes.store(), nodes.name(), definition).count(instance)
+                : completedFuture(OptionalLong.empty()),
             (counted, parked) ->
                 new InstanceReport(
                     nodes.name(),

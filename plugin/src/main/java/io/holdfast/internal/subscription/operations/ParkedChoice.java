@@ -2,8 +2,13 @@
 package io.holdfast.internal.subscription.operations;
 
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscriptionstore.ParkedRows;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Selects parked events: all, or those that match one of {@code events}. */
@@ -19,6 +24,16 @@ public record ParkedChoice(boolean all, List<Event> events) {
 
   public static ParkedChoice ofStream(String stream) {
     return of(List.of(new Event(stream, null)));
+  }
+
+  /** Reads only the streams of the chosen events. */
+  CompletionStage<List<ParkedEvent>> read(ParkedRows rows) {
+    Map<String, Long> lastVersions = new HashMap<>();
+    for (Event event : events) {
+      lastVersions.merge(
+          event.stream(), Objects.requireNonNullElse(event.version(), Long.MAX_VALUE), Math::max);
+    }
+    return all ? rows.all() : rows.upTo(lastVersions).thenApply(this::among);
   }
 
   public List<ParkedEvent> among(List<ParkedEvent> parked) {

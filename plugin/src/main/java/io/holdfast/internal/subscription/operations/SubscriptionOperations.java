@@ -99,6 +99,15 @@ public final class SubscriptionOperations {
 
   /** All subscriptions, ordered by name. */
   public CompletionStage<List<Overview>> list() {
+    return list(/* countsParked= */ true);
+  }
+
+  /**
+   * Like {@link #list()}.
+   *
+   * @param countsParked false leaves the counts null; counting reads all parked events
+   */
+  public CompletionStage<List<Overview>> list(boolean countsParked) {
     List<Overview> all = new ArrayList<>();
     return translated(
         SubscriptionFailures.ALL_STREAMS,
@@ -110,7 +119,8 @@ public final class SubscriptionOperations {
                     Stages.oneByOne(
                         rows.entrySet(),
                         row ->
-                            new InstanceReports(nodes(row.getKey()), feed, row.getValue())
+                            new InstanceReports(
+                                    nodes(row.getKey()), feed, row.getValue(), countsParked)
                                 .read()
                                 .thenAccept(all::add)))
             .thenApply(done -> all));
@@ -118,14 +128,18 @@ public final class SubscriptionOperations {
 
   public CompletionStage<Overview> show(String name) {
     return with(
-        name, /* isChange= */ false, row -> new InstanceReports(nodes(name), feed, row).read());
+        name,
+        /* isChange= */ false,
+        row -> new InstanceReports(nodes(name), feed, row, /* countsParked= */ true).read());
   }
 
   public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
-    return with(
-        name,
-        /* isChange= */ false,
-        row -> new ParkedRows(store, name, row).all().thenApply(which::among));
+    return with(name, /* isChange= */ false, row -> which.read(new ParkedRows(store, name, row)));
+  }
+
+  /** See {@link ParkedRows#first}. */
+  public CompletionStage<ParkedRows.Listing> firstParked(String name, int limit) {
+    return with(name, /* isChange= */ false, row -> new ParkedRows(store, name, row).first(limit));
   }
 
   public CompletionStage<Outcome> pause(String name) {

@@ -31,6 +31,10 @@ final class Conversation {
 
   private static final long MAX_WAITING_CHARACTERS = 8 << 20;
 
+  // Marks in a cursor. No hash looks like them.
+  private static final String FORGOTTEN = "-";
+  private static final String ANOTHER_PASS = "_";
+
   private final @Nullable String causeId;
   private final String correlationId;
 
@@ -43,6 +47,12 @@ final class Conversation {
   private long waitingCharacters;
   private final Map<EventPosition, Link> links = new LinkedHashMap<>();
   private boolean isFull;
+
+  /** Whether this pass over the events has let go of one whose cause might still come. */
+  private boolean hasForgotten;
+
+  /** Whether an event was found after that. Its effects may be among the forgotten ones. */
+  private boolean needsAnotherPass;
 
   /** An event without its payload. */
   record Link(
@@ -98,6 +108,8 @@ final class Conversation {
     } else if (link.causationId() != null && waitingCharacters < MAX_WAITING_CHARACTERS) {
       waiting.computeIfAbsent(hash(link.causationId()), first -> new ArrayList<>()).add(link);
       waitingCharacters += link.toString().length();
+    } else {
+      hasForgotten |= link.causationId() != null;
     }
   }
 
@@ -122,7 +134,7 @@ final class Conversation {
   private void add(Link link) {
     links.put(link.position(), link);
     String id = hash(link.id());
-    ids.add(id);
+    needsAnotherPass |= ids.add(id) && hasForgotten;
     Objects.requireNonNullElse(waiting.remove(id), List.<Link>of()).forEach(this::take);
   }
 
@@ -134,12 +146,35 @@ final class Conversation {
 
   /** Stands for the events found so far, so that the next request finds their effects. */
   String found() {
-    return String.join(".", ids);
+    List<String> parts = new ArrayList<>(ids);
+    if (hasForgotten || !waiting.isEmpty()) {
+      parts.add(FORGOTTEN);
+    }
+    if (needsAnotherPass) {
+      parts.add(ANOTHER_PASS);
+    }
+    return String.join(".", parts);
+  }
+
+  /**
+   * Whether all events must be offered again. Only a pass that has found a new event needs that.
+   */
+  boolean needsAnotherPass() {
+    return needsAnotherPass;
+  }
+
+  void beginPass() {
+    waiting.clear();
+    waitingCharacters = 0;
+    hasForgotten = false;
+    needsAnotherPass = false;
   }
 
   /** Takes the result of {@link #found}. */
   void continueAfter(String found) {
-    ids.addAll(List.of(found.split("\\.", MAX_EVENTS + 1)));
+    ids.addAll(List.of(found.split("\\.", MAX_EVENTS + 3)));
+    hasForgotten = ids.remove(FORGOTTEN);
+    needsAnotherPass = ids.remove(ANOTHER_PASS);
   }
 
   /** Whether there are more events than this class takes. */

@@ -64,10 +64,18 @@ final class ConversationSearch {
     Instant end = Instant.ofEpochMilli(Long.parseLong(parts[0]));
     return side(since, event, parts[1])
         .thenCombine(
-            side(event, end, parts[2]), (before, later) -> result(parts[0], before, later));
+            side(event, end, parts[2]), (before, later) -> result(since, parts[0], before, later));
   }
 
-  private synchronized Result result(String end, Side before, Side later) {
+  private synchronized Result result(Instant since, String end, Side before, Side later) {
+    if (before.isDone() && later.isDone() && conversation.needsAnotherPass()) {
+      conversation.beginPass();
+      return result(
+          since,
+          end,
+          new Side("", before.searched(), since),
+          new Side("", later.searched(), since));
+    }
     Side open = before.isDone() ? later : before;
     return new Result(
         before.searched() + later.searched(),

@@ -10,6 +10,8 @@ import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.operations.ParkedChoice;
+import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -95,8 +97,13 @@ final class StartedSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<List<ParkedEvent>> parked(String name) {
-    return find(name).parked();
+  public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
+    return find(name).parked().thenApply(which::among);
+  }
+
+  @Override
+  public CompletionStage<Listing> firstParked(String name) {
+    return find(name).parked().thenApply(all -> new Listing(all, /* orMore= */ false));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.holdfast.internal.subscription.operations.Outcome;
 import io.holdfast.internal.subscription.operations.Overview;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
+import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /** All subscriptions of a keyspace, through the operations that the command-line tool uses. */
 final class StoredSubscriptions implements Subscriptions {
@@ -40,16 +42,21 @@ final class StoredSubscriptions implements Subscriptions {
 
   @Override
   public CompletionStage<ArrayNode> list() {
+    ArrayNode json = ApiJson.MAPPER.createArrayNode();
     return operations
-        .list()
-        .thenApply(
-            all ->
-                ApiJson.MAPPER
-                    .createArrayNode()
-                    .addAll(all.stream().map(StoredSubscriptions::json).toList()));
+        .list(/* countsParked= */ false)
+        .thenCompose(all -> Stages.oneByOne(all, one -> withParked(one).thenAccept(json::add)))
+        .thenApply(done -> json);
   }
 
-  private static ObjectNode json(Overview overview) {
+  /**
+   * If the parked events cannot be read, their counts are null, and their list shows the failure.
+   */
+  private CompletionStage<ObjectNode> withParked(Overview overview) {
+    return firstParked(overview.name()).handle((parked, failure) -> json(overview, parked));
+  }
+
+  private static ObjectNode json(Overview overview, @Nullable Listing parked) {
     ObjectNode json =
         ApiJson.MAPPER
             .createObjectNode()
@@ -58,18 +65,24 @@ final class StoredSubscriptions implements Subscriptions {
             .put("readModel", overview.isReadModel())
             .put("retired", overview.retired().orElse(null));
     json.putArray("instances")
-        .addAll(overview.instances().stream().map(StoredSubscriptions::json).toList());
-    return json;
+        .addAll(overview.instances().stream().map(report -> json(report, parked)).toList());
+    return json.put("parkedAtLeast", parked != null && parked.orMore());
   }
 
-  private static ObjectNode json(InstanceReport report) {
+  private static ObjectNode json(InstanceReport report, @Nullable Listing parked) {
+    Long count =
+        parked == null
+            ? null
+            : parked.events().stream()
+                .filter(event -> event.instance() == report.instance())
+                .count();
     ObjectNode json =
         ApiJson.MAPPER
             .createObjectNode()
             .put("instance", report.instance())
             .put("state", report.running() ? report.state() : "STOPPED")
             .put("error", report.error())
-            .put("parkedEvents", report.parkedEvents());
+            .put("parkedEvents", count);
     var after = report.idle() ? null : report.after();
     json.putObject("lag")
         .put("events", after == null ? 0 : after.events())
@@ -84,8 +97,13 @@ final class StoredSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<List<ParkedEvent>> parked(String name) {
-    return operations.parked(name, ParkedChoice.ALL);
+  public CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which) {
+    return operations.parked(name, which);
+  }
+
+  @Override
+  public CompletionStage<Listing> firstParked(String name) {
+    return operations.firstParked(name, SubscriptionRoutes.MAX_PARKED);
   }
 
   @Override

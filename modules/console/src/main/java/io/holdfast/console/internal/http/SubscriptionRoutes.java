@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.operations.ParkedChoice;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Durable subscriptions: their status, their parked events, and the actions, which are logged. */
 final class SubscriptionRoutes extends Responder {
   private static final Logger ACTIONS = LoggerFactory.getLogger("io.holdfast.console.actions");
-  private static final int MAX_PARKED = 1_000;
+  static final int MAX_PARKED = 1_000;
 
   /** The name of an exception's class before its message. The node's log has it. */
   private static final Pattern CLASS = Pattern.compile("^[\\w.$]+: ");
@@ -90,9 +91,10 @@ final class SubscriptionRoutes extends Responder {
 
   private CompletionStage<HttpResponse> parked(String name) {
     return subscriptions
-        .parked(name)
+        .firstParked(name)
         .thenApply(
-            parked -> {
+            listing -> {
+              List<ParkedEvent> parked = listing.events();
               ObjectNode json = ApiJson.MAPPER.createObjectNode();
               ArrayNode events = json.putArray("events");
               for (ParkedEvent event : parked.subList(0, Math.min(parked.size(), MAX_PARKED))) {
@@ -104,6 +106,9 @@ final class SubscriptionRoutes extends Responder {
                     .put("attempts", event.attempts())
                     .put("error", withoutClass(event.error()))
                     .put("parkedAt", event.parkedAt().toString());
+              }
+              if (listing.orMore()) {
+                json.put("atLeast", true);
               }
               return Answers.ok(json.put("total", parked.size()));
             });
@@ -162,25 +167,19 @@ final class SubscriptionRoutes extends Responder {
   }
 
   private CompletionStage<List<ParkedEvent>> chosen(String name, JsonNode body) {
-    CompletionStage<List<ParkedEvent>> parked = subscriptions.parked(name);
-    Set<EventPosition> chosen = positions(body.path("events"));
-    return parked.thenApply(
-        all ->
-            all.stream()
-                .filter(
-                    event -> chosen.contains(new EventPosition(event.streamId(), event.version())))
-                .toList());
+    return subscriptions.parked(name, ParkedChoice.of(List.copyOf(positions(body.path("events")))));
   }
 
-  private static Set<EventPosition> positions(JsonNode events) {
-    Set<EventPosition> positions = new HashSet<>();
+  private static Set<ParkedChoice.Event> positions(JsonNode events) {
+    Set<ParkedChoice.Event> positions = new HashSet<>();
     for (JsonNode event : events) {
       if (!event.path("streamId").isTextual() || !ApiJson.isVersion(event.path("version"))) {
         throw Problem.badRequest("an event is not {\"streamId\": a text, \"version\": a number}")
             .with("value", event);
       }
       positions.add(
-          new EventPosition(event.path("streamId").textValue(), event.path("version").longValue()));
+          new ParkedChoice.Event(
+              event.path("streamId").textValue(), event.path("version").longValue()));
     }
     if (!events.isArray() || positions.isEmpty() || positions.size() > MAX_PARKED) {
       throw Problem.badRequest(

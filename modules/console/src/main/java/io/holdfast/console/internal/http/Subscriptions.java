@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.operations.ParkedChoice;
+import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -20,7 +22,9 @@ interface Subscriptions {
   /** The history of the lag. */
   ObjectNode lag(String name);
 
-  CompletionStage<List<ParkedEvent>> parked(String name);
+  CompletionStage<Listing> firstParked(String name);
+
+  CompletionStage<List<ParkedEvent>> parked(String name, ParkedChoice which);
 
   CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events);
 

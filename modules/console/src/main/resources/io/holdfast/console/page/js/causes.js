@@ -40,7 +40,7 @@ export function causeTree(events, current) {
     return h(
       "li",
       {},
-      isCut && h("p", { class: "hint clamp" }, "caused by ", h("code", {}, first.causationId), ", which is not among the events searched"),
+      isCut && h("p", { class: "hint clamp" }, "caused by ", h("code", {}, first.causationId), ", which is not among the events found"),
       h("ol", {}, links.map((event) => h("li", {}, link(event)))),
       branches.length > 0 && h("ul", {}, branches.map(item)),
     );

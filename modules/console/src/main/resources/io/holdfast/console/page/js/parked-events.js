@@ -30,13 +30,13 @@ export function parkedEvents(name, { signal, onChange }) {
   async function load() {
     const own = ++asked;
     try {
-      const { events, total } = await get(path, { signal });
+      const { events, total, atLeast } = await get(path, { signal });
       // Answers may overtake each other, and each may be slower than the next reload.
       if (own < answered) return;
       answered = own;
       const before = new Map([...list.children].map((row) => [row.dataset.event, row]));
-      element.hidden = total === 0;
-      show(heading, `Parked events: ${number(total)}`, events.length < total && `, the first ${number(events.length)}`);
+      element.hidden = total === 0 && !atLeast;
+      show(heading, `Parked events: ${atLeast ? "at least " : ""}${number(total)}`, events.length < total && `, the first ${number(events.length)}`);
       // A row stays the same element: what is chosen, open or focused stays so.
       show(list, events.map((event) => before.get(JSON.stringify(keyOf(event))) ?? row(event)));
       showChosen();

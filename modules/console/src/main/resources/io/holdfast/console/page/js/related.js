@@ -28,7 +28,7 @@ export function relatedEvents({ path, query, current = {}, minutes, at, nothing,
       for (let left = REQUESTS; left > 0 && after !== null; left--) {
         const answer = await get(withQuery(path, { ...query, since: since.toISOString(), after }), { signal });
         for (const event of answer.events) found.set(`${event.version} ${event.streamId}`, event);
-        unread.push(...answer.unreadable);
+        unread.push(...answer.unreadable.filter(({ streamId }) => !unread.some((known) => known.streamId === streamId)));
         searched += answer.searched;
         after = answer.next;
         showFound(answer, left > 1 && after !== null);

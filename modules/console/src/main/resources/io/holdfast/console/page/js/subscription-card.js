@@ -49,12 +49,12 @@ export function subscriptionCard(name, { signal, onChange }) {
     // Null where they cannot be counted: then only the list says how many there are.
     const parkedNow = status.instances.reduce((sum, instance) => sum + (instance.parkedEvents ?? 0), 0);
     const isCounted = status.instances.every((instance) => instance.parkedEvents !== null);
-    show(summary, stateOf(status), ` · ${isMore ? "at least " : ""}${plural(behind, "event")} behind · ${isCounted ? `${number(parkedNow)} parked` : "parked events could not be counted"}`);
-    show(rows, status.instances.map(row));
+    show(summary, stateOf(status), ` · ${isMore ? "at least " : ""}${plural(behind, "event")} behind · ${isCounted ? `${status.parkedAtLeast ? "at least " : ""}${number(parkedNow)} parked` : "parked events could not be counted"}`);
+    show(rows, status.instances.map((instance) => row(instance, status.parkedAtLeast)));
     show(blocked, features.actions && !features.storeApi && status.instances.filter(({ state }) => state === "RETRYING").map(skipButton));
     lag?.look(status.instances);
-    if (parkedNow !== parkedBefore || !isCounted) parked.load();
-    parkedBefore = isCounted ? parkedNow : null;
+    if (parkedNow !== parkedBefore || !isCounted || status.parkedAtLeast) parked.load();
+    parkedBefore = isCounted && !status.parkedAtLeast ? parkedNow : null;
   }
 
   /** Sends a change, and shows what the server has seen of its effect. */
@@ -121,13 +121,13 @@ function stateOf({ retired, paused, instances }) {
   return instances.some(({ state }) => state === "RETRYING") ? "Failing" : "Running";
 }
 
-function row({ instance, slices, state, attempts, error, parkedEvents: parked, lag }) {
+function row({ instance, slices, state, attempts, error, parkedEvents: parked, lag }, parkedAtLeast) {
   return h(
     "tr",
     {},
     h("td", { title: slices && `Slices ${slices}` }, number(instance)),
     h("td", {}, h("span", { class: `tag ${TONES[state] ?? ""}` }, state.toLowerCase()), error && h("p", { class: "hint bad error" }, attempts ? `${plural(attempts, "attempt")}: ${error}` : error)),
     h("td", { class: "number" }, lag.events === 0 ? (lag.atLeast ? "?" : "0") : `${lag.atLeast ? "≥ " : ""}${number(lag.events)}${lag.millis > 0 ? `, ${duration(lag.millis)}` : ""}`),
-    h("td", { class: "number" }, parked === null ? "?" : number(parked)),
+    h("td", { class: "number" }, parked === null ? "?" : `${parkedAtLeast ? "≥ " : ""}${number(parked)}`),
   );
 }
