@@ -301,8 +301,9 @@ public interface EventStore {
    * the stored events, then new ones. Every acknowledged event is delivered, no matter when and by
    * which node it was written. A delivered event never disappears afterwards. The events of each
    * stream come in version order; there is no guaranteed order between events of different streams.
-   * In the few cases that {@code docs/guide/feed.md} lists, an event may be delivered again. Recognize an event by its stream and id, or by its stream, version and
-   * part. An id alone is unique only within its stream.
+   * In the few cases that {@code docs/guide/feed.md} lists, an event may be delivered again.
+   * Recognize an event by its stream and id, or by its stream, version and part. An id alone is
+   * unique only within its stream.
    *
    * <p>The source has backpressure and uses bounded memory; subscribers of one node share the data
    * that they read. Deleted events are left out. Events beyond the limits in a stream's metadata

@@ -124,8 +124,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
   /**
    * Appends events with their own ids, metadata or tags, or under a condition other than a version.
    *
-   * @return fails with {@link ConcurrencyException} if the stream does not meet the condition;
-   *     in that case, nothing is written
+   * @return fails with {@link ConcurrencyException} if the stream does not meet the condition; in
+   *     that case, nothing is written
    */
   @SafeVarargs
   public final CompletionStage<AppendBatchResult> append(

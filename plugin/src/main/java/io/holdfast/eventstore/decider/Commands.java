@@ -98,8 +98,8 @@ public final class Commands {
 
   /**
    * Marks the stream of the first of these commands as busy. Transactions that wait for it on this
-   * node are then decided one after the other, and up to 19 of them share one commit. Each stays atomic and
-   * gets its own result, but their events have the same {@link
+   * node are then decided one after the other, and up to 19 of them share one commit. Each stays
+   * atomic and gets its own result, but their events have the same {@link
    * io.holdfast.eventstore.StreamDomainEvent#transactionId}.
    *
    * <pre>{@code

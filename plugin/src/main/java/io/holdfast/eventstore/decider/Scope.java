@@ -30,8 +30,8 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
   /** Makes the scope of a command, for one {@link Group}. */
   interface Factory<S> {
     /**
- * Opens the scope.
- *
+     * Opens the scope.
+     *
      * @param sources the command's streams
      * @param ofGroup the streams of the group's earlier commands, which it shares. Its others are
      *     added

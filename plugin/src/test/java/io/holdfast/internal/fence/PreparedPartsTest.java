@@ -19,7 +19,9 @@ class PreparedPartsTest {
   private final List<String> done = new ArrayList<>();
   private final Runnable sendRow = this::addRow; // Only the same object is deferred once.
 
-private void addRow() { done.add("row"); }
+  private void addRow() {
+    done.add("row");
+  }
 
   private CompletionStage<Void> prepare(UUID id, CompletionStage<Decision> heard) {
     return parts.onDecision(

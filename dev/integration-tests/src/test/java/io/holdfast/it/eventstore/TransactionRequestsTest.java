@@ -63,8 +63,7 @@ class TransactionRequestsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  private static final Predicate<Request> DECISION =
-      request -> request.cql().contains(".transactions (");
+  private static final Predicate<Request> DECISION = TransactionRequestsTest::isDecision;
   private static final Queue<Request> REQUESTS = new ConcurrentLinkedQueue<>();
   private static final int STOCK = 50;
 
@@ -324,5 +323,9 @@ class TransactionRequestsTest {
     List<StreamDomainEvent<?>> sales = get(store.readStream("target")).events();
     assertThat(sales.stream().map(StreamDomainEvent::transactionId).distinct())
         .hasSizeLessThan(sales.size());
+  }
+
+  private static boolean isDecision(Request request) {
+    return request.cql().contains(".transactions (");
   }
 }
