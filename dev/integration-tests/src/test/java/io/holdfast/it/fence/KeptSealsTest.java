@@ -2,9 +2,9 @@
 package io.holdfast.it.fence;
 
 import static io.holdfast.it.fixtures.CqlRequest.BID;
-import static io.holdfast.it.fixtures.CqlRequest.BIRTH;
 import static io.holdfast.it.fixtures.CqlRequest.CONTEST;
 import static io.holdfast.it.fixtures.CqlRequest.EVENT_WRITE;
+import static io.holdfast.it.fixtures.CqlRequest.OWNERSHIP_READ;
 import static io.holdfast.it.fixtures.Stages.get;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -157,14 +157,14 @@ class KeptSealsTest {
         .matches(row -> !row.isNull("retired_at"));
   }
 
-  /** All accounts find the name free, and store their parts before one of them gets it. */
+  /** All accounts find the name free, because their trials wait for its first read together. */
   private void race(EventStore store, List<String> accounts, String name) throws IOException {
-    gate.holdAnswers(BIRTH);
+    gate.holdAnswers(OWNERSHIP_READ.of(name));
     List<CompletionStage<AppendAllOutcome>> outcomes =
         accounts.stream()
             .map(id -> store.tryAppendAll(AppendToStreams.of(creation(id), creation(name))))
             .toList();
-    await().until(() -> streamsOf(BIRTH).containsAll(accounts));
+    await().until(() -> gate.heldAnswers() > 0 && streamsOf(OWNERSHIP_READ).containsAll(accounts));
     gate.releaseAnswers();
     assertThat(outcomes.stream().map(Stages::get))
         .filteredOn(AppendAllOutcome.Stored.class::isInstance)
