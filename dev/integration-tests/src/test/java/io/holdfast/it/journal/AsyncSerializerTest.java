@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
@@ -64,7 +65,7 @@ class AsyncSerializerTest {
     String id = newId();
     Hold second = LateSerializer.hold("second of " + id);
     CompletableFuture<Written> write =
-        CompletableFuture.supplyAsync(
+        inOwnThread(
             () ->
                 journal.write(
                     JournalSystem.atomic(id, 1, "first"),
@@ -86,10 +87,9 @@ class AsyncSerializerTest {
     String id = newId();
     Hold late = LateSerializer.hold("late of " + id);
     CompletableFuture<Written> write =
-        CompletableFuture.supplyAsync(
-            () -> journal.write(JournalSystem.atomic(id, 1, "late of " + id)));
+        inOwnThread(() -> journal.write(JournalSystem.atomic(id, 1, "late of " + id)));
     late.awaitReached();
-    CompletableFuture<Replayed> recovery = CompletableFuture.supplyAsync(() -> journal.replay(id));
+    CompletableFuture<Replayed> recovery = inOwnThread(() -> journal.replay(id));
     String other = newId();
     journal.store(other, 1, "other");
     assertThat(recovery).isNotDone();
@@ -125,7 +125,7 @@ class AsyncSerializerTest {
     journal.store(id, 1, "1", "second " + id, "3");
     journal.store(id, 4, "4", "5", "6");
     Hold second = LateSerializer.hold("second " + id);
-    CompletableFuture<Replayed> replay = CompletableFuture.supplyAsync(() -> journal.replay(id));
+    CompletableFuture<Replayed> replay = inOwnThread(() -> journal.replay(id));
     second.awaitReached();
     second.release();
     assertThat(get(replay).texts()).containsExactly("1", "second " + id, "3", "4", "5", "6");
@@ -198,5 +198,10 @@ class AsyncSerializerTest {
 
   private static Object receive(TestKit probe) {
     return probe.receiveOne(Patience.LIMIT);
+  }
+
+  /** The serializer needs the common pool, which may have only one thread. */
+  private static <T> CompletableFuture<T> inOwnThread(Supplier<T> blocking) {
+    return CompletableFuture.supplyAsync(blocking, call -> new Thread(call).start());
   }
 }
