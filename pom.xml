@@ -668,7 +668,8 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.self="override">
-                  <arg>${javac.lint}</arg>
+                  <!-- Tests prove that deprecated calls keep working. -->
+                  <arg>${javac.lint},-deprecation</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>${error-prone.test}</arg>
