@@ -31,10 +31,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The entry of {@code holdfast}. */
+/** The entry point of {@code holdfast}. */
 @Command(
     name = "holdfast",
-    description = "Looks after a keyspace of Holdfast. Changes nothing, unless a command says so.",
+    description =
+        "Inspects and maintains a Holdfast keyspace. Changes nothing unless a command"
+            + " says so.",
     mixinStandardHelpOptions = true,
     versionProvider = HoldfastMain.Version.class,
     synopsisSubcommandLabel = "COMMAND",
@@ -62,7 +64,7 @@ import picocli.CommandLine.Mixin;
 public final class HoldfastMain {
   private static final int HELP_COLUMNS = 100;
 
-  /** All commands inherit these options, so they may stand before or after a command's name. */
+  /** All commands inherit these options, so they may appear before or after a command's name. */
   @Mixin(name = ConnectionOptions.MIXIN)
   ConnectionOptions connection = new ConnectionOptions();
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads options that are numbers from 1 on. */
+/** Parses options that must be positive integers. */
 public final class AtLeastOne implements ITypeConverter<Integer> {
   @Override
   public Integer convert(String text) {

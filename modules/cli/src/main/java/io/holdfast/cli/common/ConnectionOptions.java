@@ -50,7 +50,7 @@ public final class ConnectionOptions {
       names = "--contact-points",
       paramLabel = "HOST[:PORT]",
       split = ",",
-      description = "Nodes of Cassandra, separated by commas (default: of the configuration).")
+      description = "Cassandra nodes, separated by commas (default: from the configuration).")
   private List<String> contactPoints = List.of();
 
   @Option(
@@ -58,14 +58,14 @@ public final class ConnectionOptions {
       names = "--datacenter",
       paramLabel = "NAME",
       description =
-          "The local data centre (default: of the configuration, or of the contact points).")
+          "The local data centre (default: from the configuration or the contact points).")
   private @Nullable String datacenter;
 
   @Option(
       scope = ScopeType.INHERIT,
       names = "--keyspace",
       paramLabel = "NAME",
-      description = "The keyspace (default: of the configuration, or holdfast).")
+      description = "The keyspace (default: from the configuration, or holdfast).")
   private @Nullable String keyspace;
 
   @Option(
@@ -80,7 +80,7 @@ public final class ConnectionOptions {
       scope = ScopeType.INHERIT,
       names = "--username",
       paramLabel = "NAME",
-      description = "A role of Cassandra that may read the keyspace.")
+      description = "A Cassandra role that may read the keyspace.")
   private @Nullable String username;
 
   @Option(
@@ -90,7 +90,9 @@ public final class ConnectionOptions {
       interactive = true,
       arity = "0..1",
       defaultValue = "${env:HOLDFAST_PASSWORD}",
-      description = "Its password; asked for if it is left out (default: HOLDFAST_PASSWORD).")
+      description =
+          "The role's password; prompts for it if you give no value (default:"
+              + " HOLDFAST_PASSWORD).")
   private @Nullable String password;
 
   /**
@@ -98,7 +100,7 @@ public final class ConnectionOptions {
    *
    * @param otherFile replaces all options that say how to connect; null to keep them
    * @param otherContactPoints nodes of another cluster; may be empty
-   * @param otherKeyspace null for that of the file
+   * @param otherKeyspace null to use the file's keyspace
    */
   public ConnectionOptions with(
       @Nullable Path otherFile, List<String> otherContactPoints, @Nullable String otherKeyspace) {
@@ -129,7 +131,7 @@ public final class ConnectionOptions {
   }
 
   /**
-   * The configuration: that of the file, with the other options in the place of its settings.
+   * The file's configuration, overridden by the other options.
    *
    * @throws IllegalArgumentException if the file cannot be read
    */

@@ -6,10 +6,10 @@ public final class ExitCode {
   /** The command has done its work, and nothing is wrong. */
   public static final int FINE = 0;
 
-  /** The keyspace is damaged or differs, or does not have what the command is about. */
+  /** The keyspace is damaged or differs, or the requested item does not exist. */
   public static final int NEGATIVE = 1;
 
-  /** An option or the configuration is wrong, or nobody has confirmed a change. */
+  /** An option or the configuration is wrong, or a change was not confirmed. */
   public static final int WRONG_USE = 2;
 
   /** Cassandra was unavailable, or the command failed. */

@@ -5,15 +5,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Lets a long task end in good order when the process is to end, as after Ctrl-C. */
+/** Lets a long task stop gracefully when the process shuts down, for example after Ctrl-C. */
 public final class GracefulEnd {
   private static final long PATIENCE_SECONDS = 30;
 
   private GracefulEnd() {}
 
   /**
-   * Runs a task, and returns its result. If the process is to end, it first waits some time for the
-   * task to end.
+   * Runs a task, and returns its result. If the process shuts down, it first waits some time for
+   * the task to end.
    *
    * @param stop asks the task to end early; runs on another thread
    */

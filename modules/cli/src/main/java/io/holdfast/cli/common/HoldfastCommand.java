@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:done, and nothing is wrong",
-      "1:the keyspace is damaged or differs, or does not have what the command is about",
-      "2:an option or the configuration is wrong, or nobody confirmed a change",
+      "1:the keyspace is damaged or differs, or the requested item does not exist",
+      "2:an option or the configuration is wrong, or a change was not confirmed",
       "3:Cassandra was unavailable, or the command failed"
     })
 public abstract class HoldfastCommand implements Callable<Integer> {
@@ -41,7 +41,7 @@ public abstract class HoldfastCommand implements Callable<Integer> {
    * Prints a result on the standard output.
    *
    * @param result the result as an object whose components are the fields of the JSON
-   * @param text prints the result for people
+   * @param text prints the result in human-readable form
    */
   protected final void print(Object result, Consumer<PrintWriter> text) {
     if (json) {
@@ -75,14 +75,14 @@ public abstract class HoldfastCommand implements Callable<Integer> {
     }
   }
 
-  /** Tells people about the progress, a question or a problem. */
+  /** Shows progress, a prompt or a problem to the user. */
   protected final void tell(String line) {
     PrintWriter err = spec.commandLine().getErr();
     err.println(Printable.of(line));
     err.flush();
   }
 
-  /** Tells that the keyspace does not have what the command is about, and returns the exit code. */
+  /** Reports that the requested item does not exist, and returns the exit code. */
   protected final int absent(String message) {
     tell(message);
     return ExitCode.NEGATIVE;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
  * {@link #stop}.
  *
  * <p>A command reports its reads to {@link #count}, which blocks it if it is too fast. At 1,000
- * rows a second, 500 rows move {@link #dueNanos} on by half a second, and the caller waits until
+ * rows per second, 500 rows move {@link #dueNanos} on by half a second, and the caller waits until
  * that time. An idle command saves up at most one second.
  */
 public class Pace {

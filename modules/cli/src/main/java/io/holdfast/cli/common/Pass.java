@@ -8,9 +8,9 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * A step of a long reading. Its parts are independent of each other, and run in parallel.
+ * A step of a long scan. Its parts are independent of each other, and run in parallel.
  *
- * @param title the step, for people
+ * @param title the step's display name
  * @param part runs the part with that index. An interrupted part is run again from its beginning
  */
 public record Pass(String title, int parts, IntConsumer part) {

@@ -28,7 +28,7 @@ public final class PassRunner {
 
   /**
    * @param threads how many parts are run at a time
-   * @param progress gets lines for people
+   * @param progress receives progress messages
    */
   public PassRunner(Pace reads, int threads, Consumer<String> progress) {
     this.reads = reads;

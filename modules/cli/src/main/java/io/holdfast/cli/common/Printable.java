@@ -3,13 +3,13 @@ package io.holdfast.cli.common;
 
 import java.util.Locale;
 
-/** Makes texts of other people safe for a terminal. */
+/** Makes untrusted strings safe for a terminal. */
 public final class Printable {
   private Printable() {}
 
   /**
-   * The text in one line, in which the characters that move the cursor, change colours, turn the
-   * direction or cannot be seen are escaped as in JSON.
+   * The text in one line, in which the characters that move the cursor, change colours, change the
+   * text direction or are invisible are escaped as in JSON.
    */
   public static String of(String text) {
     StringBuilder printable = new StringBuilder(text.length());

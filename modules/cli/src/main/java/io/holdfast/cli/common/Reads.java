@@ -22,11 +22,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads a keyspace at a limited rate, and again after failures. Thread-safe. All methods block, and
+ * Reads a keyspace at a limited rate, and retries failed reads. Thread-safe. All methods block, and
  * fail with a {@link CancellationException} after {@link #stop}.
  */
 public final class Reads extends Pace {
-  /** The most rows that are read in a second, unless somebody asks for another rate. */
+  /** The default limit of rows read per second. */
   public static final int USUAL_RATE = 50_000;
 
   private static final int ATTEMPTS = 6;
@@ -62,7 +62,8 @@ public final class Reads extends Pace {
   }
 
   /**
-   * Waits for an answer. A failed read is retried, with a backoff that doubles from a second on.
+   * Waits for an answer. A failed read is retried, with a backoff that starts at one second and
+   * doubles.
    *
    * @throws StorageException if Cassandra stays unavailable
    */
@@ -82,7 +83,7 @@ public final class Reads extends Pace {
     }
   }
 
-  /** Runs a query for each key, all together. */
+  /** Runs one query per key, concurrently. */
   public <K, T> Map<K, T> getAll(
       Collection<K> keys, BiFunction<KeyspaceReader, K, CompletionStage<T>> read) {
     count(keys.size());
@@ -115,8 +116,9 @@ public final class Reads extends Pace {
   }
 
   /**
-   * Tells damage from a change in flight, which looks wrong only for a moment. Checks each suspect
-   * again and again, until it has no fault or the moment is over. Returns the faults that remain.
+   * Distinguishes damage from a change in flight, which looks wrong only for a moment. Checks each
+   * suspect repeatedly, until it has no fault or the moment is over. Returns the faults that
+   * remain.
    *
    * @param check reads a suspect, and returns what is wrong with it
    */
@@ -146,7 +148,7 @@ public final class Reads extends Pace {
     return wrong;
   }
 
-  /** Gives the changes that are in flight the time to end. */
+  /** Gives changes in flight time to finish. */
   public void waitAMoment() {
     pause(moment);
   }

@@ -10,7 +10,7 @@ public final class ScanOptions {
       paramLabel = "N",
       defaultValue = "4",
       converter = AtLeastOne.class,
-      description = "How many ranges are read at a time (default: ${DEFAULT-VALUE}).")
+      description = "The number of token ranges to read in parallel (default: ${DEFAULT-VALUE}).")
   private int parallel;
 
   @Option(
@@ -18,7 +18,7 @@ public final class ScanOptions {
       paramLabel = "ROWS",
       defaultValue = "" + Reads.USUAL_RATE,
       converter = AtLeastOne.class,
-      description = "The most rows that are read in a second (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of rows to read per second (default: ${DEFAULT-VALUE}).")
   private int rate;
 
   public int threads() {

@@ -40,7 +40,7 @@ public record ShownOwner(
     }
   }
 
-  /** The writer's name for people. */
+  /** The writer's display name. */
   public String name() {
     return number == null
         ? "writer %s, which is on no list".formatted(writer)

@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Gives a command the store for itself. The command is refused while a node is known to run, and
- * the store lock keeps out the nodes that cannot be seen. Closing unlocks the store, unless the
+ * Gives a command exclusive use of the store. The command is refused while a node is known to run,
+ * and the store lock keeps out the nodes that cannot be seen. Closing unlocks the store, unless the
  * changes of this run or of an interrupted one are unfinished.
  *
  * <p>A command goes through these states:

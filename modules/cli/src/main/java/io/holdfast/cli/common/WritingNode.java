@@ -90,7 +90,7 @@ public final class WritingNode implements AutoCloseable {
         /* trustsSeals= */ false);
   }
 
-  /** The most sequence numbers that the writer takes in a batch. */
+  /** The writer's maximum number of sequence numbers per batch. */
   public static int maxBatchSize(KeyspaceReader keyspace) {
     return Math.min(MAX_BATCH_SIZE, keyspace.partitions().size());
   }

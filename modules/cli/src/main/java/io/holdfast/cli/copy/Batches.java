@@ -29,7 +29,7 @@ public final class Batches {
    *
    * @param rows of one stream, ascending; at least one
    * @param after the highest sequence number of the stream that gets the batches
-   * @param maxSize the most sequence numbers in a batch
+   * @param maxSize the maximum number of sequence numbers per batch
    */
   public static List<Batch<EventRow>> of(List<EventRow> rows, long after, int maxSize) {
     List<Batch<EventRow>> batches = new ArrayList<>();

@@ -25,7 +25,7 @@ public final class CopyCommand extends KeyspaceCommand {
   @Option(
       names = "--to-keyspace",
       paramLabel = "NAME",
-      description = "The other keyspace. A node must have been started on it.")
+      description = "The target keyspace. A node must have been started on it.")
   private @Nullable String toKeyspace;
 
   @Option(
@@ -39,8 +39,8 @@ public final class CopyCommand extends KeyspaceCommand {
       names = "--to-config",
       paramLabel = "FILE",
       description =
-          "The configuration of an application that uses the other keyspace, if it needs another"
-              + " role or other settings to connect.")
+          "The configuration of an application that uses the target keyspace, if it needs"
+              + " another role or other settings to connect.")
   private @Nullable Path toConfig;
 
   @Mixin private ScanOptions scan = new ScanOptions();

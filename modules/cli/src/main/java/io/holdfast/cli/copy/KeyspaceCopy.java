@@ -39,7 +39,7 @@ import java.util.function.Function;
 
 /**
  * Copies the keys of all subjects, all streams, and then the latest snapshot of each persistent
- * actor. To be run once.
+ * actor. An instance can run only once.
  *
  * <p>This is the work of {@code holdfast copy}. A <em>subject</em> is a person whose payloads are
  * encrypted with a key of their own. The target may have the result of an earlier run, so each pass

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of {@link PekkoImportCommand} over all persistence ids. The <em>source</em> is the old
- * tables, and the <em>target</em> is Holdfast's keyspace. To be run once.
+ * tables, and the <em>target</em> is Holdfast's keyspace. An instance can run only once.
  *
  * <ol>
  *   <li><b>List.</b> Scan the keys of both sides into an {@link IdListing}, which groups them by

@@ -23,9 +23,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Imports the tables of pekko-persistence-cassandra (the <em>source</em>) into a keyspace of
- * Holdfast (the <em>target</em>). It connects to both, lets an {@link ImportRun} do the work, and
- * prints the report.
+ * Imports the tables of pekko-persistence-cassandra (the <em>source</em>) into a Holdfast keyspace
+ * (the <em>target</em>). It connects to both, lets an {@link ImportRun} do the work, and prints the
+ * report.
  */
 @Command(
     name = "pekko-cassandra",
@@ -38,7 +38,9 @@ final class PekkoImportCommand extends HoldfastCommand {
 
   @Option(
       names = "--dry-run",
-      description = "Writes nothing. Reads everything, and lists what would stand in the way.")
+      description =
+          "Writes nothing. Reads everything, and lists the problems that would block the"
+              + " import.")
   private boolean dryRun;
 
   @Option(
@@ -71,14 +73,15 @@ final class PekkoImportCommand extends HoldfastCommand {
   @Option(
       names = "--report",
       paramLabel = "FILE",
-      description = "Writes a line of JSON for each id, with counts and digests of both sides.")
+      description = "Writes one line of JSON per id, with counts and digests of both sides.")
   private @Nullable Path reportFile;
 
   @Option(
       names = "--parallel",
       paramLabel = "N",
       converter = AtLeastOne.class,
-      description = "How many ranges or ids are read at a time (default: ${DEFAULT-VALUE}).")
+      description =
+          "The number of token ranges or ids to read in parallel (default:" + " ${DEFAULT-VALUE}).")
   private int parallel = 16;
 
   @Option(
@@ -86,7 +89,8 @@ final class PekkoImportCommand extends HoldfastCommand {
       paramLabel = "ROWS",
       converter = AtLeastOne.class,
       description =
-          "The most rows read from each side in a second. Ten keys of the old tables count as one row (default: ${DEFAULT-VALUE}).")
+          "The maximum number of rows to read per second from each side. Ten keys of the"
+              + " old tables count as one row (default: ${DEFAULT-VALUE}).")
   private int rate = Reads.USUAL_RATE;
 
   @Mixin private Confirmation confirmation = new Confirmation();

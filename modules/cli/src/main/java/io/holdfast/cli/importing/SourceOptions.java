@@ -73,14 +73,17 @@ final class SourceOptions {
   @Option(
       names = "--from-consistency",
       paramLabel = "LEVEL",
-      description = "How the old events are read: ${COMPLETION-CANDIDATES} (default: QUORUM).")
+      description =
+          "The consistency level for reading the old events: ${COMPLETION-CANDIDATES}"
+              + " (default: QUORUM).")
   private Level consistency = Level.QUORUM;
 
   @Option(
       names = "--from-snapshot-consistency",
       paramLabel = "LEVEL",
       description =
-          "How the old snapshots are read (default: ALL, because the old plugin writes them at ONE).")
+          "The consistency level for reading the old snapshots (default: ALL, because the"
+              + " old plugin writes them at ONE).")
   private Level snapshotConsistency = Level.ALL;
 
   Config config(ConnectionOptions target) {

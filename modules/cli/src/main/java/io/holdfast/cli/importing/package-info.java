@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Imports the tables of pekko-persistence-cassandra and akka-persistence-cassandra, the
- * <em>source</em>, into a keyspace of Holdfast, the <em>target</em>. An id is an {@code Original}
- * in the source, and a {@code Copy} in the target.
+ * <em>source</em>, into a Holdfast keyspace, the <em>target</em>. An id is an {@code Original} in
+ * the source, and a {@code Copy} in the target.
  *
- * <p>An operator runs the import while the application runs, and a last time while it is stopped.
+ * <p>An operator runs the import while the application runs, and one last time while it is stopped.
  * To keep that stop short, {@code ImportRun} first scans only the keys of both sides: the
  * <em>listing</em>. {@code Fingerprints} tell from it which ids have changed, and {@code IdImport}
  * compares and writes these. The target itself records the progress, so a run needs no checkpoint.

@@ -39,7 +39,7 @@ public final class DatacenterSwitch {
   /**
    * Changes nothing yet.
    *
-   * @param isLost whether the present data centre is given up
+   * @param isLost whether the current data centre is abandoned
    * @param named the data centre that is to take over; empty for the driver's local one
    * @throws IllegalArgumentException if the switch is not safe
    */

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The table {@code import_fingerprints}, with which an import passes over unchanged ids. Nodes do
- * not know it. A row that is lost or outdated costs only time. Thread-safe.
+ * The table {@code import_fingerprints}, with which an import skips unchanged ids. Nodes do not
+ * know it. A row that is lost or outdated costs only time. Thread-safe.
  */
 public final class FingerprintsTable {
   public static final String NAME = "import_fingerprints";

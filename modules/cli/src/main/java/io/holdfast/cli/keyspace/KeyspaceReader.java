@@ -74,8 +74,8 @@ import org.jspecify.annotations.Nullable;
  * neither data nor schema. All reads have the consistency that the keyspace is used with. Stages
  * fail with a {@link StorageException}. Thread-safe.
  *
- * <p>It also tells the keyspace's settings, and remembers whether the command holds the store lock.
- * Data is called <em>changed</em> if it is damaged so that it does not match its checksum.
+ * <p>It also exposes the keyspace's settings, and remembers whether the command holds the store
+ * lock. Data is called <em>changed</em> if it is damaged so that it does not match its checksum.
  */
 public final class KeyspaceReader implements AutoCloseable {
   /** The number of positions of a log in one partition of {@code commit_log}. */
@@ -119,8 +119,8 @@ public final class KeyspaceReader implements AutoCloseable {
    * @param config an application's configuration. The keyspace's own partition size and consistency
    *     replace those in it
    * @param store the path of the store's sections there
-   * @throws IllegalArgumentException if the configuration is wrong, or the keyspace has no tables
-   *     of Holdfast that this version can read
+   * @throws IllegalArgumentException if the configuration is wrong, or the keyspace has no Holdfast
+   *     tables that this version can read
    * @throws StorageException if Cassandra cannot be reached
    */
   public static KeyspaceReader open(Config config, String store) {
@@ -459,7 +459,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return tables.subjectKeys().read(subject);
   }
 
-  /** All listed writers, by number. Unlike a node, it reads on after a missing number. */
+  /** All listed writers, by number. Unlike a node, it continues after a missing number. */
   public CompletionStage<List<RegisteredWriter>> readWriters() {
     return readWriterRows().thenApply(rows -> rows.stream().map(WriterRow::entry).toList());
   }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Replaces the tables of a keyspace by empty ones with new ids, so that a backup can be loaded.
+ * Replaces the tables of a keyspace with empty ones with new ids, so that a backup can be loaded.
  *
  * <p>{@code TRUNCATE} is not enough. Cassandra keeps the last conditional write of each partition
  * in {@code system.paxos}, under the table's id, and applies it again if a replica has missed it. A
@@ -46,8 +46,8 @@ public final class RestorePreparation {
   /**
    * Changes nothing yet.
    *
-   * @throws IllegalArgumentException if the keyspace is not one of Holdfast, or the role may not
-   *     replace its tables
+   * @throws IllegalArgumentException if the keyspace does not belong to Holdfast, or the role may
+   *     not replace its tables
    */
   public RestorePreparation(AllReplicas replicas) {
     this.replicas = replicas;
@@ -104,7 +104,7 @@ public final class RestorePreparation {
   /**
    * Blocks until all tables are replaced. After a failure, run it again.
    *
-   * @param progress gets a line for each step
+   * @param progress receives one message per step
    */
   public void run(Consumer<String> progress) {
     replicas.awaitSchema(); // An interrupted run may have left a change on its way.

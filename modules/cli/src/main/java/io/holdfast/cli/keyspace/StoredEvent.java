@@ -139,7 +139,7 @@ public record StoredEvent(
     private RowsWithoutChecksums() {}
 
     /**
-     * The first sign of a change, for people.
+     * Describes the first sign of corruption.
      *
      * @param row as the scans of {@code EventsTable} select it
      */

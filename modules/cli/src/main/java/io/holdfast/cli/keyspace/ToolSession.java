@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A session of the command-line tool with a cluster that may have no tables of Holdfast.
- * Thread-safe. Methods block, and fail with a {@link StorageException}.
+ * A session of the command-line tool with a cluster that may have no Holdfast tables. Thread-safe.
+ * Methods block, and fail with a {@link StorageException}.
  */
 public final class ToolSession implements AutoCloseable {
   private final CqlSession session;

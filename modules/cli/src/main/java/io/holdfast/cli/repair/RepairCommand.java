@@ -23,15 +23,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Mends a keyspace: verifies it, has the {@link Planner} choose the changes, asks the operator, and
- * runs the {@link Repair}. With {@code --stopped} or {@code --restored}, it refuses to work while a
- * node runs. If it is also to apply the changes, it holds the store lock during all these steps.
+ * Repairs a keyspace: verifies it, has the {@link Planner} choose the changes, asks the operator,
+ * and runs the {@link Repair}. With {@code --stopped} or {@code --restored}, it refuses to work
+ * while a node runs. If it is also to apply the changes, it holds the store lock during all these
+ * steps.
  */
 @Command(
     name = "repair",
     description =
-        "Looks for the same as verify, and mends each finding that can be mended in only one way."
-            + " Without --apply, it only says what it would do.")
+        "Runs the same checks as verify, and repairs each finding that has only one"
+            + " possible fix. Without --apply, it only prints what it would do.")
 public final class RepairCommand extends KeyspaceCommand {
   @Mixin private VerifyOptions options = new VerifyOptions();
 
@@ -41,16 +42,16 @@ public final class RepairCommand extends KeyspaceCommand {
   @Option(
       names = "--stopped",
       description =
-          "Also makes the changes that are safe only while no node of Holdfast runs. Stop all nodes"
-              + " before.")
+          "Also makes the changes that are safe only while no Holdfast node is running."
+              + " Stop all nodes first.")
   private boolean stopped;
 
   @Option(
       names = "--restored",
       description =
-          "Like --stopped, for a keyspace that was restored from a backup which was made while"
-              + " nodes ran. Also lets the tables fit each other, and gives up what the backup"
-              + " lacks.")
+          "Like --stopped, for a keyspace that was restored from a backup taken while nodes"
+              + " were running. Also makes the tables consistent with each other, and accepts the"
+              + " loss of data that the backup lacks.")
   private boolean restored;
 
   @Option(

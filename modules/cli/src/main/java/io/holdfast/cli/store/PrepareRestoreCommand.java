@@ -15,8 +15,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "prepare-restore",
     description =
-        "Deletes all data but the keys of subjects, so that a backup can be loaded: replaces the"
-            + " tables by empty ones with the same options and new ids. Stop all nodes before.")
+        "Deletes all data except the subjects' encryption keys, so that a backup can be"
+            + " loaded: replaces the tables with empty ones with the same options and new ids."
+            + " Stop all nodes first.")
 public final class PrepareRestoreCommand extends HoldfastCommand {
   record Prepared(String keyspace, List<String> emptiedTables) {}
 

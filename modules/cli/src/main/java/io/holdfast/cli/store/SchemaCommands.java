@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "schema",
     description =
-        "Prints the tables that this version needs, compares them with the live ones, or changes these.",
+        "Prints the tables that this version needs, compares them with the live ones, or"
+            + " migrates the live ones.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {SchemaPrintCommand.class, SchemaDiffCommand.class, SchemaMigrateCommand.class})

@@ -15,8 +15,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "diff",
     description =
-        "Shows how the live tables differ from those that this version needs, and the statements"
-            + " that a node would run at its start.")
+        "Shows how the live tables differ from those that this version needs, and the"
+            + " statements that a node would run at startup.")
 class SchemaDiffCommand extends HoldfastCommand {
   @Override
   public Integer call() {

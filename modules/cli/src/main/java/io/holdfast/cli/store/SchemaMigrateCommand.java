@@ -32,16 +32,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "migrate",
     description =
-        "Adds all that a start of this version needs. If nothing is missing, changes the"
-            + " schema version, unless a node of an earlier build may still run. Safe to repeat.")
+        "Adds everything that this version needs to start. If nothing is missing, changes"
+            + " the schema version, unless a node of an earlier build may still be running. Safe"
+            + " to run again.")
 final class SchemaMigrateCommand extends SchemaDiffCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Option(
       names = "--earlier-builds-ended",
       description =
-          "Changes the schema version without looking for nodes of earlier builds."
-              + " Use it if other programs are taken for such nodes.")
+          "Changes the schema version without looking for nodes of earlier builds. Use it"
+              + " if other programs are mistaken for such nodes.")
   private boolean haveEarlierBuildsEnded;
 
   @Option(
@@ -52,8 +53,8 @@ final class SchemaMigrateCommand extends SchemaDiffCommand {
   @Option(
       names = "--stopped",
       description =
-          "Adds what is missing and changes the schema version in one run. Refused while a node"
-              + " runs.")
+          "Adds what is missing and changes the schema version in one run. Refused while a"
+              + " node is running.")
   private boolean areNodesStopped;
 
   @Override

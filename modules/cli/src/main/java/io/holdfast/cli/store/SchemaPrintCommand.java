@@ -10,8 +10,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "print",
     description =
-        "Prints the CQL that creates the keyspace and its tables. Does not connect. The replication"
-            + " and the partition size are those of --config.")
+        "Prints the CQL that creates the keyspace and its tables. Does not connect. The"
+            + " replication and the partition size come from --config.")
 final class SchemaPrintCommand extends HoldfastCommand {
   /** The result, for other programs. */
   record Script(String cql) {}

@@ -15,14 +15,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "switch-datacenter",
     description =
-        "Makes the local data centre, that of the configuration or else of the contact points, the"
-            + " one whose replicas count. Stop all nodes and repair the keyspace before.")
+        "Moves the store's quorum to the local data centre, which is taken from the"
+            + " configuration or else from the contact points. Stop all nodes and repair the"
+            + " keyspace first.")
 public final class SwitchDatacenterCommand extends HoldfastCommand {
   record Switched(String keyspace, String from, String to) {}
 
   @Option(
       names = "--lost",
-      description = "Gives up the present data centre, and all events that only it has.")
+      description = "Abandons the current data centre, and all events that are stored only there.")
   private boolean lost;
 
   @Mixin private Confirmation confirmation = new Confirmation();

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "export",
     description =
-        "Prints the events of a stream as CloudEvents, one JSON object in each line."
-            + " `stream import` stores them again.")
+        "Prints the events of a stream as CloudEvents, one JSON object per line. `stream"
+            + " import` stores them again.")
 final class ExportCommand extends OneStreamCommand {
   private static final Duration NO_TIMEOUT = Duration.ofDays(365);
 

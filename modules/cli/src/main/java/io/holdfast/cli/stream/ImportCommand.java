@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description =
-        "Stores the CloudEvents in a file. Those of `stream export` keep their bytes, content types,"
-            + " ids, versions and times. Checks the whole file first, and skips events that are"
-            + " stored already.")
+        "Stores the CloudEvents in a file. Events from `stream export` keep their bytes,"
+            + " content types, ids, versions and times. Checks the whole file first, and skips"
+            + " events that are already stored.")
 final class ImportCommand extends KeyspaceCommand {
   @Parameters(paramLabel = "FILE", description = "CloudEvents in JSON, plain or gzip.")
   private Path file = Path.of("");
@@ -33,16 +33,20 @@ final class ImportCommand extends KeyspaceCommand {
   @Option(
       names = "--after",
       paramLabel = "VERSION",
-      description = "Gives the events the versions after this one. The file must have one stream.")
+      description =
+          "Numbers the events starting after this version. The file must contain a single"
+              + " stream.")
   private @Nullable Long after;
 
   @Option(
       names = "--default-stream",
       paramLabel = "ID",
-      description = "The stream of events without a subject.")
+      description = "The stream for events that have no subject.")
   private @Nullable String defaultStream;
 
-  @Option(names = "--dry-run", description = "Only checks the file, and says what it would import.")
+  @Option(
+      names = "--dry-run",
+      description = "Only checks the file, and prints what it would import.")
   private boolean dryRun;
 
   @Mixin private Confirmation confirmation = new Confirmation();

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "search",
     description =
-        "Prints the events of all streams between two times as CloudEvents, one JSON object in each line.")
+        "Prints the events of all streams between two times as CloudEvents, one JSON"
+            + " object per line.")
 public final class SearchCommand extends KeyspaceCommand {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
@@ -50,13 +51,13 @@ public final class SearchCommand extends KeyspaceCommand {
   @Option(
       names = "--type",
       paramLabel = "TYPE",
-      description = "Only this stored type. Repeat it for any of several.")
+      description = "Only this stored type. Repeat the option to match any of several.")
   private List<String> types = new ArrayList<>();
 
   @Option(
       names = "--tag",
       paramLabel = "TAG",
-      description = "Only events with this tag. Repeat it for any of several.")
+      description = "Only events with this tag. Repeat the option to match any of several.")
   private List<String> tags = new ArrayList<>();
 
   @Option(
@@ -68,13 +69,11 @@ public final class SearchCommand extends KeyspaceCommand {
   @Option(
       names = "--all-streams",
       description =
-          "Reads all streams. Use it if the service gives its events other times than those of the system's clock.")
+          "Reads all streams. Use it if the service does not take its events' timestamps"
+              + " from the system clock.")
   private boolean scans;
 
-  @Option(
-      names = "--continue",
-      paramLabel = "CURSOR",
-      description = "Continues a search that has failed.")
+  @Option(names = "--continue", paramLabel = "CURSOR", description = "Resumes a failed search.")
   private @Nullable String cursor;
 
   private long found;

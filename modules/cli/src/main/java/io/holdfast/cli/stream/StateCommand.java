@@ -74,7 +74,7 @@ final class StateCommand extends OneStreamCommand {
       names = "--decider",
       required = true,
       paramLabel = "CLASS",
-      description = "A Decider with a constructor without parameters.")
+      description = "A Decider with a no-argument constructor.")
   private String decider = "";
 
   @ArgGroup(multiplicity = "1")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "top",
-    description = "Lists the streams with the most events, or those that were written last.")
+    description = "Lists the streams with the most events, or the most recently written ones.")
 final class TopCommand extends KeyspaceCommand {
   enum Order {
     EVENTS,
@@ -49,7 +49,7 @@ final class TopCommand extends KeyspaceCommand {
       paramLabel = "N",
       defaultValue = "20",
       converter = AtLeastOne.class,
-      description = "The most streams to list (default: ${DEFAULT-VALUE}).")
+      description = "The maximum number of streams to list (default: ${DEFAULT-VALUE}).")
   private int count;
 
   @Mixin private ScanOptions scan = new ScanOptions();

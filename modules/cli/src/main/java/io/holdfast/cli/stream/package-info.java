@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The commands about one stream, and about all. */
+/** The commands about one stream, and about all streams. */
 @NullMarked
 package io.holdfast.cli.stream;
 

@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "erase",
     description =
-        "Destroys the keys of subjects, so that nobody can read the payloads any more that are"
-            + " encrypted for them. Erase them again after a backup was restored.")
+        "Destroys the keys of subjects, so that the payloads encrypted for them can no"
+            + " longer be read. Erase them again after you restore a backup.")
 public final class EraseCommand extends KeyspaceCommand {
   private static final int SUBJECTS_AT_ONCE = 100;
 

@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * A fault that was found.
  *
  * @param subject the persistence id, the writer or the subscription
- * @param first the first number that is concerned; 0 if the kind has no numbers
- * @param last the last number that is concerned
+ * @param first the first affected number; 0 if the kind has no numbers
+ * @param last the last affected number
  * @param detail may be empty
  */
 public record Finding(FindingKind kind, String subject, long first, long last, String detail) {
@@ -24,7 +24,7 @@ public record Finding(FindingKind kind, String subject, long first, long last, S
     this(kind, subject, first, last, "");
   }
 
-  /** Whether both can be told as one, because their numbers overlap or adjoin. */
+  /** Whether both can be reported as one, because their numbers overlap or adjoin. */
   boolean adjoins(Finding other) {
     return kind == other.kind
         && subject.equals(other.subject)

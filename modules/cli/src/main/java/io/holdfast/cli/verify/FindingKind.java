@@ -215,7 +215,7 @@ public enum FindingKind {
           + " events.",
       "Run `holdfast repair --restored`, which empties the table.");
 
-  /** How bad it is. */
+  /** The severity. */
   public enum Level {
     /** Something that was acknowledged is lost, changed, or cannot be read. */
     DAMAGE,

@@ -32,7 +32,7 @@ public record Report(
     double errorRate,
     List<Finding> findings,
     Set<LoggedBatch> lost) {
-  /** If {@code lost} has so many batches, there may be more. */
+  /** If {@code lost} has this many batches, there may be more. */
   public static final int MOST_LOST = Knowledge.MAX_LOOKED_UP;
 
   /** An error rate that is worth telling. */

@@ -16,7 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 /**
- * Checks a keyspace, while nodes use it. Changes nothing. To be run once.
+ * Checks a keyspace, while nodes use it. Changes nothing. An instance can run only once.
  *
  * <p>Each {@link Pass} has numbered parts, and adds to the shared {@link Knowledge}: the findings,
  * and the notes for later passes. A {@link Checkpoint} saves that knowledge, the index of the
@@ -27,10 +27,10 @@ public final class Verification {
    * The settings of a verification.
    *
    * @param threads how many parts are read in parallel
-   * @param maxRowsPerSecond the most rows that are read in a second
+   * @param maxRowsPerSecond the maximum number of rows to read per second
    * @param moment how long something must look wrong to be reported
    * @param filterBytes the size of each of the two filters; see {@link KeyFilter}
-   * @param checkpoint the file with which an interrupted verification goes on
+   * @param checkpoint the file from which an interrupted verification resumes
    */
   public record Settings(
       int threads,
@@ -49,7 +49,7 @@ public final class Verification {
   private long savedNanos = System.nanoTime();
 
   /**
-   * @param progress gets lines for people
+   * @param progress receives progress messages
    */
   public Verification(KeyspaceReader reader, Settings settings, Consumer<String> progress) {
     this.reader = reader;

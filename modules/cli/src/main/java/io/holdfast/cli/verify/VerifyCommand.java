@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "verify",
     description =
-        "Looks for lost, changed and left-over data, while nodes go on using the keyspace. Changes"
-            + " nothing.")
+        "Looks for lost, corrupted and leftover data while nodes keep using the keyspace."
+            + " Changes nothing.")
 public final class VerifyCommand extends KeyspaceCommand {
   @Mixin private VerifyOptions options = new VerifyOptions();
 

@@ -28,23 +28,23 @@ public final class VerifyOptions {
       defaultValue = "5000",
       converter = AtLeastOne.class,
       description =
-          "How long something must look wrong to be reported. Give more if Cassandra takes longer"
-              + " for a write (default: ${DEFAULT-VALUE} ms).")
+          "How long an inconsistency must last to be reported. Increase it if Cassandra's"
+              + " writes take longer (default: ${DEFAULT-VALUE} ms).")
   private int pauseMillis;
 
   @Option(
       names = "--checkpoint",
       paramLabel = "FILE",
       description =
-          "Where progress is stored each minute. If the file exists, the check goes on from there."
-              + " It is deleted at the end.")
+          "The file in which progress is saved every minute. If it exists, the check"
+              + " resumes from there. It is deleted at the end.")
   private @Nullable Path checkpoint;
 
   public ScanOptions scan() {
     return scan;
   }
 
-  /** Checks a keyspace. If the process is to end, the progress is stored first. */
+  /** Checks a keyspace. If the process shuts down, the progress is stored first. */
   public Report verify(KeyspaceReader keyspace, Consumer<String> progress) {
     Verification verification =
         new Verification(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks a keyspace while it is used. {@link io.holdfast.cli.verify.Verification} runs one {@link
+ * Checks a keyspace while it is in use. {@link io.holdfast.cli.verify.Verification} runs one {@link
  * io.holdfast.cli.common.Pass} after the other, each in parallel.
  *
  * <p>A first look at a part of a table may see it in the middle of a change. So everything that
