@@ -5,9 +5,12 @@ import java.sql.Connection;
 import javax.sql.DataSource;
 
 /**
- * Lets a framework use the transactions of a {@link JdbcReadModel}. The framework is not notified
- * of their commits; to let it run the transactions itself, use a {@link TransactionRunner}.
+ * Lets a framework use the transactions of a {@link JdbcReadModel}.
+ *
+ * @deprecated The framework does not learn of commits and rollbacks. Use a {@link
+ *     TransactionRunner}.
  */
+@Deprecated
 @FunctionalInterface
 public interface ConnectionBinding {
   /**

@@ -12,6 +12,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.jdbc.JdbcLedgerRows;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.handler.LedgerRows;
@@ -34,7 +35,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * <pre>{@code
  * JdbcReadModel list =
  *     JdbcReadModel.of(dataSource, "order-list", orders, (connection, event) -> update(connection, event))
- *         .start(system);
+ *         .start();
  * }</pre>
  *
  * <p>The read model is a {@link DurableSubscription} whose offsets are in the same database. It
@@ -90,11 +91,23 @@ public final class JdbcReadModel {
   }
 
   /**
-   * Deletes a read model like {@link DurableSubscription#delete}, together with its rows in
-   * Holdfast's tables. The application's own tables stay: drop or empty them afterwards.
+   * Deletes a read model like {@link DurableSubscription#delete(EventStore, String)}, together with
+   * its rows in Holdfast's tables. The application's own tables stay: drop or empty them
+   * afterwards.
    *
    * @return also fails with {@link RejectedException} if the database lacks Holdfast's tables
    */
+  public static CompletionStage<Void> delete(EventStore store, DataSource dataSource, String name) {
+    return delete(Destination.systemOf(store), store, dataSource, name);
+  }
+
+  /**
+   * Deletes a read model through the given actor system.
+   *
+   * @deprecated Use {@link #delete(EventStore, DataSource, String)}: the store knows its actor
+   *     system.
+   */
+  @Deprecated
   public static CompletionStage<Void> delete(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String name) {
     requireValidName(name);
@@ -105,11 +118,24 @@ public final class JdbcReadModel {
   }
 
   /**
-   * Renames a read model like {@link DurableSubscription#rename}, together with its rows in
-   * Holdfast's tables. Under the new name, it continues with the next event.
+   * Renames a read model like {@link DurableSubscription#rename(EventStore, String, String)},
+   * together with its rows in Holdfast's tables. Under the new name, it continues with the next
+   * event.
    *
    * @return also fails with {@link RejectedException} if the database has no offset for it
    */
+  public static CompletionStage<Void> rename(
+      EventStore store, DataSource dataSource, String from, String to) {
+    return rename(Destination.systemOf(store), store, dataSource, from, to);
+  }
+
+  /**
+   * Renames a read model through the given actor system.
+   *
+   * @deprecated Use {@link #rename(EventStore, DataSource, String, String)}: the store knows its
+   *     actor system.
+   */
+  @Deprecated
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, DataSource dataSource, String from, String to) {
     requireValidName(from);
@@ -135,15 +161,28 @@ public final class JdbcReadModel {
    * @throws IllegalStateException if it, or a subscription with the same name, has already been
    *     started
    */
+  public JdbcReadModel start() {
+    return start(Destination.systemOf(definition.store()));
+  }
+
+  /**
+   * Starts the read model in the given actor system.
+   *
+   * @deprecated Use {@link #start()}: the store knows its actor system.
+   */
+  @Deprecated
   public JdbcReadModel start(ActorSystem<?> system) {
     TransactionRunner withoutFramework = PlainTransactions::run;
     return startWith(system, withoutFramework);
   }
 
   /**
-   * Starts the read model like {@link #start(ActorSystem)}, and shares its transactions with a
-   * framework.
+   * Starts the read model like {@link #start()}, and shares its transactions with a framework.
+   *
+   * @deprecated The framework does not learn of commits and rollbacks. Use {@link
+   *     #startWith(TransactionRunner)}.
    */
+  @Deprecated
   public JdbcReadModel start(ActorSystem<?> system, ConnectionBinding binding) {
     requireNonNull(binding, "binding");
     Transaction.Binding shareConnection =
@@ -152,9 +191,19 @@ public final class JdbcReadModel {
   }
 
   /**
-   * Starts the read model like {@link #start(ActorSystem)}, and lets a framework run the
-   * transactions of the handler and of rebuilds.
+   * Starts the read model like {@link #start()}, and lets a framework run the transactions of the
+   * handler and of rebuilds.
    */
+  public JdbcReadModel startWith(TransactionRunner runner) {
+    return startWith(Destination.systemOf(definition.store()), runner);
+  }
+
+  /**
+   * Starts the read model in the given actor system, and lets a framework run its transactions.
+   *
+   * @deprecated Use {@link #startWith(TransactionRunner)}: the store knows its actor system.
+   */
+  @Deprecated
   public JdbcReadModel startWith(ActorSystem<?> system, TransactionRunner runner) {
     requireNonNull(runner, "runner");
     Transaction.Binding shareConnection =
@@ -192,6 +241,7 @@ public final class JdbcReadModel {
   }
 
   /** The handler of the subscription is {@code transactions}, which calls the application's. */
+  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
   private DurableSubscription startSubscription(
       ActorSystem<?> system, LedgerTransactions transactions) {
     var builder = definition.subscription();
@@ -262,7 +312,7 @@ public final class JdbcReadModel {
     Started running = started;
     if (running == null) {
       throw new IllegalStateException(
-          "read model '%s' is not started: call start(system) first".formatted(definition.name()));
+          "read model '%s' is not started: call start() first".formatted(definition.name()));
     }
     return running;
   }

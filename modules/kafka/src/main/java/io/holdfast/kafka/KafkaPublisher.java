@@ -10,6 +10,7 @@ import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.internal.eventstore.ContentReading;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.handler.ErasingHandler;
 import io.holdfast.serialization.EventSerializer;
 import java.net.URI;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * KafkaPublisher.to("orders", URI.create("/shop"), Map.of("bootstrap.servers", "kafka:9092"))
- *     .start(system, store, DurableSubscription.named("orders-to-kafka"));
+ *     .start(store, DurableSubscription.named("orders-to-kafka"));
  * }</pre>
  *
  * <p>An event counts as handled when all in-sync replicas have it. After a failure it may be
@@ -40,17 +41,17 @@ public final class KafkaPublisher {
   private static final int MAX_BATCH = 10_000;
 
   private final Map<String, Object> settings;
-  private final FailurePolicy policy;
+  private final Optional<FailurePolicy> policy;
   private final Records records;
   private final boolean prefersRedacted;
 
   private KafkaPublisher(
       Map<String, Object> settings,
-      FailurePolicy policy,
+      Optional<FailurePolicy> policy,
       Records records,
       boolean prefersRedacted) {
     this.settings = settings;
-    this.policy = requireNonNull(policy, "policy");
+    this.policy = policy;
     this.records = records;
     this.prefersRedacted = prefersRedacted;
   }
@@ -94,7 +95,7 @@ public final class KafkaPublisher {
             KafkaRecord.checkedTopic(topic), source, EncryptedPayloads.REFUSE, null, Set.of());
     return new KafkaPublisher(
         ProducerSettings.complete(requireNonNull(producerSettings, "producerSettings")),
-        FailurePolicy.retryForever(),
+        /* policy= */ Optional.empty(),
         records,
         /* prefersRedacted= */ false);
   }
@@ -123,11 +124,15 @@ public final class KafkaPublisher {
 
   /**
    * Returns a copy with a policy for events that cannot be published, such as those that are too
-   * large. The default is {@link FailurePolicy#retryForever}. Under every policy, the publisher
-   * waits while Kafka is not available, and parks nothing for that reason.
+   * large. It replaces the policy of the subscription.
+   *
+   * @deprecated Use {@link DurableSubscriptionBuilder#onFailure}, with {@link #start(EventStore,
+   *     DurableSubscriptionBuilder)}.
    */
+  @Deprecated
   public KafkaPublisher onFailure(FailurePolicy policy) {
-    return new KafkaPublisher(settings, policy, records, prefersRedacted);
+    return new KafkaPublisher(
+        settings, Optional.of(requireNonNull(policy, "policy")), records, prefersRedacted);
   }
 
   /**
@@ -175,17 +180,42 @@ public final class KafkaPublisher {
   }
 
   /**
-   * Starts the subscription on this node, as {@link DurableSubscriptionBuilder#startInBatches}
-   * does. Its producers are closed with the actor system, or when they have been idle for a few
-   * minutes.
+   * Starts the subscription on this node, as {@link
+   * DurableSubscriptionBuilder#startInBatches(EventStore, int,
+   * io.holdfast.eventstore.subscription.FeedBatchHandler) startInBatches} does. Its producers are
+   * closed with the actor system, or when they have been idle for a few minutes.
    *
-   * @param subscription has the name, the filter and the instances. This method replaces its
-   *     failure policy with {@linkplain #onFailure that of the publisher}
+   * @param subscription has the name, the filter and the instances. Its failure policy applies to
+   *     events that cannot be published, such as those that are too large. Under every policy, the
+   *     publisher waits while Kafka is not available, and parks nothing for that reason
    * @throws IllegalArgumentException if the store does not expose its {@linkplain
    *     EventStore#serializer serializer}
    */
+  public DurableSubscription start(EventStore store, DurableSubscriptionBuilder subscription) {
+    FailurePolicy chosen =
+        policy.orElse(requireNonNull(subscription, "subscription").failurePolicy());
+    return start(Destination.systemOf(store), store, subscription, chosen);
+  }
+
+  /**
+   * Starts the subscription in the given actor system, with {@linkplain #onFailure the publisher's
+   * policy}, by default {@link FailurePolicy#retryForever}.
+   *
+   * @deprecated It ignores the failure policy of the subscription. Use {@link #start(EventStore,
+   *     DurableSubscriptionBuilder)}, which applies it.
+   */
+  @Deprecated
   public DurableSubscription start(
       ActorSystem<?> system, EventStore store, DurableSubscriptionBuilder subscription) {
+    return start(system, store, subscription, policy.orElse(FailurePolicy.retryForever()));
+  }
+
+  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
+  private DurableSubscription start(
+      ActorSystem<?> system,
+      EventStore store,
+      DurableSubscriptionBuilder subscription,
+      FailurePolicy chosen) {
     requireNonNull(system, "system");
     requireNonNull(subscription, "subscription");
     EventSerializer serializer =
@@ -215,9 +245,9 @@ public final class KafkaPublisher {
                     prefersRedacted,
                     needsSubjects,
                     trustsChanges),
-            new Sender(new Producers(system, settings), /* mayPark= */ policy.maxParked() > 0));
+            new Sender(new Producers(system, settings), /* mayPark= */ chosen.maxParked() > 0));
     return subscription
-        .onFailure(policy)
+        .onFailure(chosen)
         .startInBatches(
             system,
             view.orElse(store),

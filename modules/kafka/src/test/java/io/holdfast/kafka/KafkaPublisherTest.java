@@ -270,6 +270,24 @@ class KafkaPublisherTest extends PublisherFixture {
     assertThat(topic.ids()).isEqualTo(Map.of("a", List.of("1", "2", "3"), "b", List.of("1")));
   }
 
+  @Test
+  void waitsByDefaultAndOtherwiseFollowsThePolicyOfItsSubscription() throws Exception {
+    store = InMemoryEventStore.builder(system).serializer(JSON).start();
+    appendOneLargeEvent();
+    Topic topic = Topic.create(broker, 1, 10_000);
+
+    DurableSubscription waits = topic.publisher().start(store, DurableSubscription.named("waits"));
+    awaitError(waits, tooLarge(topic));
+    assertThat(get(waits.parked())).isEmpty();
+
+    DurableSubscription parks =
+        topic
+            .publisher()
+            .start(store, DurableSubscription.named("parks").onFailure(FailurePolicy.parkStream()));
+    get(parks.awaitCaughtUp(Patience.LIMIT));
+    assertThat(get(parks.parked())).map(ParkedEvent::version).containsExactly(2L, 3L);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void parksARecordThatIsTooLarge(boolean isLimitOfTopic) throws Exception {

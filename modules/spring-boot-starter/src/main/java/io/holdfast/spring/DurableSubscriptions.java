@@ -45,6 +45,7 @@ public final class DurableSubscriptions {
    * @throws IllegalStateException if two beans have one name, or if a start is refused
    * @throws IllegalArgumentException if a name or a number of instances is out of range
    */
+  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
   void start() {
     Set<String> names = new HashSet<>();
     for (EventSubscription bean : context.getBeanProvider(EventSubscription.class)) {

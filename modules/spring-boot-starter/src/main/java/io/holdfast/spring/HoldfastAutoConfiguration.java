@@ -233,7 +233,7 @@ public final class HoldfastAutoConfiguration {
     }
     EventStoreBuilder builder =
         properties.store() == StoreType.MEMORY
-            ? TestStores.inMemory(system.settings().config())
+            ? TestStores.inMemory(system)
             : EventStore.builder(system);
     builder.serializer(
         serializer.getIfAvailable(

@@ -56,6 +56,7 @@ public final class HoldfastWorkflowsAutoConfiguration {
   @Lazy(false)
   @ConditionalOnBean(ProcessManager.class)
   @ConditionalOnMissingBean
+  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
   Workflows workflows(
       ActorSystem<?> system,
       EventStore store,

@@ -15,6 +15,7 @@ import org.springframework.util.ClassUtils;
 final class ReadModels {
   private ReadModels() {}
 
+  @SuppressWarnings("deprecation") // A store bean may hide its actor system, or have none.
   static List<DurableSubscription> start(ApplicationContext context, ActorSystem<?> system) {
     boolean hasSpringJdbc =
         ClassUtils.isPresent(

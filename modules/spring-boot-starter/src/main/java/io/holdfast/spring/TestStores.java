@@ -10,6 +10,7 @@ import io.holdfast.testkit.InMemoryEventStore;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.springframework.util.ClassUtils;
 
 /** The stores of tests. No other class needs the test kit. */
@@ -28,8 +29,8 @@ final class TestStores {
     }
   }
 
-  static EventStoreBuilder inMemory(Config config) {
-    return InMemoryEventStore.builder(config);
+  static EventStoreBuilder inMemory(ActorSystem<?> system) {
+    return InMemoryEventStore.builder(system);
   }
 
   /** A new keyspace in the Cassandra of this JVM's tests. The first call starts that Cassandra. */

@@ -8,6 +8,8 @@ import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.eventstore.StoreBuilder;
 import io.holdfast.serialization.JsonEventSerializer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * An event store without a cluster and without Cassandra, for fast tests. It makes the same
@@ -18,6 +20,10 @@ import io.holdfast.serialization.JsonEventSerializer;
  * EventStore store = InMemoryEventStore.create(OrderEvent.class);
  * EventStore timed = InMemoryEventStore.builder().clock(clock).idGenerator(ids).start();
  * }</pre>
+ *
+ * <p>Durable subscriptions, read models and workflows run on daemon threads until you stop them. A
+ * store that has had one stays in memory until the JVM ends. To end them and free the store with an
+ * actor system of your own, use {@link #builder(ActorSystem)}.
  */
 public final class InMemoryEventStore {
   private InMemoryEventStore() {}
@@ -52,8 +58,21 @@ public final class InMemoryEventStore {
    *     ConfigFactory#load()}
    */
   public static EventStoreBuilder builder(Config config) {
+    return builder(config, () -> BackgroundSystems.of(config));
+  }
+
+  /**
+   * Configures a store that belongs to your actor system, which needs no cluster. The store has
+   * that system's settings. Its subscriptions, read models and workflows run there, and end with
+   * it.
+   */
+  public static EventStoreBuilder builder(ActorSystem<?> system) {
+    return builder(system.settings().config(), () -> system);
+  }
+
+  private static EventStoreBuilder builder(Config config, Supplier<ActorSystem<?>> system) {
     EventStoreSettings settings = EventStoreSettings.of(config);
-    return StoreBuilder.over(settings, clock -> new InMemoryStreams(settings, clock));
+    return StoreBuilder.over(settings, clock -> new InMemoryStreams(settings, clock, system));
   }
 
   /**

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +67,16 @@ import org.jspecify.annotations.Nullable;
 final class InMemoryStreams implements Streams, StoredStreams {
   private final EventStoreSettings settings;
   private final InstantSource clock;
+  private final Supplier<ActorSystem<?>> system;
   private final Map<String, Stream> streams = new ConcurrentHashMap<>();
   private final InMemoryFeed feed = new InMemoryFeed();
   private final InMemorySubjectKeys subjectKeys = new InMemorySubjectKeys();
 
-  InMemoryStreams(EventStoreSettings settings, InstantSource clock) {
+  InMemoryStreams(
+      EventStoreSettings settings, InstantSource clock, Supplier<ActorSystem<?>> system) {
     this.settings = settings;
     this.clock = clock;
+    this.system = system;
   }
 
   private Stream stream(String streamId) {
@@ -273,6 +277,11 @@ final class InMemoryStreams implements Streams, StoredStreams {
   @Override
   public CompletionStage<Void> ready() {
     return completedFuture(null);
+  }
+
+  @Override
+  public ActorSystem<?> system() {
+    return system.get();
   }
 
   @Override

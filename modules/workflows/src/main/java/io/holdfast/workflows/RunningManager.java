@@ -49,6 +49,7 @@ final class RunningManager {
     this.inspection = new Inspection(engine, deadlines.wheel);
   }
 
+  @SuppressWarnings("deprecation") // The caller may have chosen the actor system.
   void start() {
     Dispatch dispatch = new Dispatch(engine, deadlines.wheel, host);
     TypedStreams<Object> processes = engine.routing.processes();

@@ -8,6 +8,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.NotHandledException;
+import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * <pre>{@code
  * Workflows workflows =
- *     Workflows.builder(system, store).service(BookingCommand.class, bookings).run(expiry).start();
+ *     Workflows.builder(store).service(BookingCommand.class, bookings).run(expiry).start();
  * }</pre>
  *
  * <p>Each input and each command takes effect once, no matter which node dies. A deadline never
@@ -60,6 +61,16 @@ public final class Workflows {
    * @param store its serializer must know the {@linkplain ProcessManager#storedTypes types that the
    *     managers store}
    */
+  public static Builder builder(EventStore store) {
+    return new Builder(Destination.systemOf(store), store);
+  }
+
+  /**
+   * Configures workflows that run in the given actor system.
+   *
+   * @deprecated Use {@link #builder(EventStore)}: the store knows its actor system.
+   */
+  @Deprecated
   public static Builder builder(ActorSystem<?> system, EventStore store) {
     return new Builder(requireNonNull(system, "system"), requireNonNull(store, "store"));
   }

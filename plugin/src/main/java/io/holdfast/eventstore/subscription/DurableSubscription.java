@@ -14,6 +14,7 @@ import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import java.time.Duration;
@@ -71,6 +72,16 @@ public final class DurableSubscription {
    *     UnknownOutcomeException} otherwise: call it again, even after a crash. Until then, any
    *     start under this name may be refused
    */
+  public static CompletionStage<Void> delete(EventStore store, String name) {
+    return delete(Destination.systemOf(store), store, name);
+  }
+
+  /**
+   * Deletes a subscription through the given actor system.
+   *
+   * @deprecated Use {@link #delete(EventStore, String)}: the store knows its actor system.
+   */
+  @Deprecated
   public static CompletionStage<Void> delete(ActorSystem<?> system, EventStore store, String name) {
     named(name); // Throws if the name is invalid.
     return SubscriptionRegistry.get(system, store)
@@ -79,15 +90,25 @@ public final class DurableSubscription {
 
   /**
    * Gives a subscription another name, with its offsets, parked events and number of instances.
-   * Nodes that run it stop it, as for {@link #delete}. Start it under the new name afterwards. A
-   * start with the old name is refused until that name is deleted. Succeeds if this rename has
-   * already been done, so each node may call it before its start.
+   * Nodes that run it stop it, as for {@link #delete(EventStore, String)}. Start it under the new
+   * name afterwards. A start with the old name is refused until that name is deleted. Succeeds if
+   * this rename has already been done, so each node may call it before its start.
    *
    * @return fails with {@link RejectedException} if there is no such subscription, if the new name
    *     is taken, while the number of instances changes, and for a read model in SQL, which {@code
    *     JdbcReadModel.rename} renames. Fails with {@link UnknownOutcomeException} otherwise: call
    *     it again, even after a crash. Until then, any start under either name may be refused
    */
+  public static CompletionStage<Void> rename(EventStore store, String from, String to) {
+    return rename(Destination.systemOf(store), store, from, to);
+  }
+
+  /**
+   * Renames a subscription through the given actor system.
+   *
+   * @deprecated Use {@link #rename(EventStore, String, String)}: the store knows its actor system.
+   */
+  @Deprecated
   public static CompletionStage<Void> rename(
       ActorSystem<?> system, EventStore store, String from, String to) {
     named(from); // Throws if the name is invalid.

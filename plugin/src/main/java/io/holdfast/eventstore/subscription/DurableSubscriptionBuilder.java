@@ -10,6 +10,7 @@ import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.serialization.Utf8Strings;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import io.holdfast.internal.subscription.handler.ErasingHandler;
@@ -36,7 +37,7 @@ public final class DurableSubscriptionBuilder {
   private FeedFilter filter = FeedFilter.all();
   private FeedOffset from = FeedOffset.beginning();
   private int instances = 1;
-  private FailurePolicy policy = FailurePolicy.parkEvent();
+  private Optional<FailurePolicy> policy = Optional.empty();
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
   private boolean refusesSkipping;
@@ -88,12 +89,17 @@ public final class DurableSubscriptionBuilder {
 
   /**
    * Sets what happens to an event on which the handler keeps failing. The default is {@link
-   * FailurePolicy#parkEvent}, which lets later events of the stream overtake it. Most handlers need
-   * one of the other policies.
+   * FailurePolicy#retryForever}, which keeps the order and recovers from any outage. The deprecated
+   * start methods default to {@link FailurePolicy#parkEvent}.
    */
   public DurableSubscriptionBuilder onFailure(FailurePolicy policy) {
-    this.policy = requireNonNull(policy, "policy");
+    this.policy = Optional.of(requireNonNull(policy, "policy"));
     return this;
+  }
+
+  /** The policy given to {@link #onFailure}, or else {@link FailurePolicy#retryForever}. */
+  public FailurePolicy failurePolicy() {
+    return policy.orElse(FailurePolicy.retryForever());
   }
 
   /**
@@ -142,11 +148,11 @@ public final class DurableSubscriptionBuilder {
   }
 
   /**
-   * Like {@link #onErased}, for {@link #startInTransactions}. No transaction with an event of the
-   * subject in plaintext commits after the last callback. A restore of the handler's database
-   * repeats the callbacks that it has undone. A rescale does not repeat those that all instances
-   * have finished. The handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays
-   * allow offsets in replays}.
+   * Like {@link #onErased}, for {@link #startInTransactions(EventStore, int,
+   * TransactionalFeedHandler)}. No transaction with an event of the subject in plaintext commits
+   * after the last callback. A restore of the handler's database repeats the callbacks that it has
+   * undone. A rescale does not repeat those that all instances have finished. The handler must
+   * {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow offsets in replays}.
    */
   public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
     requireNonNull(callback, "callback");
@@ -199,17 +205,34 @@ public final class DurableSubscriptionBuilder {
    * while they are not available. {@link DurableSubscription#started} completes when the start has
    * succeeded or was refused.
    *
-   * @param system the actor system in which the store was started
    * @param store the store whose events are handled, and whose keyspace stores the subscription. If
-   *     the store is in memory, the subscription is, too: it is lost with the actor system. The
-   *     events of persistent actors come only from {@link io.holdfast.eventstore.ActorEvents}
+   *     the store is in memory, the subscription is, too. It runs in the store's actor system, and
+   *     ends with it. The events of persistent actors come only from {@link
+   *     io.holdfast.eventstore.ActorEvents}
    * @throws IllegalStateException if the subscription is already started on this actor system
-   * @throws IllegalArgumentException if a setting is out of range
+   * @throws IllegalArgumentException if a setting is out of range, or if a wrapper of the store
+   *     does not forward {@link EventStore#config}
    */
+  public DurableSubscription start(EventStore store, FeedEventHandler handler) {
+    requireNonNull(handler, "handler");
+    return launch(store, EventHandling.oneByOne(handler));
+  }
+
+  /**
+   * Starts the subscription in the given actor system, by default with {@link
+   * FailurePolicy#parkEvent}.
+   *
+   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
+   *     #start(EventStore, FeedEventHandler)}, which continues at the stored position. If you set
+   *     no policy, replay or discard the parked events first: an instance waits when it reaches a
+   *     later event of their streams. If the handler throws {@link ParkEventException}, set {@link
+   *     FailurePolicy#parkStream()}.
+   */
+  @Deprecated
   public DurableSubscription start(
       ActorSystem<?> system, EventStore store, FeedEventHandler handler) {
     requireNonNull(handler, "handler");
-    return start(system, store, EventHandling.oneByOne(handler));
+    return launchWithOldDefault(system, store, EventHandling.oneByOne(handler));
   }
 
   /**
@@ -223,9 +246,27 @@ public final class DurableSubscriptionBuilder {
    *     event of a type that the serializer does not know counts as such a failure
    */
   public <E> DurableSubscription start(
+      TypedStreams<E> streams, Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
+    return launch(streams.store(), narrowTo(streams, handler));
+  }
+
+  /**
+   * Starts the subscription for one entity type, by default with {@link FailurePolicy#parkEvent}.
+   *
+   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
+   *     #start(TypedStreams, Function)}; see {@link #start(ActorSystem, EventStore,
+   *     FeedEventHandler)} for how to switch.
+   */
+  @Deprecated
+  public <E> DurableSubscription start(
       ActorSystem<?> system,
       TypedStreams<E> streams,
       Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
+    return launchWithOldDefault(system, streams.store(), narrowTo(streams, handler));
+  }
+
+  private <E> EventHandling narrowTo(
+      TypedStreams<E> streams, Function<StreamDomainEvent<E>, CompletionStage<?>> handler) {
     requireNonNull(handler, "handler");
     filter(filter.entityType(streams.entityType()));
     FeedEventHandler unlessErased =
@@ -233,14 +274,13 @@ public final class DurableSubscriptionBuilder {
             event.event().payload() instanceof ErasedPayload
                 ? CompletableFuture.completedFuture(event)
                 : handler.apply(streams.typed(event.event()));
-    EventHandling onlyOwnClass = EventHandling.oneByOne(unlessErased).of(streams.eventType());
-    return start(system, streams.store(), onlyOwnClass);
+    return EventHandling.oneByOne(unlessErased).of(streams.eventType());
   }
 
   /**
-   * Starts the subscription like {@link #start}, with a handler that gets several events at a time.
-   * A batch has the events that have arrived while the handler was busy, up to the maximum; the
-   * handler never waits for a batch to fill.
+   * Starts the subscription like {@link #start(EventStore, FeedEventHandler)}, with a handler that
+   * gets several events at a time. A batch has the events that have arrived while the handler was
+   * busy, up to the maximum; the handler never waits for a batch to fill.
    *
    * @param maxEvents the maximum number of events per batch, 1–10,000. If an {@link
    *     io.holdfast.serialization.Upcaster} turns one stored event into several, they are in the
@@ -248,21 +288,52 @@ public final class DurableSubscriptionBuilder {
    *     total at most 8 MiB, unless a single event is larger
    */
   public DurableSubscription startInBatches(
-      ActorSystem<?> system, EventStore store, int maxEvents, FeedBatchHandler handler) {
+      EventStore store, int maxEvents, FeedBatchHandler handler) {
     requireNonNull(handler, "handler");
-    return start(system, store, EventHandling.inBatches(checked(maxEvents), handler));
+    return launch(store, EventHandling.inBatches(checked(maxEvents), handler));
   }
 
   /**
-   * Starts the subscription like {@link #startInBatches}, with a handler that stores the offset
-   * together with the effects of the events, so that each event takes effect exactly once.
+   * Starts the subscription with batches, by default with {@link FailurePolicy#parkEvent}.
+   *
+   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
+   *     #startInBatches(EventStore, int, FeedBatchHandler)}; see {@link #start(ActorSystem,
+   *     EventStore, FeedEventHandler)} for how to switch.
+   */
+  @Deprecated
+  public DurableSubscription startInBatches(
+      ActorSystem<?> system, EventStore store, int maxEvents, FeedBatchHandler handler) {
+    requireNonNull(handler, "handler");
+    return launchWithOldDefault(
+        system, store, EventHandling.inBatches(checked(maxEvents), handler));
+  }
+
+  /**
+   * Starts the subscription like {@link #startInBatches(EventStore, int, FeedBatchHandler)}, with a
+   * handler that stores the offset together with the effects of the events, so that each event
+   * takes effect exactly once.
    *
    * @param maxEvents the maximum number of events per transaction, 1–10,000
    */
   public DurableSubscription startInTransactions(
+      EventStore store, int maxEvents, TransactionalFeedHandler handler) {
+    requireNonNull(handler, "handler");
+    return launch(store, EventHandling.inTransactions(checked(maxEvents), handler));
+  }
+
+  /**
+   * Starts the subscription with transactions, by default with {@link FailurePolicy#parkEvent}.
+   *
+   * @deprecated Its default policy lets later events overtake one that has failed. Use {@link
+   *     #startInTransactions(EventStore, int, TransactionalFeedHandler)}; see {@link
+   *     #start(ActorSystem, EventStore, FeedEventHandler)} for how to switch.
+   */
+  @Deprecated
+  public DurableSubscription startInTransactions(
       ActorSystem<?> system, EventStore store, int maxEvents, TransactionalFeedHandler handler) {
     requireNonNull(handler, "handler");
-    return start(system, store, EventHandling.inTransactions(checked(maxEvents), handler));
+    return launchWithOldDefault(
+        system, store, EventHandling.inTransactions(checked(maxEvents), handler));
   }
 
   private int checked(int maxEvents) {
@@ -278,8 +349,17 @@ public final class DurableSubscriptionBuilder {
     return maxEvents;
   }
 
-  private DurableSubscription start(
+  private DurableSubscription launchWithOldDefault(
       ActorSystem<?> system, EventStore store, EventHandling handling) {
+    return launch(system, store, handling, policy.orElse(FailurePolicy.parkEvent()));
+  }
+
+  private DurableSubscription launch(EventStore store, EventHandling handling) {
+    return launch(Destination.systemOf(store), store, handling, failurePolicy());
+  }
+
+  private DurableSubscription launch(
+      ActorSystem<?> system, EventStore store, EventHandling handling, FailurePolicy chosen) {
     requireNonNull(system, "system");
     requireNonNull(store, "store");
     onErased.ifPresent(any -> requireFittingCallback(handling.transactional()));
@@ -287,7 +367,7 @@ public final class DurableSubscriptionBuilder {
         ErasingHandler.callbacks(handling.handler(), onErased)
             .map(callback -> ErasureHandling.of(store, callback, skipsEarlierErasures));
     HandlerCalls calls = new HandlerCalls(HandlerCalls.threads(), Clocks.system(), handlerTimeout);
-    EventHandling configured = handling.withErasures(erasures).with(policy, calls);
+    EventHandling configured = handling.withErasures(erasures).with(chosen, calls);
     EventConsumer consumer =
         new EventConsumer(name, instances, filter, configured, store, refusesSkipping);
     return new DurableSubscription(SubscriptionControl.start(system, consumer, from));

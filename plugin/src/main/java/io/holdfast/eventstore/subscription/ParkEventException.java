@@ -3,8 +3,9 @@ package io.holdfast.eventstore.subscription;
 
 /**
  * The failure of a {@link FeedEventHandler} that can never handle an event, for example because the
- * event has no valid data. The event is parked immediately, if the {@link FailurePolicy} allows it.
- * Use other exceptions for transient failures, such as a database outage.
+ * event has no valid data. The event is parked immediately, if the subscription has a policy that
+ * parks events, such as {@link FailurePolicy#parkStream()}. Use other exceptions for transient
+ * failures, such as a database outage.
  */
 public final class ParkEventException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -8,9 +8,8 @@
  * DurableSubscription orders =
  *     DurableSubscription.named("order-list")
  *         .filter(FeedFilter.all().entityType("Order"))
- *         .from(FeedOffset.beginning())
  *         .instances(4)
- *         .start(system, store, event -> view.update(event));
+ *         .start(store, event -> view.update(event));
  * }</pre>
  */
 @NullMarked

@@ -32,6 +32,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 /** Streams that can only be read. It asks only Cassandra, so it needs no cluster. */
 public class ReadOnlyStreams implements Streams {
   private final SystemEnd end = new SystemEnd();
+  private final ActorSystem<?> system;
   private final StreamReader reader;
   private final String whyReadOnly;
   private final Executor blocking;
@@ -46,6 +47,7 @@ public class ReadOnlyStreams implements Streams {
 
   ReadOnlyStreams(
       ActorSystem<?> system, Function<StreamReader.End, StreamReader> readers, String whyReadOnly) {
+    this.system = system;
     this.reader = readers.apply(end);
     this.whyReadOnly = whyReadOnly;
     this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -127,6 +129,11 @@ public class ReadOnlyStreams implements Streams {
   @Override
   public CompletionStage<Void> ready() {
     return reader.find(FeedOffset.now()).thenAccept(offset -> {}); // Shows that the feed answers.
+  }
+
+  @Override
+  public ActorSystem<?> system() {
+    return system;
   }
 
   @Override

@@ -390,6 +390,11 @@ public final class ShardedStreams implements Streams {
   }
 
   @Override
+  public ActorSystem<?> system() {
+    return host.system();
+  }
+
+  @Override
   public boolean hasEnded() {
     return access.hasEnded();
   }

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Access to streams in their serialized form, on which an {@link io.holdfast.eventstore.EventStore}
@@ -123,4 +124,7 @@ public interface Streams {
 
   /** Whether requests will never be answered again. */
   boolean hasEnded();
+
+  /** The actor system in which the subscriptions to these streams run. */
+  ActorSystem<?> system();
 }

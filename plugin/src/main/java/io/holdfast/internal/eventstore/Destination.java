@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +88,23 @@ public final class Destination {
     List<StreamEventStore> found =
         reachedBy(store::config).stream().map(Reached::store).distinct().toList();
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+  }
+
+  /**
+   * The actor system of the store behind any wrappers. It is found through {@link
+   * EventStore#config}, which also decides where subscriptions are stored.
+   *
+   * @throws IllegalArgumentException unless exactly one store is found
+   */
+  public static ActorSystem<?> systemOf(EventStore store) {
+    return ownStore(requireNonNull(store, "store"))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "%s does not pass config() on to one store, so its keyspace and its actor system are unknown; forward that method, or extend ForwardingEventStore"
+                        .formatted(store.getClass().getName())))
+        .backend()
+        .system();
   }
 
   /** The subjects of the store behind any wrappers; empty unless exactly one store is found. */

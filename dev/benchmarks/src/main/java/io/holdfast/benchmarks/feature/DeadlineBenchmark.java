@@ -114,7 +114,7 @@ final class DeadlineBenchmark {
 
   private Workflows start() {
     Workflows started =
-        Workflows.builder(system, store).clock(clock).service(Ring.class, bells).run(ALARM).start();
+        Workflows.builder(store).clock(clock).service(Ring.class, bells).run(ALARM).start();
     await(started.awaitIdle(LIMIT));
     return started;
   }

@@ -78,7 +78,7 @@ public final class KafkaCommand implements Callable<Integer> {
           Source.range(0, appends - 1)
               .mapAsyncUnordered(IN_FLIGHT, i -> orders.append("" + (i % streams), items(i)))
               .run(node.system()));
-      KafkaRuns runs = new KafkaRuns(node.system(), store, broker.address(), events);
+      KafkaRuns runs = new KafkaRuns(store, broker.address(), events);
       // The publisher goes first in the even rounds, with which the warm-up begins.
       Rounds.run(
           WARM_UP_ROUNDS,

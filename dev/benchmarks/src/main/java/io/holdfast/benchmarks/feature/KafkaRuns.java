@@ -34,7 +34,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,15 +72,14 @@ final class KafkaRuns {
     public void close() {}
   }
 
-  private final ActorSystem<?> system;
   private final EventStore store;
   private final Map<String, Object> broker;
   private final int events;
   private final List<ConsumerRecord<String, byte[]>> records = new ArrayList<>();
   private int runs;
 
-  KafkaRuns(ActorSystem<?> system, EventStore store, String address, int events) throws Exception {
-    this.system = system;
+  KafkaRuns(EventStore store, String address, int events) throws Exception {
+
     this.store = store;
     this.broker = Map.of("bootstrap.servers", address);
     this.events = events;
@@ -130,7 +128,7 @@ final class KafkaRuns {
     long began = begin();
     DurableSubscription subscription =
         KafkaPublisher.to(TOPIC, URI.create("/shop"), settings())
-            .start(system, store, DurableSubscription.named("run-" + runs));
+            .start(store, DurableSubscription.named("run-" + runs));
     double rate = rateSince(began);
     Blocking.await(subscription.pause());
     return rate;
@@ -153,7 +151,6 @@ final class KafkaRuns {
       DurableSubscription subscription =
           DurableSubscription.named("run-" + runs)
               .startInBatches(
-                  system,
                   store,
                   BATCH_EVENTS,
                   batch -> {

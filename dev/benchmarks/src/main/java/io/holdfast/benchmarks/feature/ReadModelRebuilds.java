@@ -153,7 +153,7 @@ final class ReadModelRebuilds {
             .instances(instances)
             .batchSize(measured.group)
             .buildInBatches(accounts, (connection, batch) -> write(connection, batch, measured))
-            .start(system);
+            .start();
     Run run = awaitEnd(began);
     Blocking.await(model.subscription().pause());
     return run;

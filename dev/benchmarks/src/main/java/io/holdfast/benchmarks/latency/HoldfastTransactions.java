@@ -133,7 +133,7 @@ final class HoldfastTransactions implements WarmWorker.Calls {
    */
   private Figures burstOfOrders(int clients) throws Exception {
     Workflows workflows =
-        Workflows.builder(system, store).service(Written.class, accounts).run(ORDERING).start();
+        Workflows.builder(store).service(Written.class, accounts).run(ORDERING).start();
     await(workflows.awaitIdle(LIMIT));
     long expected = sales() + orders;
     long began = System.nanoTime();

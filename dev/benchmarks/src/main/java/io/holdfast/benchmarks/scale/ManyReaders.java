@@ -12,6 +12,7 @@ import io.holdfast.benchmarks.subject.WriterSystem;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -184,8 +185,8 @@ final class ManyReaders implements AutoCloseable {
         DurableSubscription.named("of-" + instances)
             .instances(instances)
             .filter(filter)
+            .onFailure(FailurePolicy.parkEvent())
             .startInBatches(
-                nodes.get(node).system(),
                 stores.get(node),
                 1_000,
                 events -> {

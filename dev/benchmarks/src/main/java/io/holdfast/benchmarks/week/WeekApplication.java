@@ -18,6 +18,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -70,8 +71,8 @@ public final class WeekApplication implements WeekNode {
     actors = new WeekActors(node.system(), load, name, Kind.STOPPED_ACTOR);
     subscription =
         DurableSubscription.named("week")
+            .onFailure(FailurePolicy.parkEvent())
             .start(
-                node.system(),
                 store,
                 delivered -> {
                   List<String> events = List.of(nameOf(delivered.event()));

@@ -5,6 +5,7 @@ import io.holdfast.chaos.history.Event;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.serialization.RecordedEvent;
 import java.time.Duration;
@@ -48,8 +49,8 @@ public final class DurableConsumers {
     FailingSubscription.start(system, store, deliveries);
     return DurableSubscription.named(SUBSCRIPTION)
         .instances(INSTANCES)
+        .onFailure(FailurePolicy.parkEvent())
         .startInBatches(
-            system,
             store,
             MOST_EVENTS,
             events ->

@@ -51,8 +51,7 @@ public final class FailingSubscription {
         DurableSubscription.named(NAME)
             .instances(2)
             .onFailure(FailurePolicy.parkStream(MOST_PARKED))
-            .startInBatches(
-                system, store, MOST_EVENTS, new FailingSubscription(deliveries)::handle));
+            .startInBatches(store, MOST_EVENTS, new FailingSubscription(deliveries)::handle));
   }
 
   private CompletionStage<Done> handle(List<FeedEvent> events) {

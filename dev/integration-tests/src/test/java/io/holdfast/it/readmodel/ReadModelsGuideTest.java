@@ -13,6 +13,7 @@ import io.holdfast.it.fixtures.Page;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.jdbc.JdbcReadModel;
+import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import java.sql.Connection;
@@ -34,8 +35,7 @@ class ReadModelsGuideTest {
   record OrderPaid(String customer, long cents) {}
 
   static class Payments {
-    static JdbcReadModel start(
-        ActorSystem<?> system, DataSource database, TypedStreams<OrderPaid> orders) {
+    static JdbcReadModel start(DataSource database, TypedStreams<OrderPaid> orders) {
       String sql = "INSERT INTO payments (customer, cents) VALUES (?, ?)";
       return JdbcReadModel.of(
               database,
@@ -48,7 +48,7 @@ class ReadModelsGuideTest {
                   insert.executeUpdate();
                 }
               })
-          .start(system);
+          .start();
     }
   }
 
@@ -75,11 +75,11 @@ class ReadModelsGuideTest {
   record CustomerRegistered(String id, String name) {}
 
   static class Invoices {
-    static JdbcReadModel start(ActorSystem<?> system, DataSource database, EventStore store) {
+    static JdbcReadModel start(DataSource database, EventStore store) {
       return JdbcReadModel.builder(database, "invoices")
           .filter(FeedFilter.all().eventType("CustomerRegistered", "OrderPaid"))
           .build(store, (connection, event) -> apply(connection, event.payload()))
-          .start(system);
+          .start();
     }
 
     static void apply(Connection connection, Object event) throws SQLException {
@@ -115,7 +115,9 @@ class ReadModelsGuideTest {
               .withFallback(TestConfig.PATIENT)
               .withFallback(ConfigFactory.load()));
   private final EventStore store =
-      InMemoryEventStore.create(OrderPaid.class, CustomerRegistered.class);
+      InMemoryEventStore.builder(system)
+          .serializer(JsonEventSerializer.create(OrderPaid.class, CustomerRegistered.class))
+          .start();
   private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
 
   @AfterEach
@@ -129,7 +131,7 @@ class ReadModelsGuideTest {
     DataSource database = new DriverManagerDataSource("jdbc:h2:mem:payments;DB_CLOSE_DELAY=-1");
     JdbcTemplate jdbc = new JdbcTemplate(database);
     jdbc.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(0).code());
-    JdbcReadModel payments = Payments.start(system, database, orders);
+    JdbcReadModel payments = Payments.start(database, orders);
     get(Checkout.pay(orders, payments, Patience.LIMIT));
     assertThat(jdbc.update("UPDATE payments SET cents = 0")).isEqualTo(1);
 
@@ -151,7 +153,7 @@ class ReadModelsGuideTest {
             .streams("Customer", CustomerRegistered.class)
             .append("7", new CustomerRegistered("7", "Ada")));
 
-    get(Invoices.start(system, database, store).subscription().awaitCaughtUp(Patience.LIMIT));
+    get(Invoices.start(database, store).subscription().awaitCaughtUp(Patience.LIMIT));
     assertThat(
             jdbc.queryForList(
                 "SELECT name FROM invoices JOIN customers ON id = customer", String.class))

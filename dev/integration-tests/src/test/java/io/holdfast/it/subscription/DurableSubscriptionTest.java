@@ -21,7 +21,6 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.DurableSubscriptionBuilder;
-import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
@@ -89,13 +88,11 @@ class DurableSubscriptionTest
   }
 
   static class OrderList {
-    static DurableSubscription start(ActorSystem<?> system, EventStore store, View view) {
+    static DurableSubscription start(EventStore store, View view) {
       return DurableSubscription.named("order-list")
           .filter(FeedFilter.all().entityType("Order"))
-          .from(FeedOffset.beginning())
           .instances(4)
-          .onFailure(FailurePolicy.retryForever())
-          .start(system, store, event -> view.update(event.event()));
+          .start(store, event -> view.update(event.event()));
     }
   }
 
@@ -264,7 +261,7 @@ class DurableSubscriptionTest
     Handled view = new Handled();
     append(store, "Order|1", 3);
 
-    DurableSubscription orders = get(OrderList.start(system, store, view).started());
+    DurableSubscription orders = get(OrderList.start(store, view).started());
 
     CompletionStage<SubscriptionStatus> status = orders.status();
     CompletionStage<ReplayedEvents> replayed = orders.replayParked();
@@ -542,7 +539,7 @@ class DurableSubscriptionTest
     try (TestCluster own = cluster(ownKeyspace, 1, SETTINGS)) {
       EventStore store = own.store(0);
       Handled oldList = new Handled();
-      DurableSubscription old = OrderList.start(own.node(0).system(), store, oldList);
+      DurableSubscription old = OrderList.start(store, oldList);
       append(store, "Order|1", 20);
       get(old.awaitCaughtUp(Patience.LIMIT));
       assertThat(oldList.once()).hasSize(20);
@@ -572,9 +569,7 @@ class DurableSubscriptionTest
     }
     try (TestCluster next = cluster(ownKeyspace, 1, SETTINGS)) {
       Handled anew = new Handled();
-      get(
-          OrderList.start(next.node(0).system(), next.store(0), anew)
-              .awaitCaughtUp(Patience.LIMIT));
+      get(OrderList.start(next.store(0), anew).awaitCaughtUp(Patience.LIMIT));
       assertThat(anew.once()).hasSize(25);
     }
   }

@@ -16,11 +16,11 @@ import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.testkit.ProcessSpecification;
@@ -90,15 +90,10 @@ class WorkflowRecipesGuideTest {
 
   static class Charging {
     static DurableSubscription start(
-        ActorSystem<?> system,
-        EventStore store,
-        CommandService<RecordOutcome, ?, ?> payments,
-        Provider provider) {
+        EventStore store, CommandService<RecordOutcome, ?, ?> payments, Provider provider) {
       TypedStreams<ChargeRequested> requests = store.streams("Payment", ChargeRequested.class);
       return DurableSubscription.named("charging")
-          .onFailure(FailurePolicy.retryForever())
           .start(
-              system,
               requests,
               event -> {
                 String id = requests.entityId(event.streamId());
@@ -187,14 +182,17 @@ class WorkflowRecipesGuideTest {
   private static ActorSystem<Void> system;
 
   private final EventStore store =
-      InMemoryEventStore.create(
-          WorkflowEvent.class,
-          ChargeRequested.class,
-          RecordOutcome.class,
-          EmailSet.class,
-          CalledOff.class,
-          VoidTicket.class,
-          Remaining.class);
+      InMemoryEventStore.builder(system)
+          .serializer(
+              JsonEventSerializer.create(
+                  WorkflowEvent.class,
+                  ChargeRequested.class,
+                  RecordOutcome.class,
+                  EmailSet.class,
+                  CalledOff.class,
+                  VoidTicket.class,
+                  Remaining.class))
+          .start();
 
   @BeforeAll
   static void startSystem() {
@@ -243,7 +241,7 @@ class WorkflowRecipesGuideTest {
           return keys.size() == 1 ? failedFuture(new TimeoutException()) : completedFuture(true);
         };
     DurableSubscription charging =
-        Charging.start(system, store, storingCommands("Payment"), losesItsFirstAnswer);
+        Charging.start(store, storingCommands("Payment"), losesItsFirstAnswer);
     TypedStreams<Object> payments = store.streams("Payment", Object.class);
     get(payments.append("17", new ChargeRequested(30)));
     get(charging.awaitCaughtUp(Patience.LIMIT));
@@ -285,7 +283,7 @@ class WorkflowRecipesGuideTest {
   @Tag("slow")
   void aProcessSendsAThousandCommandsInParts() {
     Workflows workflows =
-        Workflows.builder(system, store)
+        Workflows.builder(store)
             .service(VoidTicket.class, this.<VoidTicket>storingCommands("Ticket"))
             .run(Tickets.VOIDING)
             .start();

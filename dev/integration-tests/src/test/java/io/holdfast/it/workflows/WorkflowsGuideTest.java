@@ -6,15 +6,12 @@ import static io.holdfast.it.fixtures.Stages.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.it.fixtures.Guide;
-import io.holdfast.it.fixtures.Stages;
-import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.InMemoryEventStore;
@@ -33,8 +30,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
 /** The examples of {@code docs/guide/workflows.md}. */
@@ -63,12 +58,8 @@ class WorkflowsGuideTest {
                 (step, placed) ->
                     step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
 
-    static Workflows start(
-        ActorSystem<?> system, EventStore store, CommandService<BookingCommand, ?, ?> bookings) {
-      return Workflows.builder(system, store)
-          .service(BookingCommand.class, bookings)
-          .run(UNPAID)
-          .start();
+    static Workflows start(EventStore store, CommandService<BookingCommand, ?, ?> bookings) {
+      return Workflows.builder(store).service(BookingCommand.class, bookings).run(UNPAID).start();
     }
   }
 
@@ -176,17 +167,14 @@ class WorkflowsGuideTest {
                     command instanceof Place place
                         ? new Placed(place.room())
                         : new Cancelled("unpaid")));
-    ActorSystem<Void> system =
-        ActorSystem.create(
-            Behaviors.empty(), "test", TestConfig.PATIENT.withFallback(ConfigFactory.load()));
+    Workflows workflows = Expiry.start(store, bookings);
     try {
-      Workflows workflows = Expiry.start(system, store, bookings);
       await(bookings.handle("17", new Place("101")));
       await(workflows.awaitIdle(Patience.LIMIT));
       assertThat(await(streams.read("17")).payloads())
           .containsExactly(new Placed("101"), new Cancelled("unpaid"));
     } finally {
-      Stages.end(system);
+      await(workflows.stop());
     }
   }
 
