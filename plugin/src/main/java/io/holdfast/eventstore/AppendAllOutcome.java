@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The outcome of an append to several streams: all events are stored, or none. */
 public sealed interface AppendAllOutcome {
@@ -29,7 +30,10 @@ public sealed interface AppendAllOutcome {
    *     it is a conflict, it names all streams that do not meet their conditions
    * @param streams the refusal of each of these streams; all have the same type, such as {@link
    *     AppendOutcome.Conflict}, which says what to do
+   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
+   *     #writeStatus}, {@link #streamFailures} and {@link #failure}.
    */
+  @Deprecated
   record Refused(EventStoreException exception, List<AppendOutcome.Refused> streams)
       implements AppendAllOutcome {
     public Refused {
@@ -38,7 +42,31 @@ public sealed interface AppendAllOutcome {
     }
   }
 
-  /** Returns the stored events, or throws the exception of a refusal. */
+  /** Whether the events are stored. The answer holds for all streams. */
+  default WriteStatus writeStatus() {
+    return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
+  }
+
+  /**
+   * The exception that {@link #orThrow} throws; empty after a success. A failed call {@linkplain
+   * #writeStatus may be stored}.
+   */
+  default Optional<EventStoreException> failure() {
+    return this instanceof Refused failed ? Optional.of(failed.exception()) : Optional.empty();
+  }
+
+  /**
+   * One exception per stream that made the append fail, such as each stream in conflict; empty
+   * after a success. All are of the same kind.
+   */
+  @SuppressWarnings("deprecation")
+  default List<EventStoreException> streamFailures() {
+    return this instanceof Refused failed
+        ? failed.streams().stream().map(AppendOutcome.Refused::exception).toList()
+        : List.of();
+  }
+
+  /** Returns the stored events, or throws the {@link #failure}. */
   default Stored orThrow() {
     if (this instanceof Refused refused) {
       throw refused.exception();

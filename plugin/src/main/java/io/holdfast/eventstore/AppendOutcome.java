@@ -4,9 +4,11 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The outcome of an append: {@link Stored} or {@link Refused}, each with more specific cases.
+ * The outcome of an append. {@link #writeStatus} says whether the events are stored, and the record
+ * says why.
  *
  * <pre>{@code
  * store.tryAppend(input).thenAccept(outcome -> {
@@ -43,7 +45,13 @@ public sealed interface AppendOutcome {
     }
   }
 
-  /** The append was refused, or its outcome is unknown. */
+  /**
+   * The append was refused, or its outcome is unknown.
+   *
+   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
+   *     #writeStatus} and {@link #failure}.
+   */
+  @Deprecated
   sealed interface Refused extends AppendOutcome {
     /**
      * The exception with which {@link EventStore#append} and {@link EventStore#appendBatch} fail in
@@ -117,7 +125,20 @@ public sealed interface AppendOutcome {
     return new Unknown((UnknownOutcomeException) failure);
   }
 
-  /** Returns the stored events, or throws the exception of a refusal. */
+  /** Whether the events are stored. */
+  default WriteStatus writeStatus() {
+    return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
+  }
+
+  /**
+   * The exception that {@link #orThrow} throws; empty after a success. A failed call {@linkplain
+   * #writeStatus may be stored}.
+   */
+  default Optional<EventStoreException> failure() {
+    return this instanceof Refused failed ? Optional.of(failed.exception()) : Optional.empty();
+  }
+
+  /** Returns the stored events, or throws the {@link #failure}. */
   default Stored orThrow() {
     if (this instanceof Refused refused) {
       throw refused.exception();

@@ -45,15 +45,16 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>A stage that fails does so with an {@link EventStoreException}. <em>Rejected</em> input is
  * detected before anything is written. A <em>conflict</em> is a {@link ConcurrencyException}. After
  * an {@link UnavailableException} nothing is stored; after an {@link UnknownOutcomeException} the
- * events may be stored. A null argument does not fail the stage: the call itself throws a {@link
- * NullPointerException} with the argument's name, even if it returns a source.
+ * events may be stored. {@link WriteStatus} tells these cases apart. A null argument does not fail
+ * the stage: the call itself throws a {@link NullPointerException} with the argument's name, even
+ * if it returns a source.
  *
  * <p>Cancelling a stage, or completing it in another way, only ends the caller's wait. The
  * operation continues, and an append may still be stored. {@link #withTimeout} limits how long a
  * call may take.
  *
  * <pre>{@code
- * EventStore store = EventStore.start(system, OrderPlaced.class);
+ * EventStore store = EventStore.of(system, OrderPlaced.class);
  * store.append(AppendEventInput.of("Order|17", new OrderPlaced("book", 2)).withExpectedVersion(0))
  *     .thenAccept(result -> log.info("Order|17 is at version {}", result.currentVersion()));
  * }</pre>
@@ -67,18 +68,37 @@ import org.apache.pekko.stream.javadsl.Source;
  * other calls.
  */
 public interface EventStore {
-  /** Starts an event store that reads every payload as a {@code JsonNode}. */
+  /**
+   * Starts an event store with {@linkplain JsonEventSerializer#lossless lossless} JSON payloads,
+   * random UUIDs and the system's clock. The actor system's node must be, or be about to become, a
+   * member of a Pekko cluster. Every node that hosts streams must start an event store.
+   *
+   * @param eventTypes the types of the payloads; see {@link JsonEventSerializer#of}
+   */
+  static EventStore of(ActorSystem<?> system, Class<?>... eventTypes) {
+    return builder(system).serializer(JsonEventSerializer.of(eventTypes)).start();
+  }
+
+  /**
+   * Starts an event store that reads every payload as a {@code JsonNode}.
+   *
+   * @deprecated Use {@link #of} without types, which writes the same JSON.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   static EventStore start(ActorSystem<?> system) {
     return builder(system).start();
   }
 
   /**
-   * Starts an event store with the defaults: JSON payloads, random UUIDs, the system's clock. The
-   * actor system's node must be, or be about to become, a member of a Pekko cluster. Every node
-   * that hosts streams must start an event store.
+   * Like {@link #of}, but with the serializer of {@link JsonEventSerializer#create(Class[])}.
    *
-   * @param eventTypes the types of the payloads; see {@link JsonEventSerializer#create}
+   * @deprecated Use {@link #of}, which rejects an event that would lose a value, instead of storing
+   *     it with a warning. Both write the same JSON, so you can switch one node at a time, and
+   *     switch back. See {@link JsonEventSerializer#builder()} for what to check first.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   static EventStore start(ActorSystem<?> system, Class<?>... eventTypes) {
     return builder(system).serializer(JsonEventSerializer.create(eventTypes)).start();
   }
@@ -216,6 +236,7 @@ public interface EventStore {
    * AppendAllOutcome} instead of failing. The stage fails only if something is wrong with the store
    * itself.
    */
+  @SuppressWarnings("deprecation") // Refused is the only case for a failure.
   default CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     RejectedException rejected = new RejectedException("*", lacks("tryAppendAll"));
     return CompletableFuture.completedFuture(
@@ -264,7 +285,10 @@ public interface EventStore {
   /**
    * Reads a page like {@link #readStream}, but completes with an {@link Outcome} instead of
    * failing. The stage fails only if something is wrong with the store itself.
+   *
+   * @deprecated Use {@code Outcome.of(store.readStream(streamId, options))}.
    */
+  @Deprecated
   default CompletionStage<Outcome<ReadStreamResult>> tryReadStream(
       String streamId, ReadStreamOptions options) {
     return Outcome.of(readStream(streamId, options));
@@ -482,7 +506,14 @@ public interface EventStore {
    */
   CompletionStage<StreamInfo> deleteStream(String streamId, ExpectedVersion expectedVersion);
 
-  /** Permanently deletes all events, at any version of the stream. */
+  /**
+   * Permanently deletes all events, at any version of the stream.
+   *
+   * @deprecated Use {@link #deleteStream(String, ExpectedVersion)} with the version that you have
+   *     read, so that a retry cannot delete newer events. {@link ExpectedVersion#any} keeps this
+   *     behaviour.
+   */
+  @Deprecated
   default CompletionStage<StreamInfo> deleteStream(String streamId) {
     return deleteStream(streamId, ExpectedVersion.any());
   }
@@ -490,7 +521,10 @@ public interface EventStore {
   /**
    * Deletes all events like {@link #deleteStream}, but completes with an {@link Outcome} instead of
    * failing. The stage fails only if something is wrong with the store itself.
+   *
+   * @deprecated Use {@code Outcome.of(store.deleteStream(streamId, expectedVersion))}.
    */
+  @Deprecated
   default CompletionStage<Outcome<StreamInfo>> tryDeleteStream(
       String streamId, ExpectedVersion expectedVersion) {
     return Outcome.of(deleteStream(streamId, expectedVersion));
@@ -506,7 +540,13 @@ public interface EventStore {
    */
   CompletionStage<StreamInfo> closeStream(String streamId, ExpectedVersion expectedVersion);
 
-  /** Permanently closes the stream, at any version. */
+  /**
+   * Permanently closes the stream, at any version.
+   *
+   * @deprecated Use {@link #closeStream(String, ExpectedVersion)}. {@link ExpectedVersion#any}
+   *     keeps this behaviour.
+   */
+  @Deprecated
   default CompletionStage<StreamInfo> closeStream(String streamId) {
     return closeStream(streamId, ExpectedVersion.any());
   }
@@ -514,7 +554,10 @@ public interface EventStore {
   /**
    * Closes the stream like {@link #closeStream}, but completes with an {@link Outcome} instead of
    * failing. The stage fails only if something is wrong with the store itself.
+   *
+   * @deprecated Use {@code Outcome.of(store.closeStream(streamId, expectedVersion))}.
    */
+  @Deprecated
   default CompletionStage<Outcome<StreamInfo>> tryCloseStream(
       String streamId, ExpectedVersion expectedVersion) {
     return Outcome.of(closeStream(streamId, expectedVersion));
@@ -540,7 +583,7 @@ public interface EventStore {
   }
 
   private String lacks(String method) {
-    return "%s does not implement EventStore.%s; add the method, or call it on the store of EventStore.start"
+    return "%s does not implement EventStore.%s; add the method, or call it on the store of EventStore.of"
         .formatted(getClass().getName(), method);
   }
 }

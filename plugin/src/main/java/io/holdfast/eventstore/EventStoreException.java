@@ -33,4 +33,11 @@ public abstract sealed class EventStoreException extends RuntimeException
   public String streamId() {
     return streamId;
   }
+
+  /**
+   * {@code UNKNOWN} for an {@link UnknownOutcomeException}, and {@code NOT_STORED} for all others.
+   */
+  public WriteStatus writeStatus() {
+    return this instanceof UnknownOutcomeException ? WriteStatus.UNKNOWN : WriteStatus.NOT_STORED;
+  }
 }

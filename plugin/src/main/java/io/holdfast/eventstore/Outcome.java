@@ -4,18 +4,21 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.internal.Stages;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The outcome of an operation as a value: {@link Done} or {@link Refused}. Appends have their own
+ * The outcome of an operation as a value: a result or a {@link #failure}. Appends have their own
  * outcome type, {@link AppendOutcome}.
  *
  * <pre>{@code
- * store.tryDeleteStream("Order|17", ExpectedVersion.exactly(5)).thenApply(outcome ->
- *     outcome instanceof Outcome.Refused<?> refused
- *         ? "not deleted: " + refused.exception().getMessage()
- *         : "deleted");
+ * Outcome.of(store.deleteStream("Order|17", ExpectedVersion.exactly(5)))
+ *     .thenApply(outcome -> switch (outcome.writeStatus()) {
+ *       case STORED -> "deleted";
+ *       case NOT_STORED -> "not deleted";
+ *       case UNKNOWN -> "perhaps deleted";
+ *     });
  * }</pre>
  */
 public sealed interface Outcome<T> {
@@ -27,7 +30,10 @@ public sealed interface Outcome<T> {
    *
    * @param exception the exception with which the operation would have failed. Its class identifies
    *     the outcome and indicates what to do
+   * @deprecated Despite its name, this includes unknown outcomes, which may be stored. Use {@link
+   *     #writeStatus} and {@link #failure}.
    */
+  @Deprecated
   record Refused<T>(EventStoreException exception) implements Outcome<T> {
     public Refused {
       requireNonNull(exception, "exception");
@@ -55,7 +61,20 @@ public sealed interface Outcome<T> {
     return outcome;
   }
 
-  /** Returns the result, or throws the exception of a refusal. */
+  /** Whether the change is stored. For a read, which stores nothing, use {@link #failure}. */
+  default WriteStatus writeStatus() {
+    return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
+  }
+
+  /**
+   * The exception that {@link #orThrow} throws; empty after a success. A failed call {@linkplain
+   * #writeStatus may be stored}.
+   */
+  default Optional<EventStoreException> failure() {
+    return this instanceof Refused<T> failed ? Optional.of(failed.exception()) : Optional.empty();
+  }
+
+  /** Returns the result, or throws the {@link #failure}. */
   default T orThrow() {
     if (this instanceof Refused<T> refused) {
       throw refused.exception();

@@ -54,16 +54,14 @@ public final class SingleNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node with a {@linkplain JsonEventSerializer.Builder#lossless lossless} JSON
-   * serializer. Blocks and fails like {@link Builder#start}.
+   * Starts a node with a {@linkplain JsonEventSerializer#lossless lossless} JSON serializer. Blocks
+   * and fails like {@link Builder#start}.
    *
    * @param contactPoints see {@link #builder}
    * @param eventTypes see {@link JsonEventSerializer.Builder#register(Class)}
    */
   public static SingleNode start(String contactPoints, String keyspace, Class<?>... eventTypes) {
-    JsonEventSerializer.Builder json = JsonEventSerializer.builder().lossless();
-    Stream.of(requireNonNull(eventTypes, "eventTypes")).forEach(json::register);
-    EventSerializer serializer = json.build();
+    EventSerializer serializer = JsonEventSerializer.of(requireNonNull(eventTypes, "eventTypes"));
     return builder(contactPoints, keyspace).store(store -> store.serializer(serializer)).start();
   }
 
@@ -211,7 +209,7 @@ public final class SingleNode implements AutoCloseable {
       List<String> seeds = config.getStringList("pekko.cluster.seed-nodes");
       if (!seeds.isEmpty()) {
         throw new IllegalArgumentException(
-            "pekko.cluster.seed-nodes = %s: a SingleNode joins no cluster; remove the setting, or use EventStore.start with an actor system"
+            "pekko.cluster.seed-nodes = %s: a SingleNode joins no cluster; remove the setting, or use EventStore.of (formerly EventStore.start) with an actor system"
                 .formatted(seeds));
       }
       JacksonVersions.check(config);

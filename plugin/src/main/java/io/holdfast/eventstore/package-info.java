@@ -6,7 +6,7 @@
  * then append and read:
  *
  * <pre>{@code
- * EventStore store = EventStore.start(system, OrderEvent.class);
+ * EventStore store = EventStore.of(system, OrderEvent.class);
  * TypedStreams<OrderEvent> orders = store.streams("Order", OrderEvent.class);
  * orders.append("17", 0, new OrderPlaced("book", 2));
  * orders.read("17").thenAccept(order -> order.payloads().forEach(event -> use(event)));

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * sealed interface OrderEvent permits OrderPlaced, OrderShipped {}
- * EventSerializer serializer = JsonEventSerializer.create(OrderEvent.class);
+ * EventSerializer serializer = JsonEventSerializer.of(OrderEvent.class);
  * }</pre>
  *
  * <p>If a type changes so that its old JSON could not be read any more, it needs a new schema
@@ -88,24 +88,64 @@ public final class JsonEventSerializer implements EventSerializer {
     this.refusals = Map.copyOf(refusals);
   }
 
-  /** A serializer without registered types: it reads every payload as a {@link JsonNode}. */
+  /**
+   * A {@linkplain #lossless lossless} serializer for payloads of these types. Each is registered as
+   * {@link Builder#register(Class)} does: under its simple name, and if it is sealed, with its
+   * subtypes. Without types, every payload is read as {@link JsonNode}.
+   */
+  public static JsonEventSerializer of(Class<?>... types) {
+    return lossless().buildWith(types);
+  }
+
+  /**
+   * Configures a serializer that rejects each payload of a registered class that would lose a
+   * value. It compares the payload with a copy that is read from its JSON. The payload's {@code
+   * equals} decides; if even two copies are not equal, the fields do. For an intended loss, use
+   * {@link Builder#allowLoss}.
+   *
+   * <p>It also rejects a payload that would lose a field that Jackson does not write, unless the
+   * field is transient or ignored, and it refuses classes with annotations that only Jackson 3
+   * knows.
+   */
+  public static Builder lossless() {
+    return new Builder().lossless();
+  }
+
+  /**
+   * A serializer without registered types: it reads every payload as a {@link JsonNode}.
+   *
+   * @deprecated Use {@link #of} without types, which writes the same JSON.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public static JsonEventSerializer create() {
     return builder().build();
   }
 
   /**
-   * A serializer for payloads of these types. Each is registered as {@link Builder#register(Class)}
-   * does: under its simple name, and if it is sealed, with its subtypes. Without types, every
-   * payload is read as {@link JsonNode}.
+   * Like {@link #of}, but with the checks of {@link #builder()}.
+   *
+   * @deprecated Use {@link #of}, which rejects an event that would lose a value, instead of storing
+   *     it with a warning. Both write the same JSON, so you can switch one node at a time, and
+   *     switch back. See {@link #builder()} for what to check first.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public static JsonEventSerializer create(Class<?>... types) {
-    Builder builder = builder();
-    for (Class<?> type : requireNonNull(types, "types")) {
-      builder.register(type);
-    }
-    return builder.build();
+    return builder().buildWith(types);
   }
 
+  /**
+   * Configures a serializer that stores most events that lose a value, and warns once per class.
+   *
+   * @deprecated Use {@link #lossless()}, which rejects such events. Both write the same JSON, so
+   *     you can switch one node at a time, and switch back. First test that each of your event
+   *     classes can still be appended: fix those that lose a value, or name them in {@link
+   *     Builder#allowLoss}. A class with annotations that only Jackson 3 knows needs {@link
+   *     Jackson3EventSerializer} or a mix-in.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public static Builder builder() {
     return new Builder();
   }
@@ -344,7 +384,11 @@ public final class JsonEventSerializer implements EventSerializer {
      * <p>Snapshots are always checked in this way. A field with a public accessor counts as kept if
      * the accessor returns the same value; the check calls no other method. With Jackson 3, fields
      * are compared only in snapshots, and in classes whose {@code equals} cannot compare copies.
+     *
+     * @deprecated Start with {@link JsonEventSerializer#lossless()}, which also finds changed
+     *     values, and writes the same JSON.
      */
+    @Deprecated
     public Builder strict() {
       if (level == LossCheck.Level.LENIENT) {
         level = LossCheck.Level.STRICT;
@@ -354,11 +398,14 @@ public final class JsonEventSerializer implements EventSerializer {
 
     /**
      * Rejects each payload of a registered class that differs from a copy that is read from its
-     * JSON. Recommended. The payload's {@code equals} decides; if even two copies are not equal,
-     * the fields do. Also refuses classes with Jackson 3 annotations, and includes {@link #strict}.
-     * Without this option, a difference that {@code equals} finds is logged once per class, and
-     * rejects only snapshots.
+     * JSON. The payload's {@code equals} decides; if even two copies are not equal, the fields do.
+     * Also refuses classes with Jackson 3 annotations, and includes {@link #strict}. Without this
+     * option, a difference that {@code equals} finds is logged once per class, and rejects only
+     * snapshots.
+     *
+     * @deprecated Start with {@link JsonEventSerializer#lossless()}, which has the same effect.
      */
+    @Deprecated
     public Builder lossless() {
       level = LossCheck.Level.LOSSLESS;
       return this;
@@ -366,7 +413,8 @@ public final class JsonEventSerializer implements EventSerializer {
 
     /**
      * Declares that events and snapshots of this class, or of its subtypes, need not equal their
-     * copies, for example because a value is masked. The check of {@link #strict} remains.
+     * copies, for example because a value is masked. Fields that Jackson does not write are still
+     * checked.
      */
     public Builder allowLoss(Class<?> type) {
       lossy.add(requireNonNull(type, "type"));
@@ -458,7 +506,7 @@ public final class JsonEventSerializer implements EventSerializer {
      * Registers a class under a logical type name, with the current schema version of its JSON. New
      * events of the type are written with this version. Versions begin at 1, which is also the
      * version of types that are registered without one. Each earlier version needs an {@linkplain
-     * #upcaster upcaster}.
+     * #upcaster(String, int, Set, Upcaster) upcaster}.
      *
      * @throws IllegalArgumentException as for {@link #register(String, Class)}, if the version is
      *     below 1, or if the type was registered with another version
@@ -495,7 +543,11 @@ public final class JsonEventSerializer implements EventSerializer {
      * </ul>
      *
      * @throws IllegalArgumentException if the type and version already have an upcaster
+     * @deprecated Use {@link #upcaster(String, int, Set, Upcaster)}. Stored events do not change.
+     *     Name every other type that the upcaster can return: a missing one fails reads, and
+     *     filters and conditions on that type miss the event.
      */
+    @Deprecated
     public Builder upcaster(String type, int schemaVersion, Upcaster upcaster) {
       return upcaster(new TypeChange(type, schemaVersion, Optional.empty()), upcaster);
     }
@@ -564,6 +616,13 @@ public final class JsonEventSerializer implements EventSerializer {
       Jackson2Binding binding = new Jackson2Binding(complete); // for both trees and objects
       LossCheck lossCheck = new LossCheck(level, lossy, alwaysChecked, hiddenFields);
       return new JsonEventSerializer(this, binding, binding, lossCheck, refusals);
+    }
+
+    private JsonEventSerializer buildWith(Class<?>[] types) {
+      for (Class<?> type : requireNonNull(types, "types")) {
+        register(type);
+      }
+      return build();
     }
 
     /** Creates a serializer whose objects another version of Jackson converts. */

@@ -186,7 +186,7 @@ final class LossCheck {
   private void warnOnce(Written written, Class<?> type, List<HiddenField> hidden) {
     if (warnedOfFields.add(type)) {
       LOG.warn(
-          "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.Builder.strict() rejects such events",
+          "Events of type '{}' lose a value, because Jackson does not write the fields {} of {}; add a getter or @JsonProperty, or make a field transient if it need not be stored. JsonEventSerializer.lossless() rejects such events",
           written.type(),
           hidden.stream().map(one -> one.field().getName()).toList(),
           type.getName());

@@ -6,12 +6,13 @@ import java.util.List;
 /**
  * Converts an event from an old schema version to a newer one whenever the event is read. The
  * stored event does not change. An upcaster is registered for one type and schema version, with
- * {@link JsonEventSerializer.Builder#upcaster}.
+ * {@link JsonEventSerializer.Builder#upcaster(String, int, java.util.Set, Upcaster)}.
  *
  * <pre>{@code
  * builder
  *     // one to one: a new field
- *     .upcaster("OrderPlaced", 1, event -> List.of(event.next(event.object().put("currency", "EUR"))))
+ *     .upcaster("OrderPlaced", 1, Set.of(),
+ *         event -> List.of(event.next(event.object().put("currency", "EUR"))))
  *     // dropped
  *     .drop("OrderViewed", 1);
  * }</pre>

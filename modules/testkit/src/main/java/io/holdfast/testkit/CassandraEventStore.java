@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -68,7 +69,8 @@ final class CassandraEventStore {
             ApplicationSettings.withDefaults(loaded, ConfigFactory.parseString(DEFAULTS)));
   }
 
-  static EventStore start(CassandraExtension cassandra, Class<?>... eventTypes) {
+  static EventStore start(
+      CassandraExtension cassandra, Function<ActorSystem<?>, EventStore> startStore) {
     Config config =
         ConfigFactory.parseMap(Map.of("holdfast.cassandra.keyspace", cassandra.newKeyspaceName()))
             .withFallback(cassandra.config())
@@ -76,7 +78,7 @@ final class CassandraEventStore {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "test", config);
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(Join.create(cluster.selfMember().address()));
-    EventStore store = EventStore.start(system, eventTypes);
+    EventStore store = startStore.apply(system);
     try {
       store.ready().toCompletableFuture().get(LIMIT_MINUTES, TimeUnit.MINUTES);
     } catch (ExecutionException | TimeoutException e) {

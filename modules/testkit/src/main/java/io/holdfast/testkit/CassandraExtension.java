@@ -6,6 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.serialization.JsonEventSerializer;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -50,11 +51,23 @@ public final class CassandraExtension
    * actor system that shuts down with the JVM: keep the store in a static field. To create your own
    * actor system, use {@link #config}.
    *
-   * @param eventTypes the types of the payloads; see {@link EventStore#start}
+   * @param eventTypes the types of the payloads; see {@link EventStore#of}
    * @throws IllegalStateException if the store cannot be used; the cause says why
    */
+  public EventStore startEventStore(Class<?>... eventTypes) {
+    return CassandraEventStore.start(this, system -> EventStore.of(system, eventTypes));
+  }
+
+  /**
+   * Like {@link #startEventStore}, but with the serializer of {@link
+   * JsonEventSerializer#create(Class[])}.
+   *
+   * @deprecated Use {@link #startEventStore}, which rejects an event that would lose a value, as
+   *     {@link EventStore#of} does.
+   */
+  @Deprecated
   public EventStore newEventStore(Class<?>... eventTypes) {
-    return CassandraEventStore.start(this, eventTypes);
+    return CassandraEventStore.start(this, system -> EventStore.start(system, eventTypes));
   }
 
   /** The address where the node listens for CQL. */

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * longer referenced. The stages that it returns are already complete; only subscriptions wait.
  *
  * <pre>{@code
- * EventStore store = InMemoryEventStore.create(OrderEvent.class);
+ * EventStore store = InMemoryEventStore.of(OrderEvent.class);
  * EventStore timed = InMemoryEventStore.builder().clock(clock).idGenerator(ids).start();
  * }</pre>
  *
@@ -28,16 +28,35 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class InMemoryEventStore {
   private InMemoryEventStore() {}
 
-  /** An empty store that reads every payload as a {@code JsonNode}. */
+  /**
+   * An empty store with the defaults of {@link EventStore#of}: lossless JSON payloads, random
+   * UUIDs, the system's clock.
+   *
+   * @param eventTypes the types of the payloads; see {@link JsonEventSerializer#of}
+   */
+  public static EventStore of(Class<?>... eventTypes) {
+    return builder().serializer(JsonEventSerializer.of(eventTypes)).start();
+  }
+
+  /**
+   * An empty store that reads every payload as a {@code JsonNode}.
+   *
+   * @deprecated Use {@link #of} without types.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public static EventStore create() {
     return builder().start();
   }
 
   /**
-   * An empty store with the defaults: JSON payloads, random UUIDs, the system's clock.
+   * An empty store with the serializer of {@link JsonEventSerializer#create(Class[])}.
    *
-   * @param eventTypes the types of the payloads; see {@link JsonEventSerializer#create}
+   * @deprecated Use {@link #of}, which rejects an event that would lose a value, as {@link
+   *     EventStore#of} does.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public static EventStore create(Class<?>... eventTypes) {
     return builder().serializer(JsonEventSerializer.create(eventTypes)).start();
   }

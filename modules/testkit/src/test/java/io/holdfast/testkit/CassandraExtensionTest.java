@@ -7,6 +7,8 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.test.Patience;
 import java.net.InetSocketAddress;
@@ -28,6 +30,9 @@ class CassandraExtensionTest {
   private final String keyspace = CASSANDRA.newKeyspaceName();
 
   record Counted(int number) {}
+
+  /** A small {@code Long} comes back as an {@code Integer}. */
+  record Paid(Object cents) {}
 
   @BeforeAll
   static void configure() {
@@ -56,13 +61,18 @@ class CassandraExtensionTest {
 
   @Test
   void startsEventStoresThatShareNothing() throws Exception {
-    EventStore first = CASSANDRA.newEventStore(Counted.class);
-    EventStore second = CASSANDRA.newEventStore(Counted.class);
+    EventStore first = CASSANDRA.startEventStore(Counted.class, Paid.class);
+    EventStore second = CASSANDRA.newEventStore(Counted.class, Paid.class);
 
     Patience.get(first.streams("Counter", Counted.class).append("1", 0, new Counted(7)));
 
     StreamAssert.assertStream(first, "Counter|1").hasPayloads(new Counted(7));
     StreamAssert.assertStream(second, "Counter|1").doesNotExist();
+
+    // Only the deprecated call stores an event that loses a value.
+    AppendEventInput<Paid> lossy = AppendEventInput.of("Till|1", new Paid(5L));
+    assertThat(Patience.get(first.tryAppend(lossy))).isInstanceOf(AppendOutcome.Rejected.class);
+    assertThat(Patience.get(second.tryAppend(lossy))).isInstanceOf(AppendOutcome.Appended.class);
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.holdfast.eventstore.decider;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.WriteStatus;
+
 /**
  * The decision on a command as a value: {@link Accepted} or {@link Refused}.
  *
@@ -13,7 +15,7 @@ import static java.util.Objects.requireNonNull;
  *         : "the balance is " + result.orThrow().state());
  * }</pre>
  *
- * @param <D> {@link Decided} or {@link DecidedAll}
+ * @param <D> {@link Decided} or {@link Committed}
  */
 public sealed interface CommandResult<D> {
   /** The command's events are stored, or there were none. */
@@ -32,6 +34,14 @@ public sealed interface CommandResult<D> {
     public Refused {
       requireNonNull(reason, "reason");
     }
+  }
+
+  /**
+   * {@code STORED} if the command was accepted, and {@code NOT_STORED} if it was refused. An
+   * unknown outcome fails the stage instead.
+   */
+  default WriteStatus writeStatus() {
+    return this instanceof Accepted<?> ? WriteStatus.STORED : WriteStatus.NOT_STORED;
   }
 
   /** Returns what was decided, or throws the reason of a refusal. */

@@ -20,9 +20,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles commands to streams with a {@link Decider}. The service folds the stream's events into a
- * state, and lets the decider decide. It appends the new events in one atomic write at exactly the
- * version that it has folded (0 for a new stream).
+ * Handles commands to streams with a {@link StreamDecider}. The service folds the stream's events
+ * into a state, and lets the decider decide. It appends the new events in one atomic write at
+ * exactly the version that it has folded (0 for a new stream).
  *
  * <p>The service caches the states of the most recently used streams. A command to such a stream is
  * a single append, without a read. The states of long streams can also be stored; see {@link
@@ -96,7 +96,7 @@ public final class CommandService<C, S, E> {
    * entities.
    */
   public static <C, S, E> CommandService<C, S, E> of(
-      TypedStreams<E> streams, Decider<C, S, E> decider) {
+      TypedStreams<E> streams, StreamDecider<C, S, E> decider) {
     return of(streams.store(), decider, streams.eventType(), streams::streamId);
   }
 
@@ -106,6 +106,32 @@ public final class CommandService<C, S, E> {
    * @param store a store whose serializer has names for the events' classes
    * @param eventType the common type of all events in the streams
    */
+  public static <C, S, E> CommandService<C, S, E> of(
+      EventStore store, StreamDecider<C, S, E> decider, Class<E> eventType) {
+    return of(store, decider, eventType, UnaryOperator.identity());
+  }
+
+  /**
+   * A service for a decider that may have no {@link StatePolicy}.
+   *
+   * @deprecated Let the decider implement {@link StreamDecider}, which requires a policy, and use
+   *     {@link #of(TypedStreams, StreamDecider)}. A policy is not stored, so events and snapshots
+   *     stay valid.
+   */
+  @Deprecated
+  public static <C, S, E> CommandService<C, S, E> of(
+      TypedStreams<E> streams, Decider<C, S, E> decider) {
+    return of(streams.store(), decider, streams.eventType(), streams::streamId);
+  }
+
+  /**
+   * A service for a decider that may have no {@link StatePolicy}.
+   *
+   * @deprecated Let the decider implement {@link StreamDecider}, which requires a policy, and use
+   *     {@link #of(EventStore, StreamDecider, Class)}. A policy is not stored, so events and
+   *     snapshots stay valid.
+   */
+  @Deprecated
   public static <C, S, E> CommandService<C, S, E> of(
       EventStore store, Decider<C, S, E> decider, Class<E> eventType) {
     return of(store, decider, eventType, UnaryOperator.identity());
@@ -436,15 +462,14 @@ public final class CommandService<C, S, E> {
    */
   public Commands command(String streamId, C command) {
     requireNonNull(command, "command");
-    SeveralStreams<S> stream = stream(streamId, () -> decider.model(command));
-    return Commands.of(streamIds.apply(streamId), stream, state -> decide(command, state));
+    return stream(streamId, () -> decider.model(command))
+        .deciding(state -> Map.of(streamId(streamId), decide(command, state)));
   }
 
   /**
    * A stream that takes part in a decision over {@linkplain SeveralStreams several streams}.
    *
-   * @param streamId as for {@link #handle}. The decision names the stream by its own id, even if
-   *     this is the id of an entity
+   * @param streamId as for {@link #handle}
    * @throws IllegalStateException if the service has a {@link ModelDecider}
    */
   public SeveralStreams<S> stream(String streamId) {
@@ -453,7 +478,19 @@ public final class CommandService<C, S, E> {
 
   private SeveralStreams<S> stream(String streamId, Supplier<DecisionModel<S>> initial) {
     String id = streamIds.apply(requireNonNull(streamId, "streamId"));
-    return new SeveralStreams<>(Map.of(id, this), Scope.factory(this, id, initial));
+    return SeveralStreams.of(id, this, Scope.factory(this, id, initial));
+  }
+
+  /**
+   * New events for one stream, as a result of {@link SeveralStreams#command}. This call stores
+   * nothing.
+   *
+   * @param streamId as for {@link #handle}
+   * @throws io.holdfast.eventstore.RejectedException if this is not a valid entity id
+   */
+  public StreamEvents events(String streamId, List<? extends E> events) {
+    return new StreamEvents(
+        this, streamId(streamId), List.copyOf(requireNonNull(events, "events")));
   }
 
   /** For {@link #load}: folds the stream as the service's decider does, and decides no events. */

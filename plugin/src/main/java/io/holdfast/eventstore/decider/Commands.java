@@ -3,15 +3,13 @@ package io.holdfast.eventstore.decider;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,38 +18,32 @@ import org.jspecify.annotations.Nullable;
  * transaction is refused. Immutable.
  *
  * <pre>{@code
- * accounts.command("17", new Post(-30)).and(accounts.command("18", new Post(30))).handle();
+ * accounts.command("17", new Post(-30)).and(accounts.command("18", new Post(30))).commit();
  * }</pre>
  *
  * <p>For a rule that needs the states of several streams at once, use {@link SeveralStreams}.
  */
 public final class Commands {
-  private final SeveralStreams<List<Object>> streams;
+  /** Combining their states decides the commands, and gives the new events by stream id. */
+  private final SeveralStreams<Map<String, List<?>>> streams;
 
-  /** In the order of the states. */
-  private final List<Part> parts;
-
+  private final @Nullable String busyStream;
   private final @Nullable String commandId;
   private final EventMetadata metadata;
 
-  private record Part(String streamId, Function<Object, List<?>> decision, boolean isBusy) {}
+  Commands(SeveralStreams<Map<String, List<?>>> streams) {
+    this(streams, /* busyStream= */ null, /* commandId= */ null, EventMetadata.empty());
+  }
 
   private Commands(
-      SeveralStreams<List<Object>> streams,
-      List<Part> parts,
+      SeveralStreams<Map<String, List<?>>> streams,
+      @Nullable String busyStream,
       @Nullable String commandId,
       EventMetadata metadata) {
     this.streams = streams;
-    this.parts = parts;
+    this.busyStream = busyStream;
     this.commandId = commandId;
     this.metadata = metadata;
-  }
-
-  @SuppressWarnings("unchecked") // Each part gets the state of its own stream.
-  static <S> Commands of(String streamId, SeveralStreams<S> stream, Function<S, List<?>> decision) {
-    Part part = new Part(streamId, state -> decision.apply((S) state), /* isBusy= */ false);
-    return new Commands(
-        stream.map(Collections::<Object>singletonList), List.of(part), null, EventMetadata.empty());
   }
 
   /**
@@ -62,24 +54,24 @@ public final class Commands {
    */
   public Commands and(Commands others) {
     requireNonNull(others, "others");
-    if (!streams.hasStoreOf(others.streams)) {
-      throw new IllegalArgumentException(
-          "the command to stream '%s' has another EventStore, but one store serializes all events of a transaction; create the services on the same store"
-              .formatted(others.parts.get(0).streamId()));
-    } else if (others.commandId != null || !others.metadata.equals(EventMetadata.empty())) {
+    streams.requireStoreOf(others.streams);
+    if (others.commandId != null || !others.metadata.equals(EventMetadata.empty())) {
       throw new IllegalArgumentException(
           "the command to stream '%s' has an id or metadata of its own; call withId and withMetadata on the whole transaction"
-              .formatted(others.parts.get(0).streamId()));
+              .formatted(others.streams.firstId()));
     }
     return new Commands(
-        streams.and(others.streams, Commands::concat),
-        concat(parts, others.parts),
+        streams.and(others.streams, Commands::union),
+        busyStream != null ? busyStream : others.busyStream,
         commandId,
         metadata);
   }
 
-  private static <T> List<T> concat(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
+  private static Map<String, List<?>> union(
+      Map<String, List<?>> first, Map<String, List<?>> second) {
+    Map<String, List<?>> events = new HashMap<>(first);
+    events.putAll(second);
+    return events;
   }
 
   /**
@@ -88,12 +80,12 @@ public final class Commands {
    * transaction fails with a {@link io.holdfast.eventstore.ConcurrencyException}.
    */
   public Commands withId(String commandId) {
-    return new Commands(streams, parts, requireNonNull(commandId, "commandId"), metadata);
+    return new Commands(streams, busyStream, requireNonNull(commandId, "commandId"), metadata);
   }
 
   /** This transaction with metadata for all its events. */
   public Commands withMetadata(EventMetadata metadata) {
-    return new Commands(streams, parts, commandId, requireNonNull(metadata, "metadata"));
+    return new Commands(streams, busyStream, commandId, requireNonNull(metadata, "metadata"));
   }
 
   /**
@@ -103,7 +95,7 @@ public final class Commands {
    * io.holdfast.eventstore.StreamDomainEvent#transactionId}.
    *
    * <pre>{@code
-   * orders.command("17", place).and(items.command("5", sell).withSharedCommit()).handle();
+   * orders.command("17", place).and(items.command("5", sell).withSharedCommit()).commit();
    * }</pre>
    *
    * <p>They wait and share as the commands of a {@link CommandService} do. Two transactions do not
@@ -111,38 +103,51 @@ public final class Commands {
    * one counts.
    */
   public Commands withSharedCommit() {
-    Part busy = new Part(parts.get(0).streamId(), parts.get(0).decision(), /* isBusy= */ true);
-    return new Commands(
-        streams, concat(List.of(busy), parts.subList(1, parts.size())), commandId, metadata);
-  }
-
-  private @Nullable String busyStream() {
-    return parts.stream().filter(Part::isBusy).map(Part::streamId).findFirst().orElse(null);
+    return new Commands(streams, streams.firstId(), commandId, metadata);
   }
 
   /**
    * Decides the commands, and appends their events. If another writer changed any of the streams
    * first, all commands are decided again.
    *
-   * @return its state is the list of the streams' states, in the order of the commands. Fails as
-   *     {@link CommandService#handle(String, Object, EventMetadata)} does
+   * @return fails as {@link CommandService#handle(String, Object, EventMetadata)} does
    */
+  public CompletionStage<Committed> commit() {
+    return start(Command.Reply.throwing(this::committed));
+  }
+
+  /** Like {@link #commit}, but a refusal is a value, as in {@link CommandService#tryHandle}. */
+  public CompletionStage<CommandResult<Committed>> tryCommit() {
+    return start(Command.Reply.asValue(this::committed));
+  }
+
+  /**
+   * Like {@link #commit}, but the result has the list of the streams' states, in the order of the
+   * commands.
+   *
+   * @deprecated Use {@link #commit}, whose result is typed. It stores the same events, and each
+   *     method recognizes the other's {@linkplain #withId ids}.
+   */
+  @Deprecated
   public CompletionStage<DecidedAll<List<Object>>> handle() {
-    return streams.start(
-        this::decide, commandId, metadata, busyStream(), Command.Reply.throwing(DecidedAll::new));
+    return start(Command.Reply.throwing(DecidedAll::new));
   }
 
-  /** Like {@link #handle}, but a refusal is a value, as in {@link CommandService#tryHandle}. */
+  /**
+   * Like {@link #handle}, but a refusal is a value, as in {@link CommandService#tryHandle}.
+   *
+   * @deprecated Use {@link #tryCommit}, whose result is typed. It stores the same events.
+   */
+  @Deprecated
   public CompletionStage<CommandResult<DecidedAll<List<Object>>>> tryHandle() {
-    return streams.start(
-        this::decide, commandId, metadata, busyStream(), Command.Reply.asValue(DecidedAll::new));
+    return start(Command.Reply.asValue(DecidedAll::new));
   }
 
-  private Map<String, List<?>> decide(List<Object> states) {
-    Map<String, List<?>> events = new HashMap<>();
-    for (int i = 0; i < parts.size(); i++) {
-      events.put(parts.get(i).streamId(), parts.get(i).decision().apply(states.get(i)));
-    }
-    return events;
+  private <R> CompletionStage<R> start(Command.Reply<List<Object>, R> reply) {
+    return streams.start(streams::combine, commandId, metadata, busyStream, reply);
+  }
+
+  private Committed committed(List<Object> states, Map<String, AppendBatchResult> appended) {
+    return new Committed(streams, states, appended);
   }
 }

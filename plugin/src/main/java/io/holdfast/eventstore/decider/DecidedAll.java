@@ -12,7 +12,9 @@ import java.util.Map;
  * @param state the state of all streams together, after these events
  * @param streams for each stream on which the decision depends, the events that were appended, and
  *     its version after them
+ * @deprecated Use {@link Commands#commit}, which returns a {@link Committed}.
  */
+@Deprecated
 public record DecidedAll<S>(S state, Map<String, AppendBatchResult> streams) {
   public DecidedAll {
     requireNonNull(state, "state");

@@ -7,7 +7,7 @@ import java.util.List;
  * The decision logic for one kind of stream, as pure functions: which events result from a command,
  * and how an event changes the state. The pattern and its name are Jérémie Chassaing's, <a
  * href="https://thinkbeforecoding.com/post/2021/12/17/functional-event-sourcing-decider">Functional
- * Event Sourcing Decider</a> (2021).
+ * Event Sourcing Decider</a> (2021). Implement it through {@link StreamDecider}.
  *
  * <p>All three functions are pure: they change nothing but a mutable state that they are given, and
  * always return the same result for the same arguments. This matters because a {@link
@@ -78,6 +78,7 @@ public interface Decider<C, S, E> {
   /**
    * Declares that the state is immutable, or how it is copied. Must always return the same value.
    */
+  @SuppressWarnings("deprecation") // Released deciders have no policy.
   default StatePolicy<S> statePolicy() {
     return StatePolicy.undeclared();
   }

@@ -41,13 +41,8 @@ public abstract class DecisionModel<S> {
    * @param initialState the state without such events
    * @param evolve the state after an event. It must accept every event that matches, because an
    *     event that is stored can no longer be refused. A pure function
+   * @param policy declares that the state is immutable, or how it is copied
    */
-  public static <S, P> DecisionModel<S> of(
-      EventQuery query, Class<P> payloadType, S initialState, BiFunction<S, P, S> evolve) {
-    return of(query, payloadType, initialState, evolve, StatePolicy.undeclared());
-  }
-
-  /** The same with a declaration that the state is immutable, or how it is copied. */
   public static <S, P> DecisionModel<S> of(
       EventQuery query,
       Class<P> payloadType,
@@ -74,6 +69,19 @@ public abstract class DecisionModel<S> {
     Class<?> decider = evolve.getClass(); // Tells reflection which classes are the application's.
     var held = HeldState.of(initialState, policy, () -> initialState, decider, payloadType);
     return holding(query, payloadType, held, evolve, evolveErased);
+  }
+
+  /**
+   * A model whose state is {@linkplain StatePolicy#undeclared inspected by reflection}.
+   *
+   * @deprecated Use {@link #of(EventQuery, Class, Object, BiFunction, StatePolicy)}. Stored events
+   *     are not affected.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public static <S, P> DecisionModel<S> of(
+      EventQuery query, Class<P> payloadType, S initialState, BiFunction<S, P, S> evolve) {
+    return of(query, payloadType, initialState, evolve, StatePolicy.undeclared());
   }
 
   static <S, P> DecisionModel<S> holding(

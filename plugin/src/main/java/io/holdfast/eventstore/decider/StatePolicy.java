@@ -30,8 +30,8 @@ public sealed interface StatePolicy<S> {
   }
 
   /**
-   * The default. States are inspected by reflection, and a mutable one serves one command at a
-   * time. This is slower than the other policies.
+   * The policy of a {@link Decider} that declares none. States are inspected by reflection, and a
+   * mutable one serves one command at a time. This is slower than the other policies.
    *
    * <p>The service warns once if a state changes in place. It undoes changes that must not last:
    * those made by {@code decide}, by a failed attempt, or to a constant initial state. The decider
@@ -55,7 +55,12 @@ public sealed interface StatePolicy<S> {
    *   <li>A state must not refer to objects that other threads change, because their changes may be
    *       undone, too.
    * </ul>
+   *
+   * @deprecated Use {@link #immutable} or {@link #copiedBy}. A policy is not stored, so events and
+   *     snapshots stay valid.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   static <S> StatePolicy<S> undeclared() {
     return new Undeclared<>();
   }
@@ -70,6 +75,11 @@ public sealed interface StatePolicy<S> {
     }
   }
 
-  /** The result of {@link #undeclared}. */
+  /**
+   * The result of {@link #undeclared}.
+   *
+   * @deprecated Use {@link #immutable} or {@link #copiedBy}.
+   */
+  @Deprecated
   record Undeclared<S>() implements StatePolicy<S> {}
 }

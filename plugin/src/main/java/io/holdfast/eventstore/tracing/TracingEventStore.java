@@ -60,7 +60,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * the context of the event's append. {@link #contextOf} lets a handler continue that trace.
  *
  * <pre>{@code
- * EventStore store = TracingEventStore.of(EventStore.start(system), openTelemetry);
+ * EventStore store = TracingEventStore.of(EventStore.of(system), openTelemetry);
  * store.subscribeToStream("Order|17", 1).runForeach(
  *     event -> TracingEventStore.contextOf(event).wrap(() -> handle(event)).run(), system);
  * }</pre>
@@ -217,8 +217,8 @@ public final class TracingEventStore extends ForwardingEventStore {
         input,
         store::tryAppendAll,
         (outcome, span) -> {
-          if (outcome instanceof AppendAllOutcome.Refused refused) {
-            SpanOutcome.describeFailure(span, refused.exception());
+          if (outcome.failure().isPresent()) {
+            SpanOutcome.describeFailure(span, outcome.failure().orElseThrow());
           } else {
             boolean isRepeat =
                 outcome.orThrow().streams().values().stream()
@@ -282,8 +282,8 @@ public final class TracingEventStore extends ForwardingEventStore {
   private static void describeOutcome(AppendOutcome outcome, Span span) {
     if (outcome instanceof AppendOutcome.Stored stored) {
       describeStored(span, SpanOutcome.of(outcome), stored.currentVersion());
-    } else if (outcome instanceof AppendOutcome.Refused refused) {
-      SpanOutcome.describeFailure(span, refused.exception());
+    } else {
+      SpanOutcome.describeFailure(span, outcome.failure().orElseThrow());
     }
   }
 

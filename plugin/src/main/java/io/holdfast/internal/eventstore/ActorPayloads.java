@@ -14,6 +14,7 @@ import java.util.Optional;
  * that publishes events. It never reads, because Pekko deserializes the events of actors.
  */
 public final class ActorPayloads implements EventSerializer {
+  @SuppressWarnings("deprecation") // Accepts classes with Jackson 3 annotations, as released.
   private final EventSerializer json = JsonEventSerializer.create();
 
   ActorPayloads() {}

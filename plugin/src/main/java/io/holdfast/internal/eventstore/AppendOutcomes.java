@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Outcomes in the one form that {@link ForwardingEventStore#onAppend} has for all appends. */
+@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
 public final class AppendOutcomes {
   private AppendOutcomes() {}
 

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>{@link RetryUntilCertain} judges one reply, but each try of a transaction has one for each
  * stream. So it gets their {@link #summary}, and the caller gets the replies of the last try.
  */
+@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
 record SeveralAppends(StreamAppends appends) {
   /** First loads the keys that encrypt the payloads. If that is refused, nothing is sent. */
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {

@@ -38,6 +38,7 @@ import java.util.function.Function;
  * @param changes the conversions of event types that upcasters may make
  * @param timeout for all rounds of an append together
  */
+@SuppressWarnings("deprecation") // Creates the outcomes, whose failed cases are all Refused.
 record UpcastAppends(
     Streams streams,
     EventCodec codec,

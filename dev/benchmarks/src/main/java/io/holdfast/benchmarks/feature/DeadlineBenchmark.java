@@ -9,7 +9,8 @@ import io.holdfast.benchmarks.load.OpenLoop;
 import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.Step;
 import io.holdfast.workflows.WorkflowEvent;
@@ -69,10 +70,15 @@ final class DeadlineBenchmark {
     return next;
   }
 
-  private final class Bell implements Decider<Ring, Long, Rang> {
+  private final class Bell implements StreamDecider<Ring, Long, Rang> {
     @Override
     public Long initialState() {
       return 0L;
+    }
+
+    @Override
+    public StatePolicy<Long> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override
@@ -105,8 +111,7 @@ final class DeadlineBenchmark {
   DeadlineBenchmark(ActorSystem<?> system, Duration window) {
     this.system = system;
     this.window = window;
-    this.store =
-        EventStore.start(system, WorkflowEvent.class, Planned.class, Ring.class, Rang.class);
+    this.store = EventStore.of(system, WorkflowEvent.class, Planned.class, Ring.class, Rang.class);
     this.bells = CommandService.of(store.streams("Bell", Rang.class), new Bell());
     await(store.ready());
     this.workflows = start();

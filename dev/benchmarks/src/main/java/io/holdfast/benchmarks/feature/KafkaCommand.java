@@ -71,7 +71,7 @@ public final class KafkaCommand implements Callable<Integer> {
         WriterSystem node =
             HoldfastNode.start(HoldfastNode.contact(cassandra), "kafka", WriterSystem.CLUSTER)) {
       node.join(node);
-      EventStore store = EventStore.start(node.system(), ItemAdded.class);
+      EventStore store = EventStore.of(node.system(), ItemAdded.class);
       Blocking.await(store.ready());
       TypedStreams<ItemAdded> orders = store.streams("Order", ItemAdded.class);
       Blocking.await(

@@ -78,7 +78,7 @@ public final class ReadModelCommand implements Callable<Integer> {
                 WriterSystem.CLUSTER + ReadModelRebuilds.SETTINGS)) {
       pool.setJdbcUrl(postgres.url());
       node.join(node);
-      EventStore store = EventStore.start(node.system(), Paid.class);
+      EventStore store = EventStore.of(node.system(), Paid.class);
       Blocking.await(store.ready());
       TypedStreams<Paid> accounts = store.streams("Account", Paid.class);
       int events = Math.multiplyExact(streams, eventsOfAStream);

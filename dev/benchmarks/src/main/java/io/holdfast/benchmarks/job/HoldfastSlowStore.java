@@ -44,7 +44,7 @@ final class HoldfastSlowStore implements SlowStore {
   private static final int COPIES_AT_ONCE = 100;
 
   private final UUID writer = CassandraStorage.newWriterId();
-  private final EventSerializer serializer = JsonEventSerializer.builder().build();
+  private final EventSerializer serializer = JsonEventSerializer.of();
   private final List<BatchCopy> copies = new ArrayList<>();
   private final EventStore store;
   private final CassandraStorage storage;

@@ -44,7 +44,7 @@ final class HoldfastBusyNodes implements BusyNodes {
             keyspace.cassandra(),
             keyspace.name(),
             nodes,
-            JsonEventSerializer.builder().register(Written.class).build()),
+            JsonEventSerializer.lossless().register(Written.class).build()),
         nodes);
   }
 

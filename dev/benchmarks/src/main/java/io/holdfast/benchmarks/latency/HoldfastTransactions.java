@@ -67,7 +67,7 @@ final class HoldfastTransactions implements WarmWorker.Calls {
     store =
         EventStore.builder(system)
             .serializer(
-                JsonEventSerializer.create(Written.class, Registered.class, WorkflowEvent.class))
+                JsonEventSerializer.of(Written.class, Registered.class, WorkflowEvent.class))
             .encryption(
                 masterKey(),
                 (type, event) ->
@@ -113,14 +113,14 @@ final class HoldfastTransactions implements WarmWorker.Calls {
     return switch (load) {
       case COMMAND_1 -> accounts.handle(first, EVENT);
       case SIGN_UP_1 ->
-          accounts.command(first, EVENT).and(emails.claim(ids.get(1), first)).handle();
+          accounts.command(first, EVENT).and(emails.claim(ids.get(1), first)).commit();
       case ENCRYPTED_SIGN_UP_1 ->
           people
               .command(first, new Registered(first, EVENT.text()))
               .and(emails.claim(ids.get(1), first))
-              .handle();
-      case SHARED_SALE_64 -> commandsTo(ids).withSharedCommit().handle();
-      default -> commandsTo(ids).handle();
+              .commit();
+      case SHARED_SALE_64 -> commandsTo(ids).withSharedCommit().commit();
+      default -> commandsTo(ids).commit();
     };
   }
 

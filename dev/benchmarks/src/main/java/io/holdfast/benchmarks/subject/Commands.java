@@ -10,8 +10,9 @@ import io.holdfast.benchmarks.load.Requests;
 import io.holdfast.benchmarks.load.StreamEvent;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import java.time.Duration;
 import java.util.List;
@@ -31,10 +32,15 @@ public final class Commands {
   private static final Duration ANSWER = Duration.ofSeconds(60);
 
   /** Counts events. A command says how many to add. */
-  private static final class Count implements Decider<Integer, Long, StreamEvent.Written> {
+  private static final class Count implements StreamDecider<Integer, Long, StreamEvent.Written> {
     @Override
     public Long initialState() {
       return 0L;
+    }
+
+    @Override
+    public StatePolicy<Long> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override

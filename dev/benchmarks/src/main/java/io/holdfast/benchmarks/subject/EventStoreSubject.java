@@ -63,7 +63,7 @@ public final class EventStoreSubject implements Subject, Appends.Streams {
             cassandra,
             keyspace,
             nodes,
-            JsonEventSerializer.builder()
+            JsonEventSerializer.lossless()
                 .register(StreamEvent.Written.class)
                 .register("Count", Long.class)
                 .build()));
@@ -179,7 +179,7 @@ public final class EventStoreSubject implements Subject, Appends.Streams {
 
   private CompletionStage<?> createAndDelete(String stream) {
     return append(stream, 1)
-        .thenCompose(appended -> store.deleteStream(stream))
+        .thenCompose(appended -> store.deleteStream(stream, ExpectedVersion.any()))
         .thenRun(() -> stop(stream));
   }
 

@@ -48,7 +48,7 @@ public final class HoldfastJobStore implements JobStore {
   static JobStore forAllUses(CassandraKeyspace keyspace) throws Exception {
     EventSerializer events =
         new VersionedDecider.Serializer(
-            JsonEventSerializer.builder().register(StreamEvent.Written.class).build());
+            JsonEventSerializer.lossless().register(StreamEvent.Written.class).build());
     return new HoldfastJobStore(
         keyspace,
         new EventStoreSubject(

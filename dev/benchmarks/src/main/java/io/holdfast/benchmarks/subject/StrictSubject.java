@@ -41,7 +41,7 @@ public final class StrictSubject implements Subject {
       throws InterruptedException {
     return new StrictSubject(
         StoreCluster.start(
-            cassandra, keyspace, 1, JsonEventSerializer.create(StreamEvent.Written.class)));
+            cassandra, keyspace, 1, JsonEventSerializer.of(StreamEvent.Written.class)));
   }
 
   @Override

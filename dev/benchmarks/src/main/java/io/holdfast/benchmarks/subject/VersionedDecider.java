@@ -6,7 +6,8 @@ import io.holdfast.benchmarks.load.Use;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
@@ -18,10 +19,15 @@ import java.util.concurrent.CompletionStage;
 final class VersionedDecider {
   private record Add(String stream, long expectedVersion, List<StreamEvent> events) {}
 
-  private static final class Rule implements Decider<Add, Long, Object> {
+  private static final class Rule implements StreamDecider<Add, Long, Object> {
     @Override
     public Long initialState() {
       return 0L;
+    }
+
+    @Override
+    public StatePolicy<Long> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override

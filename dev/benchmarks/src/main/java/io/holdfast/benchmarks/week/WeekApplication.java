@@ -16,7 +16,8 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import java.io.IOException;
@@ -39,10 +40,15 @@ public final class WeekApplication implements WeekNode {
 
   record Noted(String name) {}
 
-  private static final class Notes implements Decider<String, Long, Noted> {
+  private static final class Notes implements StreamDecider<String, Long, Noted> {
     @Override
     public Long initialState() {
       return 0L;
+    }
+
+    @Override
+    public StatePolicy<Long> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override
@@ -67,7 +73,7 @@ public final class WeekApplication implements WeekNode {
     name = start.name();
     load = new WeekLoad(start);
     node = WriterSystem.start(start.cassandra(), "week", settings(start));
-    store = EventStore.start(node.system(), Noted.class);
+    store = EventStore.of(node.system(), Noted.class);
     actors = new WeekActors(node.system(), load, name, Kind.STOPPED_ACTOR);
     subscription =
         DurableSubscription.named("week")

@@ -14,8 +14,9 @@ import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.Stages;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -41,10 +42,15 @@ final class Sales {
     }
   }
 
-  private static final class Shop implements Decider<Command, Stock, Changed> {
+  private static final class Shop implements StreamDecider<Command, Stock, Changed> {
     @Override
     public Stock initialState() {
       return Stock.EMPTY;
+    }
+
+    @Override
+    public StatePolicy<Stock> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override
@@ -78,7 +84,7 @@ final class Sales {
   }
 
   static EventSerializer serializer() {
-    return JsonEventSerializer.builder().register(Changed.class).register(Stock.class).build();
+    return JsonEventSerializer.lossless().register(Changed.class).register(Stock.class).build();
   }
 
   CompletionStage<Outcome> handle(Command command) {

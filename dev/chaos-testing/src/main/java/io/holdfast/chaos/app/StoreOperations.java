@@ -146,7 +146,7 @@ final class StoreOperations {
             outcome ->
                 outcome instanceof AppendOutcome.Stored stored
                     ? appended(stored)
-                    : failed(((AppendOutcome.Refused) outcome).exception()));
+                    : failed(outcome.failure().orElseThrow()));
   }
 
   private static EventQuery query(List<List<String>> anyOf) {

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class Transfers {
             outcome ->
                 outcome instanceof AppendAllOutcome.Stored stored
                     ? appended(all, stored.streams())
-                    : refused((AppendAllOutcome.Refused) outcome));
+                    : refused(outcome));
   }
 
   private static List<AppendBatchInput> batches(Operation.AppendAll all) {
@@ -74,15 +75,15 @@ final class Transfers {
     return Outcome.ok(new Result.AppendedAll(firsts, already));
   }
 
-  private static Outcome refused(AppendAllOutcome.Refused refused) {
+  private static Outcome refused(AppendAllOutcome refused) {
     Map<String, Long> actualVersions = new HashMap<>();
-    for (AppendOutcome.Refused stream : refused.streams()) {
-      if (stream.exception() instanceof ConcurrencyException conflict) {
+    for (EventStoreException failure : refused.streamFailures()) {
+      if (failure instanceof ConcurrencyException conflict) {
         actualVersions.put(conflict.streamId(), conflict.actualVersion());
       }
     }
     return actualVersions.isEmpty()
-        ? StoreOperations.failed(refused.exception())
+        ? StoreOperations.failed(refused.failure().orElseThrow())
         : new Outcome.Conflicts(actualVersions);
   }
 

@@ -27,7 +27,7 @@ public final class EventLines {
   private static final String CONTENT_TYPE = "datacontenttype";
 
   private final CloudEventWriter writer = new CloudEventWriter(Json.MAPPER);
-  private final EventSerializer json = CompressingEventSerializer.of(JsonEventSerializer.create());
+  private final EventSerializer json = CompressingEventSerializer.of(JsonEventSerializer.of());
 
   public ObjectNode write(EventRow row) {
     return row.content() instanceof StreamEvent stream

@@ -120,7 +120,8 @@ final class StateCommand extends OneStreamCommand {
         : service.loadAt(id(), new TimeArgument().convert(at));
   }
 
-  @SuppressWarnings("unchecked") // A wrong type of events fails in the decider.
+  // A wrong type of events fails in the decider. Any decider and any readable class must work.
+  @SuppressWarnings({"unchecked", "deprecation"})
   private CommandService<?, Object, Object> service(LocalNode node, ClassLoader classes)
       throws ReflectiveOperationException {
     StoreBuilder store = StoreBuilder.readOnly(Adapter.toTyped(node.system()));

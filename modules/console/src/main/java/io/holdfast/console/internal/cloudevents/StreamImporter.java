@@ -67,9 +67,8 @@ public record StreamImporter(
         .thenCompose(
             outcome -> {
               if (number < MAX_ATTEMPTS
-                  && outcome instanceof AppendOutcome.Refused refused
-                  && isTemporary(refused.exception())) {
-                onRetry.accept(refused.exception(), number);
+                  && outcome.failure().filter(StreamImporter::isTemporary).isPresent()) {
+                onRetry.accept(outcome.failure().orElseThrow(), number);
                 return Clocks.system()
                     .pause(
                         Duration.ofMillis(

@@ -8,7 +8,9 @@ import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import java.util.ArrayList;
@@ -85,9 +87,8 @@ final class AppendAllRoute extends Responder {
   }
 
   private static HttpResponse appended(AppendToStreams input, AppendAllOutcome outcome) {
-    if (outcome instanceof AppendAllOutcome.Refused refused
-        && refused.streams().get(0) instanceof AppendOutcome.Conflict) {
-      return conflict(refused).response();
+    if (outcome.failure().orElse(null) instanceof ConcurrencyException) {
+      return conflict(outcome).response();
     }
     Map<String, AppendOutcome.Stored> stored = outcome.orThrow().streams();
     boolean repeated =
@@ -105,17 +106,19 @@ final class AppendAllRoute extends Responder {
   }
 
   /** Names all streams that do not fit. */
-  private static Problem conflict(AppendAllOutcome.Refused refused) {
+  private static Problem conflict(AppendAllOutcome refused) {
     ArrayNode streams = ApiJson.MAPPER.createArrayNode();
     boolean precondition = false;
-    for (AppendOutcome.Refused stream : refused.streams()) {
-      if (stream instanceof AppendOutcome.Conflict conflict) {
-        streams.add(Failures.versions(conflict.exception()));
-        precondition |= !(conflict.exception().expected() instanceof ExpectedVersion.Any);
+    for (EventStoreException failure : refused.streamFailures()) {
+      if (failure instanceof ConcurrencyException conflict) {
+        streams.add(Failures.versions(conflict));
+        precondition |= !(conflict.expected() instanceof ExpectedVersion.Any);
       }
     }
     return Problem.of(
-            precondition ? 412 : 409, "conflict", String.valueOf(refused.exception().getMessage()))
+            precondition ? 412 : 409,
+            "conflict",
+            String.valueOf(refused.failure().orElseThrow().getMessage()))
         .with("streams", streams);
   }
 }

@@ -171,8 +171,7 @@ final class ImportWindow {
         events,
         StreamImporter.isTaken(version, outcome)
             ? "stream '%s' has another event at version %s".formatted(streamId, version + 1)
-            : String.valueOf(
-                Failures.problem(((AppendOutcome.Refused) outcome).exception()).getMessage()));
+            : String.valueOf(Failures.problem(outcome.failure().orElseThrow()).getMessage()));
   }
 
   /** Counts the first event as failed. */

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShownPayloads implements EventSerializer {
   private static final EventSerializer JSON =
-      CompressingEventSerializer.of(JsonEventSerializer.create());
+      CompressingEventSerializer.of(JsonEventSerializer.of());
 
   private final ActorSystem<?> system;
   private final @Nullable EventSerializer service;
