@@ -9,6 +9,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.decider.Committed;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.feed.FeedOffset;
@@ -18,6 +19,7 @@ import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -206,14 +208,25 @@ public final class DurableSubscription {
 
   /**
    * Waits like {@link #awaitHandled(Decided, Duration)} for the new events of all streams of a
-   * decision, at the same time. If the events of several streams are not handled, the exception
+   * transaction, at the same time. If the events of several streams are not handled, the exception
    * names one of these streams.
    */
+  public CompletionStage<Void> awaitHandled(Committed committed, Duration timeout) {
+    return awaitAll(requireNonNull(committed, "committed").streams().values(), timeout);
+  }
+
+  /**
+   * Waits for the new events of all streams of a decision.
+   *
+   * @deprecated Use {@link #awaitHandled(Committed, Duration)}.
+   */
+  @Deprecated
   public CompletionStage<Void> awaitHandled(DecidedAll<?> decided, Duration timeout) {
-    return Stages.unwrapped(
-        Stages.all(
-            requireNonNull(decided, "decided").streams().values(),
-            appended -> awaitHandled(appended, timeout)));
+    return awaitAll(requireNonNull(decided, "decided").streams().values(), timeout);
+  }
+
+  private CompletionStage<Void> awaitAll(Collection<AppendBatchResult> streams, Duration timeout) {
+    return Stages.unwrapped(Stages.all(streams, appended -> awaitHandled(appended, timeout)));
   }
 
   /**
