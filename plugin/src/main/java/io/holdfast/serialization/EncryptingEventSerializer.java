@@ -25,9 +25,7 @@ import org.slf4j.LoggerFactory;
  * payloads remain readable, so encryption can be turned on at any time. To compress as well, wrap a
  * {@link CompressingEventSerializer} in this serializer.
  *
- * <p>AES-SIV needs {@code com.google.crypto.tink:tink} on the class path. Without it, this
- * serializer logs a warning, and writes and reads only the deprecated {@code
- * application/vnd.holdfast.aes-gcm}, for which one key is sufficient for 2^32 events.
+ * <p>AES-SIV needs {@code com.google.crypto.tink:tink} on the class path.
  *
  * <p>Encryption is deterministic, so that a retried append has the same bytes. An observer can
  * therefore see whether two payloads of the same type and key are equal. The length of a payload is
@@ -58,7 +56,25 @@ public final class EncryptingEventSerializer implements EventSerializer {
     this.skipDeletedKeys = skipDeletedKeys;
   }
 
-  /** A serializer that encrypts the payloads of another one. */
+  /**
+   * A serializer that encrypts the payloads of another one.
+   *
+   * @throws IllegalStateException if Tink is not on the class path
+   */
+  public static EncryptingEventSerializer aesSiv(EventSerializer inner, EncryptionKeys keys) {
+    Tink.require();
+    return new EncryptingEventSerializer(inner, keys, /* skipDeletedKeys= */ false);
+  }
+
+  /**
+   * Like {@link #aesSiv}, but without Tink it logs a warning, and writes and reads only {@code
+   * application/vnd.holdfast.aes-gcm}, for which one key is sufficient for 2^32 events.
+   *
+   * @deprecated Use {@link #aesSiv}, which reads both formats. If you already have Tink, nothing
+   *     changes. Otherwise add it to all nodes at once, and keep it in a rollback: a node without
+   *     Tink cannot read what a node with it writes.
+   */
+  @Deprecated
   public static EncryptingEventSerializer of(EventSerializer inner, EncryptionKeys keys) {
     if (!Tink.IS_PRESENT) {
       LOG.warn("Payloads are encrypted with AES-GCM, which is deprecated. AES-SIV {}", Tink.NEEDED);

@@ -135,6 +135,11 @@ class EncryptingEventSerializerTest {
       assertThatExceptionOfType(SerializationException.class)
           .isThrownBy(() -> serializer.deserialize("Noted", siv))
           .withMessageContaining("com.google.crypto.tink:tink");
+      assertThatThrownBy(
+              () ->
+                  EncryptingEventSerializer.aesSiv(
+                      serializer, new EncryptingEventSerializerTest().keys))
+          .hasMessageContaining("com.google.crypto.tink:tink");
       assertThatThrownBy(() -> MasterKey.ofEnvironment("PATH"))
           .hasMessageContaining("com.google.crypto.tink:tink");
     }
@@ -151,7 +156,7 @@ class EncryptingEventSerializerTest {
   @Test
   void givesTheSameBytesEachTimeAndOthersForAnythingElse() {
     SerializedPayload payload = serializer.serialize("Noted", HELLO);
-    assertThat(EncryptingEventSerializer.of(plain, keys).serialize("Noted", new Noted("hello")))
+    assertThat(EncryptingEventSerializer.aesSiv(plain, keys).serialize("Noted", new Noted("hello")))
         .isEqualTo(payload);
     ByteString iv = payload.bytes().take(16);
     assertThat(serializer.serialize("Noted", new Noted("hellp")).bytes().take(16)).isNotEqualTo(iv);

@@ -115,7 +115,7 @@ class AwaitDecisionsTest {
     // A repeat appends nothing, but waits for the events of the first call.
     Commands both = pages.command("1", List.of("f")).and(pages.command("2", List.of("g")));
     for (int call = 0; call < 2; call++) {
-      var transaction = get(both.withId("both").tryHandle()).orThrow();
+      var transaction = get(both.withId("both").tryCommit()).orThrow();
       assertParkedIn("Page|2", subscription.awaitHandled(transaction, Patience.LIMIT));
       var single = get(pages.handleOnce("2", "single", List.of("h")));
       assertParkedIn("Page|2", subscription.awaitHandled(single, Patience.LIMIT));

@@ -5,7 +5,6 @@ import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys.SubjectKey;
 import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.SubjectPayloads;
-import io.holdfast.internal.serialization.Tink;
 import io.holdfast.serialization.EncryptingEventSerializer;
 import io.holdfast.serialization.EncryptionKeys;
 import io.holdfast.serialization.EventContent;
@@ -61,12 +60,12 @@ public final class SubjectSerializer implements EventSerializer {
       BiFunction<String, Object, Optional<String>> subjectOf,
       BiFunction<String, Object, Optional<SerializedPayload>> redactedFormOf,
       Map<String, SubjectKey> keys) {
-    Tink.require();
     this.redactedFormOf = redactedFormOf;
     this.plain = plain;
     this.loaded = new Loaded(subjectOf, keys);
     // The plain serializer's failures may quote personal data, so their messages are withheld.
-    this.encrypting = EncryptingEventSerializer.of(WithholdingSerializer.ofSubject(plain), loaded);
+    this.encrypting =
+        EncryptingEventSerializer.aesSiv(WithholdingSerializer.ofSubject(plain), loaded);
   }
 
   @Override
