@@ -7,7 +7,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.DecodedSearch;
-import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;
 import java.time.Instant;
 import java.util.List;
@@ -29,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
  * reads the writer logs for that time range, so its cost does not grow with the store. It also
- * reads those of later imports. If the logs do not cover the range, it reads all streams, and
- * {@linkplain Page#scanReason says so}. It writes nothing. A search in the logs has {@linkplain
- * Page#caveat limits}.
+ * reads those of later imports, and the later ones that release 186bd455 or earlier wrote. If the
+ * logs do not cover the range, it reads all streams, and {@linkplain Page#scanReason says so}. It
+ * writes nothing.
  *
  * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
  * wrapper {@linkplain ForwardingEventStore#allowsSearch allows it}. For the events of persistent
@@ -65,14 +64,6 @@ public final class EventSearch {
     public Page {
       events = List.copyOf(events);
       unreadable = List.copyOf(unreadable);
-    }
-
-    /**
-     * A human-readable description of which events the search may miss or repeat; empty if it reads
-     * {@linkplain EventSearch#inAllStreams all streams}.
-     */
-    public Optional<String> caveat() {
-      return scanReason.isPresent() ? Optional.empty() : Optional.of(SearchPage.CAVEAT);
     }
   }
 
@@ -111,8 +102,8 @@ public final class EventSearch {
   }
 
   /**
-   * Reads all streams. Use it if a node has written events with timestamps that did not come from
-   * its system clock, or if that clock was set back by more than a minute.
+   * Reads all streams. Use it if release 186bd455 or earlier has stored events with times that were
+   * over a minute in the future.
    */
   public EventSearch inAllStreams() {
     return new EventSearch(query.scanning(), correlationId);

@@ -37,10 +37,12 @@ import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
+import io.holdfast.internal.writerlog.TimeSkew;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -369,6 +371,13 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
+  public LongSummaryStatistics timesOf(Batch<EventRow> batch) {
+    LongSummaryStatistics times = new LongSummaryStatistics();
+    batch.rows().forEach(row -> times.accept(row.timestampMillis()));
+    return times;
+  }
+
+  @Override
   public CompletionStage<SizeBound> readSizes(String persistenceId, long sequenceNr) {
     return with(tables -> tables.events().batches().readSizes(persistenceId, sequenceNr));
   }
@@ -416,6 +425,11 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Boolean> heartbeat(UUID writer, long number, Instant now, long idleAt) {
     return with(tables -> tables.writers().heartbeat(writer, number, now, idleAt));
+  }
+
+  @Override
+  public CompletionStage<Void> storeSkew(UUID writer, long number, TimeSkew skew) {
+    return with(tables -> tables.writers().storeSkew(writer, number, skew));
   }
 
   @Override

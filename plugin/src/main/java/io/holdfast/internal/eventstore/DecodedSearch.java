@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link EventSearch}: selects stored events by their metadata, and decodes them. */
 public final class DecodedSearch {
-  /** A store's clock that is further from the system's gives events other times than their logs. */
+  /** The logs of earlier releases do not show that the store's clock was ahead of the system's. */
   private static final Duration SAME_CLOCK = Duration.ofSeconds(1);
 
   private final Streams streams;
@@ -61,10 +61,10 @@ public final class DecodedSearch {
       SearchQuery query, @Nullable String correlationId) {
     TypeSelection types = TypeSelection.of(codec.serializer().typeChanges(), query.filter());
     SearchQuery stored = query.with(types.stored(query.filter()));
-    boolean hasOwnClock =
-        Duration.between(clock.instant(), Instant.now()).abs().compareTo(SAME_CLOCK) > 0;
+    boolean isClockAhead =
+        Duration.between(Instant.now(), clock.instant()).compareTo(SAME_CLOCK) > 0;
     CompletionStage<EventSearch.Page> read =
-        completedFuture(hasOwnClock ? stored.scanning() : stored)
+        completedFuture(isClockAhead ? stored.scanning() : stored)
             .thenCompose(streams.stored()::search)
             .thenApply(
                 page ->

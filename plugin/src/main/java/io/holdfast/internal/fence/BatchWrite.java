@@ -193,6 +193,7 @@ final class BatchWrite<R> {
       // The log supplies its next position, which the rows store, and learns the outcome.
       return log.issue(
           entry,
+          storage.timesOf(batch),
           position ->
               acknowledgement.begin(
                   entry,

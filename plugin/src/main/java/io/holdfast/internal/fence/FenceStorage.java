@@ -10,6 +10,7 @@ import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -149,6 +150,11 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   /** Bounds this batch's row sizes, so that readers can reserve less memory. Makes no request. */
   default SizeBound sizesOf(Batch<R> batch) {
     return SizeBound.NONE;
+  }
+
+  /** The recorded times of a batch's events, in milliseconds. */
+  default LongSummaryStatistics timesOf(Batch<R> batch) {
+    return new LongSummaryStatistics();
   }
 
   /** The bound on row sizes that an event has stored, for its batch and the earlier ones. */

@@ -4,7 +4,6 @@ package io.holdfast.internal.query;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
-import io.holdfast.internal.feed.search.RowSearch;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
@@ -36,6 +35,6 @@ public final class ToolSystems {
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
     ActorSystemSetup setup = ActorSystemSetup.create(BootstrapSetup.create(config));
-    return ActorSystem.create(RowSearch.TOOL, use.map(setup::and).orElse(setup));
+    return ActorSystem.create("holdfast-cli", use.map(setup::and).orElse(setup));
   }
 }

@@ -12,10 +12,12 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -83,6 +85,7 @@ public final class CommitLog {
   private final WriterStorage storage;
   private final UUID writer;
   private final Clocks clocks;
+  private final Instant createdAt;
   private final int maxOpenRows;
   private final Duration minVoidDelay;
   private final WriterRegistration registration;
@@ -151,6 +154,7 @@ public final class CommitLog {
     this.storage = storage;
     this.writer = writer;
     this.clocks = clocks;
+    this.createdAt = clocks.wall().instant();
     this.maxOpenRows = maxOpenRows;
     this.minVoidDelay = minVoidDelay;
     this.registration = new WriterRegistration(storage, writer, clocks);
@@ -159,24 +163,33 @@ public final class CommitLog {
     this.confirmation = confirmation;
   }
 
+  /** Issues a batch without events, or the write of a durable state. */
+  public <T> CompletionStage<T> issue(LogEntry batch, LongFunction<CompletionStage<T>> write) {
+    return issue(batch, new LongSummaryStatistics(), write);
+  }
+
   /**
    * Issues a batch. Sending is deferred, so that its rows and an early entry leave together.
    *
+   * @param eventMillis the recorded times of its events
    * @param write stores the rows of the batch, which need this log position, and {@linkplain
    *     #append logs} it
    * @return the result of {@code write}. If it fails with effect {@code NONE}, the batch is not
    *     part of its stream and never will be
    */
-  public <T> CompletionStage<T> issue(LogEntry batch, LongFunction<CompletionStage<T>> write) {
+  public <T> CompletionStage<T> issue(
+      LogEntry batch, LongSummaryStatistics eventMillis, LongFunction<CompletionStage<T>> write) {
     if (!enabled) {
       return write.apply(StoredBatch.UNLOGGED);
     }
     long position;
+    Instant issuedAt;
     synchronized (this) {
       position = next.position();
+      issuedAt = next.advanceTime(clocks.wall().instant());
       issued.add(position);
     }
-    return register()
+    return register(TimeSkew.of(eventMillis, issuedAt, createdAt))
         .thenCompose(registered -> DeferredActions.getAndRun(() -> write.apply(position)))
         .whenComplete((acknowledged, failure) -> issued.ended(batch, position, failure));
   }
@@ -187,12 +200,16 @@ public final class CommitLog {
    * if the log has ended.
    */
   public CompletionStage<?> register() {
+    return register(TimeSkew.INITIAL);
+  }
+
+  private CompletionStage<?> register(TimeSkew needed) {
     synchronized (this) {
       if (refusesBatches()) {
         return failedFuture(StorageException.withoutEffect(endedFailure()));
       }
     }
-    return StorageException.withoutEffect(registration.number());
+    return StorageException.withoutEffect(registration.including(needed));
   }
 
   /**

@@ -35,11 +35,17 @@ final class NextRow {
   /** The value of {@code decidedTo} in the last row that was made. */
   private long publishedTo = LogRow.FIRST_POSITION;
 
-  /** When the last row was made. This time never goes back. */
+  /** The log's time, which never goes back. */
   private Instant loggedAt = Instant.EPOCH;
 
   long position() {
     return position;
+  }
+
+  /** Returns a time that is not before any row so far, and not after any further one. */
+  Instant advanceTime(Instant now) {
+    loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
+    return loggedAt;
   }
 
   void dependOn(UUID log, long reached) {
@@ -80,7 +86,6 @@ final class NextRow {
         : WHOLE_FEED.violated("a row with batches names all logs that precede them", this);
     assert deletableTo <= position
         : WHOLE_FEED.violated("a row lets only earlier rows be deleted", this);
-    loggedAt = now.isBefore(loggedAt) ? loggedAt : now;
     LogRow row =
         new LogRow(
             position++,
@@ -90,7 +95,7 @@ final class NextRow {
             takeAfter(),
             /* adopted= */ adopts ? batches : List.of(),
             deletableTo,
-            loggedAt);
+            advanceTime(now));
     voided.clear();
     publishedTo = decidedTo;
     return row;

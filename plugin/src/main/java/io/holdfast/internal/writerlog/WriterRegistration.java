@@ -45,6 +45,7 @@ final class WriterRegistration {
   private final WriterStorage storage;
   private final UUID writer;
   private final Clocks clocks;
+  private final StoredSkew skew;
 
   @GuardedBy("this")
   private @Nullable CompletableFuture<Long> registration; // Gives the entry's number in the list.
@@ -83,6 +84,7 @@ final class WriterRegistration {
     this.storage = storage;
     this.writer = writer;
     this.clocks = clocks;
+    this.skew = new StoredSkew(storage, writer);
     this.lastSuccess = clocks.now();
     this.lastTried = lastSuccess;
     this.lastDeadCheck = lastSuccess;
@@ -106,8 +108,14 @@ final class WriterRegistration {
     // The candidacy finds the entry of an earlier attempt, or adds one at the end of the list.
     findSearchStart()
         .thenCompose(new Candidacy(storage, clocks, writer, nextHeartbeatTime())::run)
+        .thenCompose(own -> skew.storeAt(own).thenApply(stored -> own))
         .whenComplete((own, failure) -> Stages.complete(registered, own, failure));
     return registered;
+  }
+
+  /** Like {@link #number}, but also waits until the entry's skew includes this one. */
+  CompletionStage<?> including(TimeSkew needed) {
+    return skew.include(needed, this::number);
   }
 
   /** A stored summary names earlier writers. Beginning at its last skips most of a long list. */

@@ -35,4 +35,9 @@ public interface WriterStorage extends WriterListStorage {
   default CompletionStage<Void> insertNotes(List<BatchNote> notes) {
     return completedFuture(null);
   }
+
+  /** Puts a skew into the writer's entry, if that exists. It never replaces a wider one. */
+  default CompletionStage<Void> storeSkew(UUID writer, long number, TimeSkew skew) {
+    return completedFuture(null);
+  }
 }

@@ -34,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -336,6 +337,8 @@ final class CopiesWorld {
     @SuppressWarnings("unchecked")
     private @Nullable Object call(String method, Object[] a) {
       return switch (method) {
+        case "timesOf" -> new LongSummaryStatistics();
+        case "storeSkew" -> completedFuture(null);
         case "sizesOf" -> SizeBound.NONE;
         case "readSizes" -> completedFuture(SizeBound.NONE);
         case "copyOf" -> ByteBuffer.allocate(0);

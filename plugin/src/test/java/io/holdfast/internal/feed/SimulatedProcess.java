@@ -47,9 +47,9 @@ final class SimulatedProcess {
                 Connection.class.getClassLoader(),
                 new Class<?>[] {Connection.class},
                 (proxy, method, arguments) ->
-                    // Only the first admission of a writer is a request.
+                    // Only the first admission of a writer is a request. Events have no times here.
                     method.getReturnType() == CompletionStage.class
-                            && !method.getName().equals("admit")
+                            && !Set.of("admit", "storeSkew").contains(method.getName())
                         ? request(method, arguments)
                         : call(method, arguments));
   }

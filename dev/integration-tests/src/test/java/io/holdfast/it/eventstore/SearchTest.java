@@ -3,6 +3,7 @@ package io.holdfast.it.eventstore;
 
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
+import static java.util.Objects.requireNonNullElse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,12 +33,15 @@ import io.holdfast.testkit.InMemoryEventStore;
 import io.opentelemetry.api.OpenTelemetry;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
@@ -171,7 +175,6 @@ class SearchTest {
       assertThat(inLogs(search.correlationId("checkout"), one)).containsExactly("a2", "d1");
       assertThat(inLogs(search.correlationId("checkout").type("Mailed"), one))
           .containsExactly("d1");
-      assertThat(get(search.readPage(one)).caveat().orElse("")).contains("over a minute");
       assertThat(get(search.readPage(one)).unreadable())
           .extracting(UnreadableEventException::type)
           .containsExactly("Broken");
@@ -238,12 +241,65 @@ class SearchTest {
         .containsExactly("undecided1", "undecided2", "unlogged1", "unlogged2");
     EventSearch withAdoptions = EventSearch.between(from, Instant.MAX);
     assertThat(inLogs(withAdoptions, store)).containsOnlyOnce("undecided1", "unlogged1");
-    // Earlier releases leave no notes.
+    // Earlier releases leave neither notes nor a skew.
+    execute("DELETE summary FROM KEYSPACE.writers WHERE bucket = 0 AND number = 1");
     execute(
         "DELETE FROM KEYSPACE.commit_log WHERE writer_id = ? AND bucket = ?",
         get(storage.readWriters(2)).get(0).id(),
         Long.MIN_VALUE);
     assertThat(inLogs(withAdoptions, store)).containsOnlyOnce("undecided1", "unlogged1");
+    assertThat(inLogs(EventSearch.between(from, to), store))
+        .containsExactly("undecided1", "undecided2", "unlogged1", "unlogged2");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("feed")
+  void findsEventsWhoseTimesAreFarFromThoseOfTheirLog() {
+    String old = keyspaceOfLastWeek();
+    AtomicReference<Instant> time = new AtomicReference<>();
+    InstantSource clock = () -> requireNonNullElse(time.get(), Instant.now());
+    List<Integer> hours = List.of(-1, 1, -30, 100);
+    try (TestCluster skewed =
+        TestCluster.start(
+            CASSANDRA,
+            old,
+            1,
+            "",
+            builder -> builder.serializer(SERIALIZER).clock(clock.withZone(ZoneOffset.UTC)))) {
+      for (int hour : hours) {
+        time.set(begin.plus(Duration.ofHours(hour)));
+        get(append(skewed.store(0), "at" + hour + "-", 1));
+        time.set(null);
+        IntStream.range(0, 4).forEach(i -> get(append(skewed.store(0), "usual", 1)));
+      }
+
+      for (int hour : hours) {
+        Instant from = begin.plus(Duration.ofHours(hour));
+        assertThat(inLogs(EventSearch.between(from, from.plusMillis(1)), skewed.store(0)))
+            .containsExactly("at" + hour + "-1");
+      }
+    }
+  }
+
+  private String keyspaceOfLastWeek() {
+    String name = CASSANDRA.newKeyspaceName();
+    try (TestCluster first =
+        TestCluster.start(CASSANDRA, name, 1, "", builder -> builder.serializer(SERIALIZER))) {
+      get(first.store(0).ready());
+    }
+    var settings =
+        CASSANDRA.session().execute("SELECT name, value FROM " + name + ".settings").all();
+    execute("TRUNCATE " + name + ".settings");
+    long writeTime = begin.minus(Duration.ofDays(7)).toEpochMilli() * 1_000;
+    settings.forEach(
+        row ->
+            execute(
+                "INSERT INTO " + name + ".settings (name, value) VALUES (?, ?) USING TIMESTAMP ?",
+                row.getString(0),
+                row.getString(1),
+                writeTime));
+    return name;
   }
 
   @Test
@@ -316,7 +372,6 @@ class SearchTest {
     List<Page> pages = pages(search, store);
     assertThat(names(pages)).hasSize(10).doesNotHaveDuplicates();
     assertThat(pages.get(0).scanReason().orElse("")).contains(reason);
-    assertThat(pages.get(0).caveat()).isEmpty();
   }
 
   @Test

@@ -69,8 +69,7 @@ public final class SearchCommand extends KeyspaceCommand {
   @Option(
       names = "--all-streams",
       description =
-          "Reads all streams. Use it if the service does not take its events' timestamps"
-              + " from the system clock.")
+          "Reads all streams. Use it if release 186bd455 or earlier has stored events with times in the future.")
   private boolean scans;
 
   @Option(names = "--continue", paramLabel = "CURSOR", description = "Resumes a failed search.")
@@ -108,9 +107,6 @@ public final class SearchCommand extends KeyspaceCommand {
           tell(progress(page));
         }
         page = printNext(node, query, page);
-      }
-      if (page.scanReason().isEmpty()) {
-        tell(SearchPage.CAVEAT + " To rule that out, pass --all-streams.");
       }
     }
     tell("Searched from %s to %s: %s.".formatted(from, query.to(), counts()));

@@ -133,7 +133,7 @@ class QuestionsTest {
     Tool.Result result = tool.run("search", "--from=1h");
 
     assertThat(result.out()).hasLineCount(1_100);
-    assertThat(result.err()).contains("%, up to ", "Searched from", "pass --all-streams");
+    assertThat(result.err()).contains("%, up to ", "Searched from");
     assertThat(tool.run("search", "--from=noon").err()).contains("'noon' is not a time");
     assertThat(tool.run("search", "--from=1h", "--to=2h").code()).isEqualTo(2);
     assertThat(tool.run("search", "--from=1h", "--continue=x").code()).isEqualTo(2);

@@ -3,6 +3,7 @@ package io.holdfast.internal.cassandra.log;
 
 import com.datastax.oss.driver.api.core.uuid.Uuids;
 import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.TimeSkew;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param endedAt when it was noted that the writer has ended; null if this is not noted
  */
 public record WriterRow(
-    RegisteredWriter entry, String address, Instant startedAt, @Nullable Instant endedAt) {
+    RegisteredWriter entry,
+    String address,
+    Instant startedAt,
+    @Nullable Instant endedAt,
+    TimeSkew skew) {
   /** When the writer got its id. It may join the list much later. */
   public Instant createdAt() {
     return Instant.ofEpochMilli(Uuids.unixTimestamp(entry.id()));

@@ -19,8 +19,10 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.RegisteredWriter;
+import io.holdfast.internal.writerlog.TimeSkew;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -48,7 +50,7 @@ public final class WritersTable {
   /** An entry's columns, with the write times of its id ({@code entered}) and of its log's end. */
   private static final String COLUMNS =
       "number, writer_id, started_at, heartbeat, log_end, retired_at, address, schema_version,"
-          + " idle_at, closed, swept, trimmed, writetime(writer_id) AS entered, writetime(log_end) AS ended";
+          + " idle_at, closed, swept, trimmed, summary, writetime(writer_id) AS entered, writetime(log_end) AS ended";
 
   public static final TableDefinition DEFINITION =
       new TableDefinition(
@@ -112,6 +114,7 @@ public final class WritersTable {
       DEFINITION.statement("UPDATE %s.writers SET summary = ? WHERE bucket = 0 AND number = 0");
   private static final TableStatement UPDATE_HEARTBEAT = updateOf("heartbeat = ?, idle_at = ?");
   private static final TableStatement RETIRE = updateOf("retired_at = ?, log_end = ?, closed = ?");
+  private static final TableStatement UPDATE_SKEW = updateOf("summary = ?");
   private static final TableStatement UPDATE_SWEPT = updateOf("swept = true");
   private static final TableStatement UPDATE_TRIMMED = updateOf("trimmed = true");
 
@@ -238,6 +241,24 @@ public final class WritersTable {
     Predicate<RegisteredWriter> hasNoEnd = entry -> entry.end().isEmpty();
     return update(
         "write the heartbeat of", writer, number, hasNoEnd, UPDATE_HEARTBEAT, now, idleAt);
+  }
+
+  /** A wider skew has a later write time, so the order of arrival does not matter. */
+  public CompletionStage<Void> storeSkew(UUID writer, long number, TimeSkew skew) {
+    String operation = "store the time skew of writer " + number;
+    Map<Long, UUID> value =
+        new TreeMap<>(Map.of(-skew.lagSeconds(), writer, skew.leadSeconds(), writer));
+    return send(operation, SELECT_ONE, bucketOf(number), number)
+        .thenCompose(
+            page -> {
+              Row row = page.one();
+              if (row == null || !writer.equals(row.getUuid("writer_id"))) {
+                return completedFuture(null);
+              }
+              long writeTime = row.getLong("entered") + skew.rank();
+              return send(operation, UPDATE_SKEW, writeTime, value, bucketOf(number), number)
+                  .thenApply(stored -> null);
+            });
   }
 
   /** Ends a log. It is {@code closed} if others end it while the writer may still be alive. */
@@ -404,7 +425,18 @@ public final class WritersTable {
   public static Optional<WriterRow> listed(Row row) {
     String address = requireNonNullElse(row.getString("address"), "");
     Instant retiredAt = row.getInstant("retired_at");
-    return entry(row).map(entry -> new WriterRow(entry, address, startedAt(row), retiredAt));
+    return entry(row)
+        .map(
+            entry ->
+                new WriterRow(entry, address, startedAt(row), retiredAt, skew(row, entry.id())));
+  }
+
+  /** A skew with another id is left from a deleted entry of this number. */
+  private static TimeSkew skew(Row row, UUID writer) {
+    Map<Long, UUID> stored = requireNonNull(row.getMap("summary", Long.class, UUID.class));
+    return stored.containsValue(writer)
+        ? new TimeSkew(-Collections.min(stored.keySet()), Collections.max(stored.keySet()))
+        : TimeSkew.UNKNOWN;
   }
 
   private static Instant startedAt(Row row) {

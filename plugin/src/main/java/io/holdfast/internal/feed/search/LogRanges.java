@@ -10,7 +10,7 @@ import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.feed.search.SearchCursor.LogRange;
 import io.holdfast.internal.feed.start.TimestampSearch;
 import io.holdfast.internal.writerlog.LogRow;
-import java.time.Duration;
+import io.holdfast.internal.writerlog.TimeSkew;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,25 +22,21 @@ import java.util.function.Predicate;
 
 /**
  * Finds the rows of the writer logs that can have the events between two times. A row has the time
- * of logging, which is later than that of its events:
+ * of logging, which differs from that of its events:
  *
  * <ul>
- *   <li>A node gives an event its time, and <em>issues</em> the batch within {@link #ISSUE_DELAY}.
- *       That delay counts from the log's first row after the window, so a frozen node loses
- *       nothing.
+ *   <li>When a writer <em>issues</em> a batch, the events' times are within its {@link TimeSkew} of
+ *       its log's time.
  *   <li>An issued batch may be logged at any later time. Until then, it holds back the {@link
  *       LogRow#deletableTo} of its writer's rows. So the range ends where that has moved on.
  *   <li>Another writer may adopt the batch, days later. It leaves a note at the position of the
  *       issue, which {@link LogWalk} follows.
- *   <li>The tool imports events of any earlier time, so its logs are read whole.
+ *   <li>Earlier releases store neither a skew nor notes, so their logs are read to the end.
  * </ul>
  *
  * <p>Fails with {@link ScanReason.Found} if the logs may lack an event.
  */
 record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
-  /** Twice the default time for which an append is tried. */
-  private static final Duration ISSUE_DELAY = Duration.ofMinutes(1);
-
   private static final int PARALLELISM = 16;
 
   CompletionStage<List<LogRange>> find() {
@@ -65,12 +61,18 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
   }
 
   private boolean mayHaveEvents(WriterRow writer) {
-    return !TimestampSearch.latestRowTime(writer.entry()).isBefore(query.from())
-        && (isTool(writer) || writer.createdAt().minus(ISSUE_DELAY).isBefore(query.to()));
+    return !TimestampSearch.latestRowTime(writer.entry()).isBefore(firstIssue(writer))
+        && !isAllIssued(writer, writer.createdAt());
   }
 
-  private static boolean isTool(WriterRow writer) {
-    return writer.address().endsWith("://" + RowSearch.TOOL);
+  /** The earliest time of its log at which a writer can have issued an event of the range. */
+  private Instant firstIssue(WriterRow writer) {
+    return query.from().minusSeconds(writer.skew().leadSeconds());
+  }
+
+  /** Whether a writer has issued all its events of the range before this time of its log. */
+  private boolean isAllIssued(WriterRow writer, Instant time) {
+    return !time.minusSeconds(writer.skew().lagSeconds()).isBefore(query.to());
   }
 
   private CompletionStage<LogRange> rangeOf(WriterRow writer) {
@@ -79,7 +81,8 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
         .readLogBegin(id)
         .thenCompose(
             begin -> {
-              if (!begin.loggedAt().isBefore(query.from())) {
+              if (!begin.loggedAt().isBefore(firstIssue(writer))
+                  && begin.position() > LogRow.FIRST_POSITION) {
                 throw new ScanReason.Found(ScanReason.EXPIRED);
               }
               // A closed log may have rows after its recorded end, and a damaged one may lack some.
@@ -96,27 +99,20 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
 
   private CompletionStage<LogRange> rangeIn(WriterRow writer, long begin, long logEnd) {
     UUID id = writer.entry().id();
-    long millis = isTool(writer) ? 0 : writer.createdAt().toEpochMilli();
-    return first(id, begin, logEnd, row -> !row.loggedAt().isBefore(query.from()))
+    long millis = writer.createdAt().toEpochMilli();
+    long lagSeconds = writer.skew().equals(TimeSkew.UNKNOWN) ? 0 : writer.skew().lagSeconds();
+    return first(id, begin, logEnd, row -> !row.loggedAt().isBefore(firstIssue(writer)))
         // Rows that a repair has filled in have too early a time. It takes two rows to notice one.
         .thenApply(found -> Math.max(begin, found - 2))
         .thenCombine(
-            isTool(writer) ? completedFuture(logEnd) : end(id, begin, logEnd),
-            (first, end) -> new LogRange(writer.entry().number(), first, end, first, 0, millis));
+            end(writer, begin, logEnd),
+            (first, end) ->
+                new LogRange(writer.entry().number(), first, end, first, 0, millis, lagSeconds));
   }
 
-  private CompletionStage<Long> end(UUID id, long begin, long logEnd) {
-    return first(id, begin, logEnd, row -> !row.loggedAt().isBefore(query.to()))
-        .thenCompose(
-            after ->
-                after == logEnd
-                    ? completedFuture(logEnd)
-                    : row(id, after).thenCompose(row -> endAfter(id, row, logEnd)));
-  }
-
-  private CompletionStage<Long> endAfter(UUID id, LogRow afterWindow, long logEnd) {
-    Instant allIssued = afterWindow.loggedAt().plus(ISSUE_DELAY);
-    return first(id, afterWindow.position(), logEnd, row -> row.loggedAt().isAfter(allIssued))
+  private CompletionStage<Long> end(WriterRow writer, long begin, long logEnd) {
+    UUID id = writer.entry().id();
+    return first(id, begin, logEnd, row -> isAllIssued(writer, row.loggedAt()))
         .thenCompose(issuedTo -> first(id, issuedTo, logEnd, row -> row.deletableTo() > issuedTo));
   }
 

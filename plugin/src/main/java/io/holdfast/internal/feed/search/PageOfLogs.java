@@ -150,8 +150,7 @@ final class PageOfLogs {
     if (left.isEmpty()) {
       return rows.lastPage(Optional.empty());
     }
-    Instant reached =
-        Instant.ofEpochMilli(left.stream().mapToLong(LogRange::millis).min().orElseThrow());
+    Instant reached = Collections.min(left.stream().map(LogRange::searchedTo).toList());
     Instant withinWindow =
         Collections.max(
             List.of(query.from(), Collections.min(List.of(reached, query.to().minusMillis(1)))));

@@ -20,9 +20,6 @@ import org.apache.pekko.actor.ActorSystem;
  * It keeps nothing between pages, and writes nothing. Thread-safe.
  */
 public record RowSearch(ActorSystem system, CassandraStorage storage) {
-  /** The name of the tool's actor system. Its writers store events with their original times. */
-  public static final String TOOL = "holdfast-cli";
-
   /** Fails with an {@link IllegalArgumentException} if the cursor cannot be used. */
   public CompletionStage<SearchPage<EventRow>> read(SearchQuery query) {
     return storage.with(

@@ -3,7 +3,7 @@ package io.holdfast.internal.feed.search;
 
 /** Why a search reads all streams. */
 enum ScanReason {
-  CHOSEN("that was asked for, or the store has its own clock"),
+  CHOSEN("that was asked for, or the store's clock is ahead of the system's"),
   NO_FEED("the feed is off"),
   BEFORE_FEED("the search begins before the keyspace was created, or its feed was turned on"),
   EXPIRED("feed.retention has deleted writer logs of that time"),

@@ -43,17 +43,21 @@ sealed interface SearchCursor {
    * position {@code end} stands for the batches of these rows' time that other logs have adopted.
    *
    * @param position with {@code entry}, the next batch
-   * @param millis no unread row was logged earlier; 0 in an import's log, which has any times
+   * @param millis no unread row was logged earlier
+   * @param lagSeconds how much older than their rows the events may be; 0 if that is unknown
    */
-  record LogRange(long writer, long first, long end, long position, int entry, long millis) {
+  record LogRange(
+      long writer, long first, long end, long position, int entry, long millis, long lagSeconds) {
     LogRange at(long nextPosition, int nextEntry) {
-      return new LogRange(writer, first, end, nextPosition, nextEntry, millis);
+      return new LogRange(writer, first, end, nextPosition, nextEntry, millis, lagSeconds);
     }
 
     LogRange since(Instant time) {
-      return millis == 0
-          ? this
-          : new LogRange(writer, first, end, position, entry, time.toEpochMilli());
+      return new LogRange(writer, first, end, position, entry, time.toEpochMilli(), lagSeconds);
+    }
+
+    Instant searchedTo() {
+      return Instant.ofEpochMilli(millis).minusSeconds(lagSeconds);
     }
 
     boolean isFinished() {
@@ -66,12 +70,12 @@ sealed interface SearchCursor {
               .mapToLong(part -> Long.parseLong(part, Character.MAX_RADIX))
               .toArray();
       return new LogRange(
-          parts[0], parts[1], parts[2], parts[3], Math.toIntExact(parts[4]), parts[5]);
+          parts[0], parts[1], parts[2], parts[3], Math.toIntExact(parts[4]), parts[5], parts[6]);
     }
 
     @Override
     public String toString() {
-      return LongStream.of(writer, first, end, position, entry, millis)
+      return LongStream.of(writer, first, end, position, entry, millis, lagSeconds)
           .mapToObj(part -> Long.toString(part, Character.MAX_RADIX))
           .collect(Collectors.joining("."));
     }

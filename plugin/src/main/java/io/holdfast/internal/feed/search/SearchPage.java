@@ -13,11 +13,6 @@ public record SearchPage<T>(
     Instant searchedTo,
     Optional<String> scanReason,
     Optional<String> continueFrom) {
-  /** What {@link LogRanges} and {@link Sighting} cannot tell from the logs. */
-  public static final String CAVEAT =
-      "This search reads only the logs of its time range. It can miss an event whose write began over a minute after its recorded time, or whose time did not come from the system clock."
-          + " It can miss or repeat a write that was interrupted by a crash and recovered by release 186bd455 or earlier.";
-
   public <R> SearchPage<R> with(List<R> others) {
     return new SearchPage<>(others, examined, progress, searchedTo, scanReason, continueFrom);
   }

@@ -79,7 +79,6 @@ final class SearchRoute extends Responder {
         .put("percent", (int) (100 * page.progress()))
         .put("searchedTo", page.searchedTo().toString())
         .put("scanReason", page.scanReason().orElse(null))
-        .put("caveat", page.caveat().orElse(null))
         .put("next", page.continueFrom().orElse(null));
   }
 }

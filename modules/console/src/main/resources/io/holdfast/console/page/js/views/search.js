@@ -64,12 +64,12 @@ export function searchView(root, { query, signal }) {
     }
   }
 
-  function showPage({ events, unreadable, percent, searchedTo, scanReason, caveat, next }) {
+  function showPage({ events, unreadable, percent, searchedTo, scanReason, next }) {
     after = next;
     unread.push(...unreadable);
     list.append(...events.map((event) => eventRow(event, { feed: true })));
     show(state, plural(list.children.length, "event"), " found · ", next ? [`${percent} % searched`, !scanReason && [", until ", time(searchedTo)]] : "the search is complete");
-    show(notes, scanReason && h("p", { class: "note warn" }, `This search reads all streams, so its results are not ordered by time: ${scanReason}`), caveat && h("p", { class: "note" }, caveat), unreadableNote(unread));
+    show(notes, scanReason && h("p", { class: "note warn" }, `This search reads all streams, so its results are not ordered by time: ${scanReason}`), unreadableNote(unread));
   }
 
   function showEnd() {
