@@ -47,8 +47,8 @@ public final class EventSearch {
    * @param examined how many stored events were read for this page
    * @param progress the estimated fraction of the search that is done, 0–1
    * @param searchedTo the time up to which the logs are searched; only events that were logged late
-   *     may still follow with an earlier time. A scan stays at the search's beginning. On the last
-   *     page, it is the search's end
+   *     may still follow with an earlier time. It stays at the search's beginning in a scan, and
+   *     while logs of earlier releases are read. On the last page, it is the search's end
    * @param scanReason why all streams are read; empty if only the logs for the time range are
    * @param continueFrom for {@link EventSearch#continueFrom}; empty if the search is complete. It
    *     fits into a URL, and is valid on all nodes with this version of Holdfast

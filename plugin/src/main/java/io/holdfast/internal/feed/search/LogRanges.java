@@ -10,7 +10,6 @@ import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.feed.search.SearchCursor.LogRange;
 import io.holdfast.internal.feed.start.TimestampSearch;
 import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.TimeSkew;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +99,7 @@ record LogRanges(CassandraStorage storage, Tables tables, SearchQuery query) {
   private CompletionStage<LogRange> rangeIn(WriterRow writer, long begin, long logEnd) {
     UUID id = writer.entry().id();
     long millis = writer.createdAt().toEpochMilli();
-    long lagSeconds = writer.skew().equals(TimeSkew.UNKNOWN) ? 0 : writer.skew().lagSeconds();
+    long lagSeconds = writer.skew().lagSeconds();
     return first(id, begin, logEnd, row -> !row.loggedAt().isBefore(firstIssue(writer)))
         // Rows that a repair has filled in have too early a time. It takes two rows to notice one.
         .thenApply(found -> Math.max(begin, found - 2))

@@ -44,7 +44,7 @@ sealed interface SearchCursor {
    *
    * @param position with {@code entry}, the next batch
    * @param millis no unread row was logged earlier
-   * @param lagSeconds how much older than their rows the events may be; 0 if that is unknown
+   * @param lagSeconds how much older than their rows the events may be
    */
   record LogRange(
       long writer, long first, long end, long position, int entry, long millis, long lagSeconds) {
