@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -35,7 +36,7 @@ import org.xml.sax.InputSource;
  * <ul>
  *   <li>Each block of Java is a source file as it stands, with its imports. Nothing is put around
  *       it. The blocks of a page are compiled together, so that a later one may use the types of an
- *       earlier one.
+ *       earlier one. They use nothing that is deprecated, and suppress no warning.
  *   <li>Each block of Kotlin is a part of the project in dev/publishing/scratch-gradle, which
  *       {@code ./release} builds.
  *   <li>Each block of HOCON or properties parses, and its settings of Holdfast are settings of
@@ -63,6 +64,19 @@ class DocumentationTest {
   @MethodSource("pagesWithJava")
   void compilesAsItStands(Page page, @TempDir Path classes) throws Exception {
     PageCompiler.compile(page, classes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', has been deprecated",
+    "@SuppressWarnings(\"deprecation\"), SuppressWarnings",
+    "@Deprecated, @Deprecated"
+  })
+  void refusesADeprecatedCall(String annotation, String error, @TempDir Path classes) {
+    String code = annotation + " class A { int year = new java.util.Date().getYear(); }";
+    Page page = new Page(Page.ofDocs("../README.md").file(), "```java\n" + code + "\n```\n");
+
+    assertThatCode(() -> PageCompiler.compile(page, classes)).hasMessageContaining(error);
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.orders;
 
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.sample.orders.OrderCommand.Pay;
 import io.holdfast.sample.orders.OrderCommand.Pick;
 import io.holdfast.sample.orders.OrderCommand.Place;
@@ -45,6 +46,11 @@ class OrderTest {
   void isPaidOnce() {
     PLACED.when(new Pay("card", "r-1")).thenEvents(new OrderPaid(2_890, "EUR", "card", "r-1"));
     PAID.when(new Pay("card", "r-2")).thenException(OrderRefusedException.class);
+  }
+
+  @Test
+  void refusesWithTheExceptionThatCommandServicesRecognize() {
+    NEW.when(new Pay("card", "r-1")).thenException(CommandRefusedException.class);
   }
 
   @Test

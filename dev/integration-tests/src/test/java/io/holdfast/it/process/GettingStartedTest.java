@@ -26,7 +26,7 @@ class GettingStartedTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
 
-  /** Follows the feed with the page's read model, and then runs the shop once more. */
+  /** Follows the feed with the page's read model, and then runs its test and its cluster. */
   private static final String RESTART =
       """
       import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,23 +43,79 @@ class GettingStartedTest {
           System.out.println("Books: " + books.byOrder);
           system.terminate();
           system.getWhenTerminated().toCompletableFuture().join();
+          new FirstTest().shipsAnOrder();
           ShopNode.main(args);
         }
       }
       """;
 
+  private final Page page = Page.ofDocs("guide/getting-started.md");
+
   @TempDir private Path folder;
 
   @Test
   void theShopEndsAfterEachRunAndTheReadModelOutlivesARestart() throws IOException {
-    Page page = Page.ofDocs("guide/getting-started.md");
     assertThat(Page.ofDocs("../README.md").text()).contains(page.blocks("java").get(0).code());
     String keyspace = CASSANDRA.newKeyspaceName();
-    compile(address(), keyspace, RESTART, "");
+    compile(page.text(), keyspace, RESTART, "");
 
     String order = "OrderPlaced[item=book, quantity=2]";
     assertThat(Program.run(folder, "Shop")).contains("Order 17: " + List.of(order));
 
+    configureCluster(keyspace);
+    assertThat(Program.run(folder, "Restart"))
+        .contains("Books: {Order|17=2}", "Order 17: " + List.of(order, order));
+  }
+
+  /** In a component of type {@code Object}, a small {@code Long} is read as an {@code Integer}. */
+  @Test
+  void theTestAndBothProgramsRejectAnEventThatLosesAValue() throws IOException {
+    String lossy =
+        page.text()
+            .replace("OrderPlaced(String item", "OrderPlaced(Object item")
+            .replace("OrderPlaced(\"book\"", "OrderPlaced(5L");
+    String main =
+        """
+        class Single {
+          public static void main(String[] args) {
+            report("FirstTest", () -> new FirstTest().shipsAnOrder());
+            report("Shop", () -> Shop.main(args));
+          }
+
+          static void report(String name, Runnable program) {
+            Throwable failure = org.assertj.core.api.Assertions.catchThrowable(program::run);
+            System.out.println(name + ": " + failure);
+          }
+        }
+
+        class Clustered {
+          public static void main(String[] args) {
+            Single.report("ShopNode", () -> ShopNode.main(args));
+          }
+        }
+        """;
+    String keyspace = KEYSPACES.empty();
+    compile(lossy, keyspace, main, "");
+
+    List<String> single = Program.run(folder, "Single");
+    String rejection = outcome(single, "Shop");
+    assertThat(rejection).contains("RejectedException", "OrderPlaced");
+    assertThat(outcome(single, "FirstTest")).isEqualTo(rejection);
+
+    configureCluster(keyspace);
+    assertThat(outcome(Program.run(folder, "Clustered"), "ShopNode")).isEqualTo(rejection);
+  }
+
+  private static String outcome(List<String> output, String program) {
+    String prefix = program + ": ";
+    return output.stream()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError("no outcome of " + program + " in " + output));
+  }
+
+  private void configureCluster(String keyspace) throws IOException {
     String settings =
         page.blocks("hocon")
             .get(0)
@@ -75,8 +131,6 @@ class GettingStartedTest {
             .root()
             .render());
 
-    assertThat(Program.run(folder, "Restart"))
-        .contains("Books: {Order|17=2}", "Order 17: " + List.of(order, order));
   }
 
   /** The connection takes longer than requests wait for it, as in a JVM that starts slowly. */
@@ -93,7 +147,7 @@ class GettingStartedTest {
           }
         }
         """;
-    compile(address(), KEYSPACES.empty(), main, "holdfast.cassandra.connect.timeout = 1 ms");
+    compile(page.text(), KEYSPACES.empty(), main, "holdfast.cassandra.connect.timeout = 1 ms");
 
     assertThat(Program.run(folder, "Threads"))
         .contains("Alive: main")
@@ -107,15 +161,14 @@ class GettingStartedTest {
   }
 
   /** Changes the one line of the shop, as the page says for a real Cassandra. */
-  private void compile(String address, String keyspace, String main, String settings)
+  private void compile(String shown, String keyspace, String main, String settings)
       throws IOException {
-    Page page = Page.ofDocs("guide/getting-started.md");
     String text =
-        page.text()
+        shown
             .replace(
                 "EmbeddedSingleNode.start(\"data\", \"shop\"",
                 "io.holdfast.eventstore.SingleNode.start(\"%s\", \"%s\""
-                    .formatted(address, keyspace));
+                    .formatted(address(), keyspace));
     assertThat(text).contains(keyspace);
     PageCompiler.compile(new Page(page.file(), text), folder, main);
     Files.writeString(

@@ -81,6 +81,23 @@ class OperatorApiTest {
         .hasSize(1);
   }
 
+  /** Any client can append malformed events, so they must not hold up the list. */
+  @Test
+  void listsTheEventsAfterAMalformedOne() {
+    String order = "order-" + unique;
+    append(order, "{\"type\":\"OrderPaid\",\"data\":{}}");
+    append(order, "{\"type\":\"OrderCancelled\",\"data\":{\"reason\":\"r\",\"refund\":0}}");
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(get("/api/orders/" + order).at("/state/status").asText())
+                    .isEqualTo("CANCELLED"));
+    post(
+        SUBSCRIPTION + "/parked/discard",
+        "{\"events\":[{\"streamId\":\"%s\",\"version\":1}]}".formatted(order));
+  }
+
   /** An order can have any number of events, and a page of the list has hundreds of orders. */
   @Test
   void parksAnEventThatMakesAnOrderTooLargeForTheList() {
