@@ -4,8 +4,9 @@ package com.example
 import io.holdfast.eventstore.EventStore
 import io.holdfast.eventstore.decider.CommandRefusedException
 import io.holdfast.eventstore.decider.CommandService
-import io.holdfast.eventstore.decider.Decider
+import io.holdfast.eventstore.decider.StatePolicy
 import io.holdfast.eventstore.decider.StateSnapshots
+import io.holdfast.eventstore.decider.StreamDecider
 
 sealed interface Command
 
@@ -27,11 +28,13 @@ object Closed : Account
 
 class Overdrawn(val missing: Long) : CommandRefusedException("$missing cents are missing")
 
-object Rules : Decider<Command, Account, AccountEvent> {
+object Rules : StreamDecider<Command, Account, AccountEvent> {
   override fun initialState(): Account = Open(0)
 
+  override fun statePolicy(): StatePolicy<Account> = StatePolicy.immutable()
+
   override fun decide(command: Command, state: Account): List<AccountEvent> {
-    check(state != Closed) { "the account is closed" }
+    if (state == Closed) throw CommandRefusedException("the account is closed")
     if (command is Deposit && state is Open && state.cents + command.cents < 0) {
       throw Overdrawn(-command.cents - state.cents)
     }

@@ -3,6 +3,8 @@ package com.example
 
 import io.holdfast.eventstore.Blocking.await
 import io.holdfast.eventstore.SingleNode
+import io.holdfast.eventstore.WriteStatus
+import io.holdfast.eventstore.decider.CommandRefusedException
 import io.holdfast.eventstore.decider.CommandResult
 import java.lang.System.getProperty
 import java.time.Duration
@@ -24,9 +26,9 @@ class ServiceTest {
       Awaitility.await().atMost(Duration.ofMinutes(2)).until { snapshot().isPresent }
       assertSame(Closed, snapshot().get().state())
       assertSame(AccountClosed, await(store.readLastEvent("Account|1")).get().payload())
-      val refusal = assertThrows<IllegalStateException> { await(accounts(store).handle("1", Close)) }
+      val refusal = assertThrows<CommandRefusedException> { await(accounts(store).handle("1", Close)) }
       assertEquals("the account is closed", refusal.message)
-      assertThrows<IllegalStateException> { await(accounts(store).tryHandle("1", Close)) }
+      assertEquals(WriteStatus.NOT_STORED, await(accounts(store).tryHandle("1", Close)).writeStatus())
     }
   }
 
@@ -37,8 +39,8 @@ class ServiceTest {
       fun transfer(id: String): String {
         val accounts = accounts(it.store())
         val commands = accounts.command("2", Deposit(-300)).and(accounts.command("3", Deposit(300)))
-        return when (val result = await(commands.withId(id).tryHandle())) {
-          is CommandResult.Accepted -> result.decided().state().toString()
+        return when (val result = await(commands.withId(id).tryCommit())) {
+          is CommandResult.Accepted -> listOf("2", "3").map { account -> result.decided().decided(accounts, account).state() }.toString()
           is CommandResult.Refused -> "missing ${(result.reason() as Overdrawn).missing}"
         }
       }

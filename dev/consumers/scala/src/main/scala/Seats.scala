@@ -3,7 +3,7 @@ package com.example
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize
 import io.holdfast.eventstore.EventStore
-import io.holdfast.eventstore.decider.{CommandService, Decider, StatePolicy, StateSnapshots}
+import io.holdfast.eventstore.decider.{CommandRefusedException, CommandService, StatePolicy, StateSnapshots, StreamDecider}
 
 final case class Sell(seat: Int, guest: String)
 
@@ -11,13 +11,13 @@ final case class Sold(seat: Int, guest: String)
 
 final case class Hall(@JsonDeserialize(keyAs = classOf[java.lang.Integer]) guests: Map[Int, String])
 
-object Seats extends Decider[Sell, Hall, Sold] {
+object Seats extends StreamDecider[Sell, Hall, Sold] {
   override def initialState(): Hall = Hall(Map.empty)
 
   override def statePolicy(): StatePolicy[Hall] = StatePolicy.immutable()
 
   override def decide(sell: Sell, hall: Hall): java.util.List[Sold] = {
-    if (hall.guests.contains(sell.seat)) throw new IllegalStateException("the seat is sold")
+    if (hall.guests.contains(sell.seat)) throw new CommandRefusedException("the seat is sold")
     java.util.List.of(Sold(sell.seat, sell.guest))
   }
 

@@ -40,19 +40,19 @@ class TypesAndEvolutionTest {
 
   static class Orders {
     static EventSerializer serializer() {
-      return JsonEventSerializer.builder().lossless().register(OrderEvent.class).build();
+      return JsonEventSerializer.of(OrderEvent.class);
     }
   }
 
   static class WithJackson3 {
     static EventSerializer serializer() {
-      return Jackson3EventSerializer.builder().lossless().register(OrderEvent.class).build();
+      return Jackson3EventSerializer.of(OrderEvent.class);
     }
   }
 
   static class Evolved {
     static EventSerializer serializer() {
-      return JsonEventSerializer.builder()
+      return JsonEventSerializer.lossless()
           .register(OrderEvent.class)
           .register("OrderPlaced", OrderPlaced.class, 3)
           // one to one, in two steps
@@ -169,7 +169,7 @@ class TypesAndEvolutionTest {
   @Test
   void writesOtherContentTypesCompressedAndEncrypted() {
     EventSerializer evolved =
-        JsonEventSerializer.builder()
+        JsonEventSerializer.lossless()
             .register(OrderEvent.class)
             .register(PersonMoved.class)
             .build();

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sample application. <b>{@code orders} is the sample to copy</b>: a domain with decisions,
- * state and a read model, which needs no other package of the application.
+ * The sample application. To start your own service, copy {@code sample-app/example} instead.
+ *
+ * <p>{@code orders} is a domain with decisions, state and a read model, which needs no other
+ * package of the application.
  *
  * <p>The other packages are the application around it, with {@link io.holdfast.sample.DemoMain} as
  * the entry of {@code ./demo}:

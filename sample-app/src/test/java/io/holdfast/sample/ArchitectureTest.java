@@ -18,7 +18,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule NO_CYCLES = slices().matching("io.holdfast.(**)").should().beFreeOfCycles();
 
-  /** People copy the package. */
+  /** The domain can be read on its own. */
   @ArchTest
   static final ArchRule ORDERS_NEED_NO_OTHER_PACKAGE_OF_THE_APPLICATION =
       classes()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example;
 
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.spring.Aggregate;
 import java.util.List;
 import lombok.Value;
@@ -10,7 +10,7 @@ import tools.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import tools.jackson.databind.annotation.JsonNaming;
 
 @Aggregate(entityType = "Till")
-class Till implements Decider<Long, Till.Takings, Till.Paid> {
+class Till implements StreamDecider<Long, Till.Takings, Till.Paid> {
   @JsonNaming(SnakeCaseStrategy.class)
   record Paid(long amountCents) {}
 

@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Bean;
 class TillApplication {
   @Bean
   EventSerializer serializer() {
-    return Jackson3EventSerializer.builder().lossless().register(Paid.class).register(Takings.class).build();
+    return Jackson3EventSerializer.of(Paid.class, Takings.class);
   }
 
   @Bean

@@ -60,7 +60,7 @@ public final class Node {
       throws TimeoutException, InterruptedException {
     EventStore store =
         EventStore.builder(system)
-            .serializer(JsonEventSerializer.builder().mapper(Json.MAPPER).build())
+            .serializer(JsonEventSerializer.lossless().mapper(Json.MAPPER).build())
             .start();
     PekkoManagement management = PekkoManagement.get(system);
     String managementAddress =

@@ -70,7 +70,7 @@ final class DemoCluster implements AutoCloseable {
   private static Node startNode(Config config) {
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), NAME, config);
     try {
-      JsonEventSerializer serializer = JsonEventSerializer.builder().mapper(Json.MAPPER).build();
+      JsonEventSerializer serializer = JsonEventSerializer.lossless().mapper(Json.MAPPER).build();
       return new Node(system, EventStore.builder(system).serializer(serializer).start());
     } catch (RuntimeException e) {
       system.terminate();

@@ -15,10 +15,10 @@ import java.util.Optional;
  */
 final class LenientSerializer implements EventSerializer {
   private final EventSerializer typed;
-  private final EventSerializer plain = JsonEventSerializer.create();
+  private final EventSerializer plain = JsonEventSerializer.of();
 
   LenientSerializer(Class<?>... types) {
-    this.typed = JsonEventSerializer.create(types);
+    this.typed = JsonEventSerializer.of(types);
   }
 
   @Override

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.orders;
 
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.sample.orders.OrderCommand.Pay;
 import io.holdfast.sample.orders.OrderCommand.Pick;
 import io.holdfast.sample.orders.OrderCommand.Place;
@@ -24,7 +24,7 @@ import java.util.List;
  * The rules of an order. An order is placed, paid, picked and shipped, and shipped items may be
  * returned. This class only decides; it does not know where events are stored.
  */
-public final class Order implements Decider<OrderCommand, OrderState, OrderEvent> {
+public final class Order implements StreamDecider<OrderCommand, OrderState, OrderEvent> {
   private static final String CURRENCY = "EUR";
   private static final int FREE_SHIPPING_FROM = 5_000;
   private static final int SHIPPING = 490;

@@ -5,7 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.sample.orders.OrderEvent.OrderCancelled;
 import io.holdfast.sample.orders.OrderEvent.OrderPlaced;
@@ -39,10 +40,10 @@ public final class OrderExpiry {
   private final EventStore store;
   private final Workflows workflows;
 
-  private OrderExpiry(ActorSystem<?> system, EventStore store) {
+  private OrderExpiry(EventStore store) {
     this.store = store;
     this.workflows =
-        Workflows.builder(system, store)
+        Workflows.builder(store)
             .service(Expire.class, CommandService.of(store, new Cancellation(), Object.class))
             .run(UNPAID)
             .start();
@@ -57,7 +58,7 @@ public final class OrderExpiry {
             OrderPlaced.class,
             OrderCancelled.class,
             WorkflowEvent.class);
-    return new OrderExpiry(system, EventStore.builder(system).serializer(serializer).start());
+    return new OrderExpiry(EventStore.builder(system).serializer(serializer).start());
   }
 
   /** Whether an order with this id can have a term. */
@@ -93,10 +94,15 @@ public final class OrderExpiry {
    * An order is unpaid while its last event is {@link OrderPlaced}. After an event that no order
    * has, it cannot be paid any more, and is left alone.
    */
-  private static final class Cancellation implements Decider<Expire, Boolean, Object> {
+  private static final class Cancellation implements StreamDecider<Expire, Boolean, Object> {
     @Override
     public Boolean initialState() {
       return false;
+    }
+
+    @Override
+    public StatePolicy<Boolean> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override

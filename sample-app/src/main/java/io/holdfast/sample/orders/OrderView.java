@@ -1,25 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.sample.orders;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.feed.FeedFilter;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -30,6 +24,12 @@ import org.apache.pekko.stream.javadsl.Source;
  *
  * <p>An event may be delivered more than once. Each row therefore contains its version, and an
  * event that the row already includes does not change it.
+ *
+ * <p>Any client can append or import malformed events. Under the other failure policies, one would
+ * hold up its stream, and enough of them the whole list. So the subscription parks single events,
+ * and the handler restores the sequence itself: it reads the events that a row lacks from the
+ * stream. A service that is the only writer of its streams needs neither, and keeps the default
+ * policy.
  */
 public final class OrderView {
   private static final String SUBSCRIPTION = "sample-orders";
@@ -37,10 +37,6 @@ public final class OrderView {
 
   /** A page of the list has hundreds of orders, and an order can have any number of events. */
   private static final int MAX_STATE_LENGTH = 16_384;
-
-  private static final Map<String, Class<?>> EVENTS =
-      Arrays.stream(OrderEvent.class.getPermittedSubclasses())
-          .collect(Collectors.toMap(Class::getSimpleName, Function.identity()));
 
   private final ActorSystem<?> system;
   private final EventStore store;
@@ -57,9 +53,10 @@ public final class OrderView {
             .filter(
                 FeedFilter.all()
                     .category(Orders.CATEGORY)
-                    .eventType(EVENTS.keySet().toArray(String[]::new)))
+                    .eventType(OrderJson.TYPES.toArray(String[]::new)))
             .instances(INSTANCES)
-            .start(system, store, this::handle);
+            .onFailure(FailurePolicy.parkEvent())
+            .start(store, this::handle);
   }
 
   /**
@@ -79,7 +76,7 @@ public final class OrderView {
 
   private CompletionStage<?> handle(FeedEvent delivered) {
     StreamDomainEvent<?> event = delivered.event();
-    orderEvent(event); // parks what is none
+    OrderJson.read(event); // Parks a malformed event.
     return table
         .get(event.streamId())
         .thenCompose(
@@ -110,8 +107,8 @@ public final class OrderView {
 
   private OrderState evolve(OrderState state, StreamDomainEvent<?> event) {
     try {
-      return EVENTS.containsKey(event.type()) ? rules.evolve(state, orderEvent(event)) : state;
-    } catch (ParkEventException isNone) {
+      return rules.evolve(state, OrderJson.read(event));
+    } catch (ParkEventException malformed) {
       return state;
     }
   }
@@ -123,22 +120,6 @@ public final class OrderView {
     return table.put(
         new OrderRow(
             event.streamId(), event.version(), Instant.ofEpochMilli(event.timestamp()), state));
-  }
-
-  /** Anybody can append an event with other data to an order's stream. It is parked. */
-  private static OrderEvent orderEvent(StreamDomainEvent<?> event) {
-    Class<?> type = EVENTS.get(event.type());
-    if (type == null || !(event.payload() instanceof JsonNode data) || !data.isObject()) {
-      throw new ParkEventException("the data is no JSON object of an order's event");
-    }
-    try {
-      return (OrderEvent) OrderJson.MAPPER.treeToValue(data, type);
-    } catch (JsonMappingException e) {
-      throw new ParkEventException(
-          "field '%s' is missing, unknown, or of a wrong type".formatted(OrderJson.path(e)), e);
-    } catch (JsonProcessingException e) {
-      throw new ParkEventException("the data cannot be read", e);
-    }
   }
 
   /** One order. */

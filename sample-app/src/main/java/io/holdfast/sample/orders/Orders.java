@@ -19,6 +19,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 /**
  * The orders of a shop. Each order is a stream named {@code order-…}. Thread-safe.
  *
+ * <p>The HTTP API and stored orders have these ids, and a stream cannot be renamed. In a new
+ * service, use {@link EventStore#streams}, whose ids have the form {@code Order|17}.
+ *
  * <p>This class uses an event store that knows the classes of the events. Other stores of the same
  * node read the same streams as JSON.
  */
@@ -38,17 +41,13 @@ public final class Orders {
     this.system = system;
     this.store = store;
     this.service = CommandService.of(store, rules, OrderEvent.class);
-    this.terms = CommandService.of(store, new PaymentTerm.Once(), PaymentTerm.class);
+    this.terms =
+        CommandService.of(
+            store.streams(PaymentTerm.STREAMS, PaymentTerm.class), new PaymentTerm.Once());
   }
 
   public static Orders start(ActorSystem<?> system) {
-    JsonEventSerializer serializer =
-        JsonEventSerializer.builder()
-            .strict()
-            .mapper(OrderJson.MAPPER)
-            .register(OrderEvent.class)
-            .register(PaymentTerm.class)
-            .build();
+    JsonEventSerializer serializer = OrderJson.events().register(PaymentTerm.class).build();
     return new Orders(system, EventStore.builder(system).serializer(serializer).start());
   }
 
@@ -77,20 +76,16 @@ public final class Orders {
    */
   public CompletionStage<Placed> place(
       String orderId, OrderCommand.Place place, int payWithinSeconds) {
-    String termId = PaymentTerm.streamId(orderId);
     return service
         .command(orderId, place)
-        .and(terms.command(termId, new PaymentTerm(payWithinSeconds)))
-        .handle()
+        .and(terms.command(orderId, new PaymentTerm(payWithinSeconds)))
+        .commit()
         .thenApply(
-            both -> {
-              StreamDomainEvent<?> term =
-                  requireNonNull(both.streams().get(termId)).events().get(0);
-              return new Placed(
-                  requireNonNull(both.streams().get(orderId)),
-                  (OrderState) both.state().get(0),
-                  PaymentTerm.end(term).orElseThrow());
-            });
+            both ->
+                new Placed(
+                    requireNonNull(both.streams().get(orderId)),
+                    both.decided(service, orderId).state(),
+                    PaymentTerm.end(both.decided(terms, orderId).events().get(0)).orElseThrow()));
   }
 
   /** An order that was placed with a term. */

@@ -2,7 +2,8 @@
 package io.holdfast.sample.orders;
 
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,10 +33,15 @@ record PaymentTerm(int seconds) {
   }
 
   /** An id gets one term. The deadline of a deleted order would end a second one too early. */
-  static final class Once implements Decider<PaymentTerm, Boolean, PaymentTerm> {
+  static final class Once implements StreamDecider<PaymentTerm, Boolean, PaymentTerm> {
     @Override
     public Boolean initialState() {
       return false;
+    }
+
+    @Override
+    public StatePolicy<Boolean> statePolicy() {
+      return StatePolicy.immutable();
     }
 
     @Override

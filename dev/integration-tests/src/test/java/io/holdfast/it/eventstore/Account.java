@@ -2,15 +2,15 @@
 package io.holdfast.it.eventstore;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import java.util.List;
 
 /**
  * An account that never goes below zero: the example of docs/guide/modelling.md, as it stands
  * there.
  */
-class Account implements Decider<Account.Post, Long, Account.Event> {
+class Account implements StreamDecider<Account.Post, Long, Account.Event> {
   record Post(long amount) {}
 
   sealed interface Event {}

@@ -11,11 +11,13 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandService;
+import io.holdfast.eventstore.decider.Committed;
 import io.holdfast.eventstore.decider.Decided;
-import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.it.eventstore.Account.Deposited;
+import io.holdfast.it.eventstore.Account.Event;
 import io.holdfast.it.eventstore.Account.Post;
 import io.holdfast.it.eventstore.Account.Withdrawn;
+import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -40,35 +42,69 @@ class AggregatesExampleTest {
 
   @Test
   void takesNoMoreThanThereIs() {
-    DeciderSpecification<Post, Long, Account.Event> account =
+    DeciderSpecification<Post, Long, Event> account =
         DeciderSpecification.of(new Account()).given(new Deposited(100));
 
     account.when(new Post(-30)).thenEvents(new Withdrawn(30)).thenState(70L);
     account.when(new Post(-101)).thenException(CommandRefusedException.class);
   }
 
-  private static CompletionStage<DecidedAll<List<Object>>> transfer(
-      CommandService<Post, Long, Account.Event> accounts, String transferId, long amount) {
-    return accounts
-        .command("17", new Post(-amount))
-        .and(accounts.command("18", new Post(amount)))
-        .withId(transferId)
-        .handle();
+  static class Transfers {
+    static CompletionStage<Long> transfer(
+        CommandService<Post, Long, Event> accounts, String transferId, long amount) {
+      return accounts
+          .command("17", new Post(-amount))
+          .and(accounts.command("18", new Post(amount)))
+          .withId(transferId)
+          .commit()
+          .thenApply(committed -> committed.decided(accounts, "17").state()); // the new balance
+    }
+  }
+
+  static class Overdrafts {
+    /** Account 17 may be overdrawn if account 18 covers the difference. */
+    static CompletionStage<Committed> withdraw(
+        CommandService<Post, Long, Event> accounts, long amount) {
+      return accounts.stream("17")
+          .and(accounts.stream("18"), Long::sum)
+          .command(
+              total -> {
+                if (total < amount) {
+                  throw new CommandRefusedException("the total is only " + total);
+                }
+                return List.of(accounts.events("17", List.of(new Withdrawn(amount))));
+              })
+          .commit();
+    }
+  }
+
+  @Test
+  void standsInTheGuide() {
+    Guide.assertStandsIn("guide/modelling.md", Transfers.class, Overdrafts.class);
+  }
+
+  @Test
+  void decidesOnTheTotalOfTwoAccounts() {
+    EventStore store = InMemoryEventStore.of(Event.class);
+    var accounts = CommandService.of(store.streams("Account", Event.class), new Account());
+    get(accounts.handle("18", new Post(100)));
+
+    assertThat(get(Overdrafts.withdraw(accounts, 30)).decided(accounts, "17").state())
+        .isEqualTo(-30);
+    assertThat(failure(Overdrafts.withdraw(accounts, 71), CommandRefusedException.class))
+        .hasMessage("the total is only 70");
   }
 
   @Test
   void transfersBetweenTwoAccounts() {
-    EventStore store =
-        InMemoryEventStore.builder()
-            .serializer(JsonEventSerializer.builder().register(Account.Event.class).build())
-            .start();
-    CommandService<Post, Long, Account.Event> accounts =
-        CommandService.of(store.streams("Account", Account.Event.class), new Account());
+    EventStore store = InMemoryEventStore.of(Event.class);
+    CommandService<Post, Long, Event> accounts =
+        CommandService.of(store.streams("Account", Event.class), new Account());
     get(accounts.handle("17", new Post(100)));
 
-    assertThat(get(transfer(accounts, "first", 30)).state()).containsExactly(70L, 30L);
-    assertThat(get(transfer(accounts, "first", 30)).state()).containsExactly(70L, 30L);
-    assertThat(failure(transfer(accounts, "second", 71), CommandRefusedException.class))
+    assertThat(get(Transfers.transfer(accounts, "first", 30))).isEqualTo(70);
+    assertThat(get(Transfers.transfer(accounts, "first", 30))).isEqualTo(70);
+    assertThat(failure(Transfers.transfer(accounts, "second", 71), CommandRefusedException.class))
         .hasMessage("the balance is only 70");
 
     assertStream(store, "Account|17").hasPayloads(new Deposited(100), new Withdrawn(30));
@@ -86,19 +122,19 @@ class AggregatesExampleTest {
             "",
             builder ->
                 builder
-                    .serializer(JsonEventSerializer.create(Account.Event.class))
+                    .serializer(JsonEventSerializer.of(Event.class))
                     .clock(clock)
                     .idGenerator(new CountingIds()))) {
       EventStore store = cluster.store(0);
 
-      CommandService<Post, Long, Account.Event> accounts =
-          CommandService.of(store.streams("Account", Account.Event.class), new Account());
-      CompletionStage<Decided<Long, Account.Event>> done =
+      CommandService<Post, Long, Event> accounts =
+          CommandService.of(store.streams("Account", Event.class), new Account());
+      CompletionStage<Decided<Long, Event>> done =
           accounts
               .handle("17", new Post(100))
               .thenCompose(deposited -> accounts.handle("17", new Post(-30)));
 
-      StreamDomainEvent<Account.Event> cause = get(done).events().get(0);
+      StreamDomainEvent<Event> cause = get(done).events().get(0);
       assertThat(get(done).state()).isEqualTo(70);
       assertThat(failure(accounts.handle("17", new Post(-71)), RuntimeException.class))
           .isExactlyInstanceOf(CommandRefusedException.class)

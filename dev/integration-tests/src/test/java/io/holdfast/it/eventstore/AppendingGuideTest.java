@@ -132,10 +132,7 @@ class AppendingGuideTest {
             keyspace,
             1,
             SETTINGS,
-            builder ->
-                builder
-                    .serializer(JsonEventSerializer.builder().register(OrderEvent.class).build())
-                    .clock(clock));
+            builder -> builder.serializer(JsonEventSerializer.of(OrderEvent.class)).clock(clock));
     store = cluster.store(0);
   }
 

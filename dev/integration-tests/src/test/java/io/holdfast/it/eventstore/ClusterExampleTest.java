@@ -25,7 +25,7 @@ class ClusterExampleTest {
 
   static class Orders {
     static CompletionStage<Void> placeAndShip(ActorSystem<?> system) { // a node of a cluster
-      EventStore store = EventStore.start(system, OrderEvent.class);
+      EventStore store = EventStore.of(system, OrderEvent.class);
       TypedStreams<OrderEvent> orders = store.streams("Order", OrderEvent.class);
 
       return orders

@@ -81,7 +81,7 @@ class ErasureGuideTest {
   static class Guests {
     static EventStore start(ActorSystem<?> system, Path masterKey) {
       return EventStore.builder(system)
-          .serializer(JsonEventSerializer.create(BookingEvent.class))
+          .serializer(JsonEventSerializer.of(BookingEvent.class))
           .encryption(MasterKey.ofFile(masterKey), (type, payload) -> subjectOf(payload))
           .redaction((type, payload) -> withoutName(payload))
           .start();
@@ -203,7 +203,7 @@ class ErasureGuideTest {
   void erasesOneOfTheTwoPersonsOfAGift() {
     EventStore shop =
         EventStore.builder(system)
-            .serializer(JsonEventSerializer.create(GiftEvent.class))
+            .serializer(JsonEventSerializer.of(GiftEvent.class))
             .encryption(MasterKey.ofFile(masterKey), (type, payload) -> Gifts.subjectOf(payload))
             .start();
     get(Gifts.give(shop.streams(name, GiftEvent.class)));

@@ -149,8 +149,7 @@ class ReadingGuideTest {
             KEYSPACES.empty(),
             2,
             "",
-            builder ->
-                builder.serializer(JsonEventSerializer.builder().register(Counted.class).build()));
+            builder -> builder.serializer(JsonEventSerializer.of(Counted.class)));
     system = cluster.node(0).system();
     store = cluster.store(0);
     for (String stream : List.of("Meter|17", "Meter|18")) {

@@ -51,7 +51,7 @@ class WrappingGuideTest {
 
   @Test
   void oneOverrideSeesEveryAppend() {
-    EventStore wrapper = new UserRequired(InMemoryEventStore.create());
+    EventStore wrapper = new UserRequired(InMemoryEventStore.of());
     var event = AppendEventInput.of("Order|17", "Told", 1);
     var batch = AppendBatchInput.of("Order|17", List.of(event.event()));
     for (EventStore store : List.of(wrapper, wrapper.withTimeout(StoreUnderTest.APPEND_TIMEOUT))) {
@@ -74,7 +74,7 @@ class WrappingGuideTest {
   @Test
   void forwardsEveryMethodThatTheStoreImplements() {
     assertThat(defaultsOf(ForwardingEventStore.class))
-        .containsExactlyInAnyOrderElementsOf(defaultsOf(InMemoryEventStore.create().getClass()));
+        .containsExactlyInAnyOrderElementsOf(defaultsOf(InMemoryEventStore.of().getClass()));
   }
 
   private static List<Method> defaultsOf(Class<?> type) {

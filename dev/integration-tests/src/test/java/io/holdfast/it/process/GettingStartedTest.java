@@ -35,7 +35,7 @@ class GettingStartedTest {
         public static void main(String[] args) {
           var system =
               ActorSystem.create(org.apache.pekko.actor.typed.javadsl.Behaviors.empty(), "holdfast");
-          var store = io.holdfast.eventstore.EventStore.start(system, OrderEvent.class);
+          var store = io.holdfast.eventstore.EventStore.of(system, OrderEvent.class);
           io.holdfast.eventstore.Blocking.await(store.ready());
           Books books = new Books();
           books.follow(store, system);
@@ -130,7 +130,6 @@ class GettingStartedTest {
             .withFallback(TestConfig.PATIENT)
             .root()
             .render());
-
   }
 
   /** The connection takes longer than requests wait for it, as in a JVM that starts slowly. */
@@ -164,11 +163,10 @@ class GettingStartedTest {
   private void compile(String shown, String keyspace, String main, String settings)
       throws IOException {
     String text =
-        shown
-            .replace(
-                "EmbeddedSingleNode.start(\"data\", \"shop\"",
-                "io.holdfast.eventstore.SingleNode.start(\"%s\", \"%s\""
-                    .formatted(address(), keyspace));
+        shown.replace(
+            "EmbeddedSingleNode.start(\"data\", \"shop\"",
+            "io.holdfast.eventstore.SingleNode.start(\"%s\", \"%s\""
+                .formatted(address(), keyspace));
     assertThat(text).contains(keyspace);
     PageCompiler.compile(new Page(page.file(), text), folder, main);
     Files.writeString(

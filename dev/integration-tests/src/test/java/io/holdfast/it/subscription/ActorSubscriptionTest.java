@@ -99,7 +99,7 @@ class ActorSubscriptionTest {
                   }
                 }
               })
-          .start(system);
+          .start();
     }
 
     static CompletionStage<Void> awaitRow(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example.orders
 
-import io.holdfast.serialization.JsonEventSerializer
 import io.holdfast.testkit.InMemoryEventStore
 import kotlinx.coroutines.future.await
 import kotlinx.coroutines.runBlocking
@@ -13,15 +12,7 @@ sealed interface OrderEvent
 data class OrderPlaced(val item: String, val quantity: Int = 1) : OrderEvent
 
 class OrdersTest {
-  private val store =
-    InMemoryEventStore.builder()
-      .serializer(
-        JsonEventSerializer.builder()
-          .lossless()
-          .register(OrderEvent::class.java)
-          .build()
-      )
-      .start()
+  private val store = InMemoryEventStore.of(OrderEvent::class.java)
   private val orders = store.streams("Order", OrderEvent::class.java)
 
   @Test

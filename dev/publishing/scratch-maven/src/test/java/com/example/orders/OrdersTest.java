@@ -16,7 +16,7 @@ class OrdersTest {
 
   @Test
   void appendsAnEvent() throws Exception {
-    EventStore store = InMemoryEventStore.create(OrderEvent.class);
+    EventStore store = InMemoryEventStore.of(OrderEvent.class);
 
     var appended =
         store
