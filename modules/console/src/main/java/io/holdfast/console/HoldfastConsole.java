@@ -5,35 +5,35 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.console.internal.http.ConsoleServer;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.workflows.Workflows;
+import io.holdfast.internal.eventstore.Destination;
 import java.net.URI;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A web page that shows the streams, subscriptions and processes of a store. Thread-safe.
  *
  * <pre>{@code
- * HoldfastConsole.start(system, store);
+ * HoldfastConsole.start(store);
  * }</pre>
  *
- * <p>Its settings are in the {@code holdfast.console} section of the actor system's configuration.
- * By default it listens on 127.0.0.1:7627, logs a link with a new token, allows no actions and
- * decrypts nothing. It stops with the actor system.
+ * <p>Its settings are in the {@code holdfast.console} section of the configuration of the store's
+ * actor system. By default it listens on 127.0.0.1:7627, logs a link with a new token, allows no
+ * actions and decrypts nothing. It stops with the actor system.
  *
- * <p>It shows the whole keyspace: a wrapper of the store cannot hide or change events.
+ * <p>Viewing writes nothing to Cassandra, even if actions are allowed. It shows the whole keyspace:
+ * a wrapper of the store cannot hide or change events.
  */
 public final class HoldfastConsole implements AutoCloseable {
   private final ConsoleServer server;
 
-  private HoldfastConsole(ActorSystem<?> system, EventStore store, @Nullable Workflows workflows) {
-    requireNonNull(system, "system");
+  private HoldfastConsole(EventStore store) {
     String path = requireNonNull(store, "store").config();
     if (path.isEmpty()) {
       throw new IllegalArgumentException(
-          "the console reads a keyspace, and a store in memory has none; pass the store of EventStore.start");
+          "the console reads a keyspace, and a store in memory has none; pass the store of EventStore.of");
     }
-    this.server = ConsoleServer.start(system, system.settings().config(), path, store, workflows);
+    ActorSystem<?> system = Destination.systemOf(store);
+    this.server = ConsoleServer.start(system, system.settings().config(), path, store);
   }
 
   /**
@@ -43,18 +43,8 @@ public final class HoldfastConsole implements AutoCloseable {
    * @throws IllegalArgumentException if a setting is wrong, the port is in use, or the store is in
    *     memory
    */
-  public static HoldfastConsole start(ActorSystem<?> system, EventStore store) {
-    return new HoldfastConsole(system, store, null);
-  }
-
-  /**
-   * Like {@link #start(ActorSystem, EventStore)}, and also shows what overdue deadlines wait for.
-   * With the settings {@code actions} and {@code show-decrypted}, it shows the states of processes,
-   * too.
-   */
-  public static HoldfastConsole start(
-      ActorSystem<?> system, EventStore store, Workflows workflows) {
-    return new HoldfastConsole(system, store, requireNonNull(workflows, "workflows"));
+  public static HoldfastConsole start(EventStore store) {
+    return new HoldfastConsole(store);
   }
 
   /** The link that opens the page. It contains the token, so treat it as a secret. */

@@ -3,9 +3,6 @@ package io.holdfast.spring;
 
 import io.holdfast.console.HoldfastConsole;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.workflows.Workflows;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -21,18 +18,14 @@ import org.springframework.util.ClassUtils;
  * Starts the web console if {@code holdfast.console.enabled} is true. Test stores have no console,
  * because their contexts would compete for its port.
  */
-@AutoConfiguration(after = HoldfastWorkflowsAutoConfiguration.class)
+@AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @Conditional(HoldfastConsoleAutoConfiguration.Enabled.class)
 public final class HoldfastConsoleAutoConfiguration {
   @Bean
   @Lazy(false)
   @ConditionalOnMissingBean
-  HoldfastConsole holdfastConsole(
-      ActorSystem<?> system, EventStore store, ObjectProvider<Workflows> workflows) {
-    Workflows running = workflows.getIfUnique();
-    return running == null
-        ? HoldfastConsole.start(system, store)
-        : HoldfastConsole.start(system, store, running);
+  HoldfastConsole holdfastConsole(EventStore store) {
+    return HoldfastConsole.start(store);
   }
 
   static final class Enabled implements Condition {

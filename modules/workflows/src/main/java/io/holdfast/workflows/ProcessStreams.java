@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
@@ -38,6 +39,7 @@ final class ProcessStreams {
 
   private final TypedStreams<Object> streams;
   private final ProcessManager<?, ?> manager;
+  private final Targets targets;
   private final CommandService<ProcessDecider.Call, ? extends ProcessState<?>, Object> processes;
 
   /**
@@ -46,6 +48,7 @@ final class ProcessStreams {
   ProcessStreams(ProcessManager<?, ?> manager, TypedStreams<Object> streams, Targets targets) {
     this.manager = manager;
     this.streams = streams;
+    this.targets = targets;
     this.receipts = new Receipts(manager.storedName(), streams);
     this.messages = new StoredMessages(streams);
     this.processes = serviceOf(manager, streams, targets);
@@ -74,6 +77,21 @@ final class ProcessStreams {
 
   CompletionStage<ProcessState<?>> load(String processId) {
     return processes.load(processId).thenApply(Decided::state);
+  }
+
+  /**
+   * Folds a process from another store, such as one that cannot write. It uses no cache or
+   * snapshot.
+   */
+  CompletionStage<Optional<Object>> stateAt(EventStore source, String processId, long version) {
+    return CommandService.of(
+            source.streams(streams.entityType(), Object.class),
+            new ProcessDecider<>(manager, targets))
+        .loadAt(processId, version)
+        .thenApply(
+            loaded ->
+                Optional.ofNullable(
+                    loaded.state().stray().isEmpty() ? loaded.state().own() : null));
   }
 
   /**

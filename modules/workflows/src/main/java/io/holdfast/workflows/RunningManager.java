@@ -7,6 +7,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
+import io.holdfast.internal.eventstore.ManagerViews;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -67,6 +68,14 @@ final class RunningManager {
     subscription = started;
     host.subscription.complete(started);
     deadlines.start();
+    ManagerViews.of(system)
+        .add(
+            this,
+            new ManagerViews.View(
+                processes.store(),
+                manager.storedName(),
+                () -> status().waitsFor(),
+                engine.processes::stateAt));
   }
 
   DurableSubscription subscription() {
@@ -80,6 +89,7 @@ final class RunningManager {
   }
 
   void stopDeadlines() {
+    ManagerViews.of(system).remove(this);
     host.stop();
     deadlines.stop();
   }

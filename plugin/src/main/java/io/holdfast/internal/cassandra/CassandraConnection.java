@@ -155,10 +155,6 @@ final class CassandraConnection {
     return CassandraConnections.of(system).storage(store).connection();
   }
 
-  boolean isReadOnly() {
-    return ReadOnlyUse.isOf(system);
-  }
-
   CassandraSettings settings() {
     return settings;
   }
@@ -550,6 +546,7 @@ final class CassandraConnection {
             reconnection::admission,
             commitLogSync::waitsForDisk,
             shared != null,
+            ReadOnlyUse.isOf(system),
             measurements::report,
             () -> measurements.add(Quantity.HEDGES, 1));
     makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();

@@ -559,11 +559,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Void> insertRevocation(UUID owner, Map<String, Long> streams) {
-    // A reader of the feed asks for this, too. After a refusal, it treats the event as still to
-    // come.
-    return connection.isReadOnly()
-        ? CompletableFuture.failedFuture(new IllegalStateException("this actor system only reads"))
-        : with(tables -> tables.revocations().insert(owner, streams));
+    return with(tables -> tables.revocations().insert(owner, streams));
   }
 
   @Override

@@ -6,10 +6,11 @@ import org.apache.pekko.actor.setup.Setup;
 
 /**
  * Marks an actor system that only reads. Its connection creates no tables, stores no settings, and
- * has no row in {@code nodes}.
+ * has no row in {@code nodes}. It refuses all statements but queries, so its readers cannot revoke
+ * a writer. It has no journal that would claim a stream for them.
  */
 public final class ReadOnlyUse extends Setup {
-  static boolean isOf(ClassicActorSystemProvider system) {
+  public static boolean isOf(ClassicActorSystemProvider system) {
     return system.classicSystem().settings().setup().get(ReadOnlyUse.class).isPresent();
   }
 }

@@ -51,6 +51,20 @@ public final class ReadOnlyStore {
         settings);
   }
 
+  /**
+   * Reads the streams of {@code readOnly} with the serializer and the keys of a service's store.
+   */
+  public static EventStore decodingLike(EventStore readOnly, EventStore service) {
+    StreamEventStore source = (StreamEventStore) readOnly;
+    return new StreamEventStore(
+        source.config(),
+        source.backend(),
+        codecOf(service),
+        Clocks.system(),
+        /* measurements= */ null,
+        source.settings());
+  }
+
   /** The serializer of the store behind any wrappers. */
   public static EventSerializer serializerOf(EventStore store) {
     return codecOf(store).serializer();
@@ -61,7 +75,7 @@ public final class ReadOnlyStore {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "%s does not pass config() on to one store; use the store of EventStore.start"
+                    "%s does not pass config() on to one store; use the store of EventStore.of"
                         .formatted(store.getClass().getName())))
         .codec();
   }

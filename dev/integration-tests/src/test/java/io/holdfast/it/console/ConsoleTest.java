@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.console;
 
+import static io.holdfast.it.console.ConsoleRequests.post;
+import static io.holdfast.it.console.ConsoleRequests.read;
+import static io.holdfast.it.console.ConsoleRequests.request;
+import static io.holdfast.it.console.ConsoleRequests.send;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,9 +46,7 @@ import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,8 +80,6 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 class ConsoleTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final String PAUSE = "/subscriptions/mail/pause";
 
   private static String keyspace;
@@ -138,7 +138,7 @@ class ConsoleTest {
             .filter(FeedFilter.all().entityType("Person"))
             .start(system, store, event -> CompletableFuture.completedFuture(null))
             .started());
-    console = HoldfastConsole.start(system, store).link();
+    console = HoldfastConsole.start(store).link();
   }
 
   @AfterAll
@@ -148,28 +148,6 @@ class ConsoleTest {
 
   private static void append(String stream, List<NewEvent<String>> events) {
     get(store.appendBatch(AppendBatchInput.of(stream, events)));
-  }
-
-  private static HttpRequest.Builder request(URI link, String path) {
-    return HttpRequest.newBuilder(link.resolve("/api" + path))
-        .header("Authorization", link.getFragment().replace("token=", "Bearer "));
-  }
-
-  private static HttpResponse<String> send(HttpRequest.Builder request) {
-    return get(HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()));
-  }
-
-  private static String read(URI link, String path) {
-    HttpResponse<String> response = send(request(link, path));
-    assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(200);
-    return response.body();
-  }
-
-  private static int post(URI link, String path) {
-    return send(request(link, path)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{}")))
-        .statusCode();
   }
 
   private static void readEachView(URI link) {

@@ -66,7 +66,7 @@ class SupportDayTest {
             new Deployment(CASSANDRA, CASSANDRA.newKeyspaceName(), MasterKey.ofFile(key), topic)) {
       shop.start(Build.NEW);
       Node node = shop.newest();
-      URI console = HoldfastConsole.start(node.system, node.store, node.workflows()).link();
+      URI console = HoldfastConsole.start(node.store).link();
       Instant opened = Instant.now();
       trade(node);
       tab.look(1000, 720, "light");

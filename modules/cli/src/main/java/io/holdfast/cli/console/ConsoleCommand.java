@@ -63,8 +63,7 @@ public final class ConsoleCommand extends KeyspaceCommand {
                 Adapter.toTyped(node.system()),
                 given.withFallback(node.system().settings().config()),
                 keyspace.store(),
-                /* service= */ null,
-                /* workflows= */ null)) {
+                /* service= */ null)) {
       tell(
           "The console of keyspace '%s' %s. Open this link; press Ctrl-C to stop."
               .formatted(keyspace.keyspace(), actions ? "allows actions" : "is read-only"));

@@ -63,6 +63,7 @@ public final class Requests {
   private final CqlIdentifier keyspace;
   private final BooleanSupplier waitsForDisk;
   private final InLimits inLimits;
+  private final boolean isReadOnly;
 
   /** Whether the driver itself may send further copies of a request: {@link Sent#speculative}. */
   private final boolean speculates;
@@ -88,6 +89,7 @@ public final class Requests {
         /* admission= */ () -> CompletableFuture.completedFuture(null),
         /* waitsForDisk= */ () -> false,
         isShared,
+        /* isReadOnly= */ false,
         problems,
         /* onHedge= */ () -> {});
   }
@@ -96,6 +98,7 @@ public final class Requests {
    * @param keyspaceCheck throws if this node must no longer use the keyspace
    * @param admission delays requests after a reconnection, until the store is known to be the same
    * @param isShared whether the session is the application's. Holdfast then throttles its requests
+   * @param isReadOnly whether to refuse all statements but prepared queries
    * @param problems gets what failures tell about Cassandra
    * @param onHedge is called for each further copy of a slow request
    */
@@ -107,11 +110,13 @@ public final class Requests {
       Supplier<CompletionStage<Void>> admission,
       BooleanSupplier waitsForDisk,
       boolean isShared,
+      boolean isReadOnly,
       BiConsumer<Problem, String> problems,
       Runnable onHedge) {
     this.session = session;
     this.settings = settings;
     this.inLimits = inLimits;
+    this.isReadOnly = isReadOnly;
     this.waitsForDisk = waitsForDisk;
     this.problems = problems;
     this.keyspace = CqlIdentifier.fromInternal(settings.keyspace());
@@ -257,6 +262,12 @@ public final class Requests {
   /** Sends, and translates a failure. A write is <em>spread</em> if it has several partitions. */
   private CompletionStage<Answer> sendBy(
       RetryRule rule, Statement<?> statement, boolean isSpread, Supplier<String> operation) {
+    if (isReadOnly && (isConditional(statement) || !isQuery(statement))) {
+      return CompletableFuture.failedFuture(
+          new StorageException(
+              "this actor system only reads, so it has refused the request to " + operation.get(),
+              Effect.NONE));
+    }
     boolean conditional = isConditional(statement);
     Sent sent = new Sent(isSpread, conditional, /* speculative= */ speculates && !conditional);
     return execute(statement, sent, rule)

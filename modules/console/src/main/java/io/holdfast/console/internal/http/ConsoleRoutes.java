@@ -2,8 +2,8 @@
 package io.holdfast.console.internal.http;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
-import io.holdfast.workflows.Workflows;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -12,9 +12,10 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of the console. They read streams through a {@link ReadOnlyStore}, because a stream's
- * actor would take the stream over, which is a write. The routes of {@link StoreApi} that append,
- * or whose responses have no limit, are left out.
+ * The routes of the console. Each GET request is answered in an actor system that {@linkplain
+ * io.holdfast.internal.cassandra.ReadOnlyUse cannot write}, because even the readers of a service
+ * revoke writers and take streams over. Only actions use the storage of the service. The routes of
+ * {@link StoreApi} that append, or whose responses have no limit, are left out.
  */
 final class ConsoleRoutes extends Responder {
   private final ActorSystem<?> system;
@@ -27,36 +28,45 @@ final class ConsoleRoutes extends Responder {
     this.bodies = new Bodies(system, settings.http());
   }
 
-  Route route(String path, @Nullable EventStore service, @Nullable Workflows workflows) {
+  Route route(ActorSystem<?> reading, String path, @Nullable EventStore service) {
     EventStore revealing = settings.showsDecrypted() ? service : null;
     EventStore store =
-        ReadOnlyStore.of(system, path, new ShownPayloads(system, revealing), revealing);
-    StoredSubscriptions subscriptions = new StoredSubscriptions(system, path);
-    FeedParts feed = new FeedParts(system, store, settings.http().searchTime());
-    Route streams =
-        concat(
-            new StreamList(system, path, id -> false).route(),
-            new StreamRoutes(system, store, bodies, new AppendPlot(system)).route(),
-            new LifecycleRoutes(store, bodies).route());
-    // Only the manager can compute a state. It reads through the stream's actor, and decrypts.
-    boolean showsStates = settings.actions() && settings.showsDecrypted();
-    Route reads =
-        concat(
-            new RecentStreams(feed).route(),
-            new RelatedEvents(store, feed).route(),
-            new SearchRoute(store).route(),
-            new ProcessRoutes(system, store, subscriptions, workflows, showsStates).route(),
-            pathPrefix("streams", () -> streams));
-    Route ofSubscriptions = new SubscriptionRoutes(subscriptions, bodies).route();
+        ReadOnlyStore.of(reading, path, new ShownPayloads(system, revealing), revealing);
+    Route views = views(reading, store);
+    Route actions =
+        settings.actions() ? routeOf(new StoredSubscriptions(system, path)) : refusalOfActions();
     Route api =
         concat(
-            refusalOfActions(),
-            get(() -> reads),
-            pathPrefix("subscriptions", () -> ofSubscriptions));
+            get(() -> views),
+            extractMethod(method -> method.equals(HttpMethods.GET) ? reject() : actions));
     return new Site(settings.http(), settings.http().host())
         .route(
             pagedAndUncached(headAsGet(api)),
             new PageFiles(Map.of("actions", settings.actions())).route());
+  }
+
+  private Route views(ActorSystem<?> reading, EventStore store) {
+    StoredSubscriptions subscriptions = new StoredSubscriptions(reading, store.config());
+    FeedParts feed = new FeedParts(reading, store, settings.http().searchTime());
+    Route streams =
+        concat(
+            new StreamList(reading, store.config(), id -> false).route(),
+            new StreamRoutes(reading, store, bodies, new AppendPlot(reading)).route(),
+            new LifecycleRoutes(store, bodies).route());
+    return concat(
+        new RecentStreams(feed).route(),
+        new RelatedEvents(store, feed).route(),
+        new SearchRoute(store).route(),
+        new ProcessRoutes(
+                reading, store, subscriptions, ManagerViews.of(system), settings.showsDecrypted())
+            .route(),
+        pathPrefix("streams", () -> streams),
+        routeOf(subscriptions));
+  }
+
+  private Route routeOf(Subscriptions subscriptions) {
+    Route route = new SubscriptionRoutes(subscriptions, bodies).route();
+    return pathPrefix("subscriptions", () -> route);
   }
 
   private Route refusalOfActions() {
@@ -65,11 +75,7 @@ final class ConsoleRoutes extends Responder {
             403,
             "read-only",
             "this console is read-only; start it with --actions, or with holdfast.console.actions = on");
-    return extractMethod(
-        method ->
-            settings.actions() || method.equals(HttpMethods.GET)
-                ? reject()
-                : answer(request -> bodies.refuse(request, readOnly)));
+    return answer(request -> bodies.refuse(request, readOnly));
   }
 
   /** With {@code Accept}, a client could ask for a whole stream in one response. */

@@ -3,7 +3,8 @@ package io.holdfast.console.internal.http;
 
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.workflows.Workflows;
+import io.holdfast.internal.cassandra.ReadOnlyUse;
+import io.holdfast.internal.query.ToolSystems;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
@@ -34,14 +36,26 @@ public record ConsoleServer(ServerBinding binding, URI link) implements AutoClos
    * @param service has the serializer and the keys; {@code null} in the tool
    */
   public static ConsoleServer start(
-      ActorSystem<?> system,
-      Config config,
-      String store,
-      @Nullable EventStore service,
-      @Nullable Workflows workflows) {
+      ActorSystem<?> system, Config config, String store, @Nullable EventStore service) {
     ConsoleSettings settings = ConsoleSettings.of(config);
+    ConsoleRoutes routes = new ConsoleRoutes(system, settings);
+    if (ReadOnlyUse.isOf(system)) {
+      return bind(system, settings, routes.route(system, store, service));
+    }
+    ActorSystem<?> reading =
+        Adapter.toTyped(ToolSystems.startReadOnlyBeside(system.classicSystem()));
+    try {
+      ConsoleServer server = bind(system, settings, routes.route(reading, store, service));
+      server.binding().whenTerminated().whenComplete((done, failure) -> reading.terminate());
+      return server;
+    } catch (RuntimeException e) {
+      reading.terminate();
+      throw e;
+    }
+  }
+
+  private static ConsoleServer bind(ActorSystem<?> system, ConsoleSettings settings, Route route) {
     HttpSettings http = settings.http();
-    Route route = new ConsoleRoutes(system, settings).route(store, service, workflows);
     ServerBinding binding =
         await(
             Server.bindApart(system, http, settings.pekko(), route),

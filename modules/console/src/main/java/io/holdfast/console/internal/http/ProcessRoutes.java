@@ -4,19 +4,16 @@ package io.holdfast.console.internal.http;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.workflows.ManagerStatus;
-import io.holdfast.workflows.ProcessInfo;
-import io.holdfast.workflows.Workflows;
+import io.holdfast.internal.eventstore.ManagerViews;
+import io.holdfast.internal.eventstore.ReadOnlyStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.jspecify.annotations.Nullable;
 
 /** The process managers of a keyspace, their next deadlines, and single processes. */
 final class ProcessRoutes extends Responder {
@@ -25,19 +22,19 @@ final class ProcessRoutes extends Responder {
   private final ActorSystem<?> system;
   private final EventStore store;
   private final Subscriptions subscriptions;
-  private final @Nullable Workflows workflows;
+  private final ManagerViews running;
   private final boolean showsStates;
 
   ProcessRoutes(
       ActorSystem<?> system,
       EventStore store,
       Subscriptions subscriptions,
-      @Nullable Workflows workflows,
+      ManagerViews running,
       boolean showsStates) {
     this.system = system;
     this.store = store;
     this.subscriptions = subscriptions;
-    this.workflows = workflows;
+    this.running = running;
     this.showsStates = showsStates;
   }
 
@@ -76,7 +73,7 @@ final class ProcessRoutes extends Responder {
     int skipped =
         (int) new Parameters(request).number("after", 0, NextDeadlines.MAX_SKIPPED).orElse(0);
     String waitsFor =
-        ifRunning(manager, Workflows::status).flatMap(ManagerStatus::waitsFor).orElse(null);
+        running.find(store.config(), manager).flatMap(view -> view.waitsFor().get()).orElse(null);
     return new NextDeadlines(system, store, manager)
         .page(skipped)
         .thenApply(json -> Answers.ok(json.put("waitsFor", waitsFor)));
@@ -93,34 +90,28 @@ final class ProcessRoutes extends Responder {
               }
               // The manager may read the whole stream, so a long one is left alone.
               return showsStates && process.isComplete()
-                  ? withState(process.json(), manager, id)
+                  ? withState(process, manager, id)
                   : CompletableFuture.completedFuture(process.json());
             })
         .thenApply(Answers::ok);
   }
 
-  private CompletionStage<ObjectNode> withState(ObjectNode json, String manager, String id) {
-    return ifRunning(manager, (running, name) -> running.process(name, id))
+  private CompletionStage<ObjectNode> withState(StoredProcess process, String manager, String id) {
+    ObjectNode json = process.json();
+    return running
+        .find(store.config(), manager)
+        .map(
+            view ->
+                view.states()
+                    .at(ReadOnlyStore.decodingLike(store, view.store()), id, process.version()))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
         .handle(
-            (info, failure) -> {
+            (found, failure) -> {
               if (failure != null) {
                 return json.put("stateError", Failures.problem(failure).getMessage());
               }
-              info.map(ProcessInfo::state)
-                  .ifPresent(state -> json.set("state", ShownPayloads.ofObject(state)));
+              found.ifPresent(state -> json.set("state", ShownPayloads.ofObject(state)));
               return json;
             });
-  }
-
-  /** Asks the manager with this stored name, which may have another name in the service. */
-  private <T> Optional<T> ifRunning(String manager, BiFunction<Workflows, String, T> question) {
-    Workflows running = workflows;
-    return running == null
-        ? Optional.empty()
-        : running.names().stream()
-            .filter(name -> running.subscription(name).name().equals(manager + SUFFIX))
-            .findFirst()
-            .map(name -> question.apply(running, name));
   }
 }

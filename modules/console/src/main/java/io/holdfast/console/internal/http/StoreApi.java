@@ -3,6 +3,7 @@ package io.holdfast.console.internal.http;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.DurableSubscription;
+import io.holdfast.internal.eventstore.ManagerViews;
 import io.holdfast.internal.eventstore.ReadOnlyStore;
 import java.util.List;
 import java.util.function.Predicate;
@@ -68,7 +69,7 @@ public final class StoreApi extends Responder {
                         new ShownPayloads(system, null),
                         /* keysOf= */ null),
                     own,
-                    /* workflows= */ null,
+                    ManagerViews.of(system),
                     /* showsStates= */ false)
                 .route(),
             new TransferRoutes(system, store, bodies, list, plot, settings).route(),
