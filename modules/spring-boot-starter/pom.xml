@@ -184,7 +184,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>
-            <!-- The tests run with Spring Boot 3; ./release tests the starter with Spring Boot 4. -->
+            <!-- The tests run with Spring Boot 3; ConsumerProjectsTest tests the starter with Spring Boot 4. -->
             <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
           </classpathDependencyExcludes>
         </configuration>

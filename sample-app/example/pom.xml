@@ -13,6 +13,12 @@
   <artifactId>orders</artifactId>
   <version>1</version>
 
+  <properties>
+    <!-- A call of a deprecated method fails the build. -->
+    <maven.compiler.showDeprecation>true</maven.compiler.showDeprecation>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

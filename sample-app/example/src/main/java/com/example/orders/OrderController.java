@@ -74,7 +74,7 @@ class OrderController {
 
   /**
    * Waits until the list has the command's events. They are stored even if the wait fails with a
-   * {@code NotHandledException}, so the answer is then 202, and no error.
+   * {@code NotHandledException}, so the answer is then 202, not an error.
    */
   private CompletionStage<ResponseEntity<?>> whenListed(Decided<Order, OrderEvent> decided) {
     return listModel

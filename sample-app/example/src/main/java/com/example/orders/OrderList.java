@@ -24,7 +24,7 @@ class OrderList {
     this.jdbc = jdbc;
   }
 
-  /** An order whose event fails waits for a replay, and all other orders go on. */
+  /** An order whose event fails waits for a replay, while all other orders continue. */
   @Bean
   JdbcReadModel orderListModel(DataSource dataSource, EventStore store) {
     TypedStreams<OrderEvent> orders = store.streams("Order", OrderEvent.class);

@@ -6,8 +6,8 @@ import com.example.orders.OrderCommand.Ship;
 import com.example.orders.OrderEvent.OrderPlaced;
 import com.example.orders.OrderEvent.OrderShipped;
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.spring.Aggregate;
 import java.util.List;
 
@@ -16,7 +16,7 @@ import java.util.List;
  * a request that got no answer.
  */
 @Aggregate(entityType = "Order")
-final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
+final class OrderRules implements StreamDecider<OrderCommand, Order, OrderEvent> {
   @Override
   public Order initialState() {
     return Order.NEW;
@@ -36,7 +36,7 @@ final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
     if (order.isPlaced()) {
       check(
           order.item().equals(place.item()) && order.quantity() == place.quantity(),
-          "the order is placed already, for other goods");
+          "the order is already placed, for other goods");
       return List.of();
     }
     check(place.item() != null && !place.item().isBlank(), "the order needs an item");
@@ -48,7 +48,7 @@ final class OrderRules implements Decider<OrderCommand, Order, OrderEvent> {
     check(order.isPlaced(), "there is no such order");
     check(ship.parcel() != null && !ship.parcel().isBlank(), "the parcel needs a number");
     if (order.isShipped()) {
-      check(order.parcel().equals(ship.parcel()), "the order is shipped already");
+      check(order.parcel().equals(ship.parcel()), "the order is already shipped");
       return List.of();
     }
     return List.of(new OrderShipped(ship.parcel()));

@@ -16,6 +16,6 @@ public class OrdersApplication {
   /** Rejects an event that would lose a field. */
   @Bean
   EventSerializer eventSerializer() {
-    return Jackson3EventSerializer.builder().lossless().register(OrderEvent.class).build();
+    return Jackson3EventSerializer.of(OrderEvent.class);
   }
 }

@@ -4,28 +4,33 @@ package io.holdfast.it.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.spring.Aggregate;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Builds and tests the projects in {@code dev/consumers} as users would: outside the checkout, with
- * Maven, from installed artifacts. These go into a temporary repository, which has links to all
- * other artifacts of the local one.
+ * Builds and tests the projects in {@code dev/consumers}, and the example, as users would: outside
+ * the checkout, with Maven, from installed artifacts. These go into a temporary repository, which
+ * has links to all other artifacts of the local one.
  */
 @Tag("slow")
 @Tag("tooling")
@@ -41,8 +46,42 @@ class ConsumerProjectsTest {
   @ParameterizedTest
   @ValueSource(strings = {"boot4", "kotlin", "scala"})
   void passesItsTests(String name) throws Exception {
+    String output =
+        test(
+            "dev/consumers/" + name,
+            "-Dcassandra=%s:%s"
+                .formatted(
+                    CASSANDRA.contactPoint().getHostString(), CASSANDRA.contactPoint().getPort()),
+            "-Ddatacenter=" + CASSANDRA.localDatacenter(),
+            "-Dkeyspace=" + KEYSPACES.empty());
+
+    assertThat(output).containsPattern("Tests run: [1-9].*Skipped: 0.*ServiceTest");
+  }
+
+  /** The example's tests start their own Cassandra. */
+  @Test
+  void theExamplePassesOnTheSpringBootThatItDeclares() throws Exception {
+    install("jdbc", "modules/jdbc", origin(JdbcReadModel.class));
+    install("testkit", "modules/testkit", origin(CassandraExtension.class));
+    install("embedded-cassandra", "modules/embedded-cassandra", origin(EmbeddedCassandra.class));
+    install(
+        "cassandra-distribution",
+        "modules/cassandra-distribution",
+        origin("META-INF/holdfast/cassandra/index.txt"));
+
+    String output =
+        test(
+            "sample-app/example",
+            "-Dserver.address=127.0.0.1",
+            "-Dholdfast.test.cassandra=" + System.getProperty("holdfast.test.cassandra", "auto"));
+
+    assertThat(output).containsPattern("Tests run: [1-9].*Skipped: 0.*OrdersApplicationTest");
+  }
+
+  /** Runs the tests of a project, which must pass, and returns Maven's output. */
+  private String test(String project, String... options) throws Exception {
     installHoldfast();
-    copy(ROOT.resolve("dev/consumers").resolve(name), folder.resolve(name));
+    copy(ROOT.resolve(project), folder.resolve("project"));
     Path settings =
         Files.writeString(folder.resolve("patient.conf"), TestConfig.PATIENT.root().render());
     Path log = folder.resolve("maven.log");
@@ -54,16 +93,11 @@ class ConsumerProjectsTest {
                 "test",
                 "-Dmaven.repo.local=" + folder.resolve("repository"),
                 "-DargLine=-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
-                "-Dconfig.file=" + settings,
-                "-Dcassandra=%s:%s"
-                    .formatted(
-                        CASSANDRA.contactPoint().getHostString(),
-                        CASSANDRA.contactPoint().getPort()),
-                "-Ddatacenter=" + CASSANDRA.localDatacenter(),
-                "-Dkeyspace=" + KEYSPACES.empty())
-            .directory(folder.resolve(name).toFile())
+                "-Dconfig.file=" + settings)
+            .directory(folder.resolve("project").toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile());
+    command.command().addAll(List.of(options));
     command.environment().merge("MAVEN_OPTS", " -Xmx1g -XX:TieredStopAtLevel=1", String::concat);
     command.environment().put("JAVA_HOME", System.getProperty("java.home"));
 
@@ -77,9 +111,8 @@ class ConsumerProjectsTest {
 
     String output = new String(Files.readAllBytes(log), UTF_8);
     System.out.println(output);
-    assertThat(output)
-        .contains("BUILD SUCCESS")
-        .containsPattern("Tests run: [1-9].*Skipped: 0.*ServiceTest");
+    assertThat(output).contains("BUILD SUCCESS");
+    return output;
   }
 
   private void installHoldfast() throws Exception {
@@ -88,19 +121,29 @@ class ConsumerProjectsTest {
     link(local.resolve("io"), folder.resolve("repository/io"), "holdfast");
     Files.copy(ROOT.resolve("pom.xml"), artifact("parent", "pom"));
     Files.copy(ROOT.resolve("modules/bom/.flattened-pom.xml"), artifact("bom", "pom"));
-    install("plugin", "plugin", EventStore.class);
-    install("spring-boot-starter", "modules/spring-boot-starter", Aggregate.class);
+    install("plugin", "plugin", origin(EventStore.class));
+    install("spring-boot-starter", "modules/spring-boot-starter", origin(Aggregate.class));
   }
 
-  private void install(String name, String module, Class<?> member) throws Exception {
+  private static Path origin(Class<?> member) {
+    return origin(member.getName().replace('.', '/') + ".class");
+  }
+
+  /** The jar or folder on the class path that has a resource. */
+  private static Path origin(String resource) {
+    String url = ConsumerProjectsTest.class.getResource("/" + resource).toString();
+    String root = url.substring(0, url.length() - resource.length());
+    return Path.of(URI.create(root.replaceAll("^jar:|!/$", "")));
+  }
+
+  private void install(String name, String module, Path built) throws IOException {
     Files.copy(ROOT.resolve(module).resolve("pom.xml"), artifact(name, "pom"));
-    Path built = Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path jar = artifact(name, "jar");
     if (Files.isDirectory(built)) { // "mvn test" packs no jars.
       assertThat(
               ToolProvider.findFirst("jar")
                   .orElseThrow()
-                  .run(System.out, System.err, "cf", jar.toString(), "-C", built.toString(), "."))
+                  .run(System.out, System.err, "c0f", jar.toString(), "-C", built.toString(), "."))
           .isZero();
     } else {
       Files.copy(built, jar);
