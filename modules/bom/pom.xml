@@ -9,6 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
+  <!-- ConsumerProjectsTest in dev/integration-tests builds projects that import it. -->
   <artifactId>holdfast-bom</artifactId>
   <packaging>pom</packaging>
   <name>Holdfast: BOM</name>

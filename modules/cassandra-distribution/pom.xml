@@ -10,6 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
+  <!-- It has no classes. The tests of modules/embedded-cassandra unpack and start it. -->
   <artifactId>holdfast-cassandra-distribution</artifactId>
   <name>Holdfast: Cassandra distribution</name>
   <description>Apache Cassandra as files inside a jar, for the child JVM of holdfast-embedded-cassandra.</description>

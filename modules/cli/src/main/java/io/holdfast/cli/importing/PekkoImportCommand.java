@@ -81,7 +81,7 @@ final class PekkoImportCommand extends HoldfastCommand {
       paramLabel = "N",
       converter = AtLeastOne.class,
       description =
-          "The number of token ranges or ids to read in parallel (default:" + " ${DEFAULT-VALUE}).")
+          "The number of token ranges or ids to read in parallel (default: ${DEFAULT-VALUE}).")
   private int parallel = 16;
 
   @Option(
