@@ -68,36 +68,36 @@
     <pekko.projection.version>1.0.0</pekko.projection.version>
     <pekko-persistence-cassandra.version>1.1.0</pekko-persistence-cassandra.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <cassandra.version>5.0.9</cassandra.version>
-    <cassandra-driver.version>4.19.3</cassandra-driver.version>
-    <jackson.version>2.21.8</jackson.version>
+    <cassandra-driver.version>4.19.4</cassandra-driver.version>
+    <jackson.version>2.21.9</jackson.version>
     <jackson3.version>3.1.8</jackson3.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.3</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-discovery.version>1.2.1</pekko-discovery.version>
     <pekko-management.version>1.1.1</pekko-management.version>
-    <slf4j.version>2.0.18</slf4j.version>
-    <typesafe-config.version>1.4.9</typesafe-config.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <typesafe-config.version>1.4.10</typesafe-config.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <axe.version>4.11.3</axe.version>
     <kubernetes-client.version>24.0.0</kubernetes-client.version>
     <picocli.version>4.7.7</picocli.version>
-    <byte-buddy.version>1.18.14</byte-buddy.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <progressbar.version>0.10.2</progressbar.version>
     <cloudevents.version>4.0.1</cloudevents.version>
     <kafka.version>4.3.2</kafka.version>
     <protobuf.version>4.33.6</protobuf.version>
     <tink.version>1.24.0</tink.version>
-    <spring-boot.version>3.5.7</spring-boot.version>
+    <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
-    <spring.version>6.2.12</spring.version>
-    <spring-data.version>3.5.5</spring-data.version>
-    <tomcat.version>10.1.48</tomcat.version>
+    <spring.version>6.2.19</spring.version>
+    <spring-data.version>3.5.13</spring-data.version>
+    <tomcat.version>10.1.55</tomcat.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
@@ -105,7 +105,7 @@
 
     <error-prone.version>2.42.0</error-prone.version>
     <!-- The costliest of its checks for libraries and annotations that Holdfast does not use. One line, for javac. -->
-    <error-prone.off>-Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingTestCall:OFF -Xep:MockNotUsedInProduction:OFF -Xep:ParameterName:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF</error-prone.off>
+    <error-prone.off>-Xep:ASTHelpersSuggestions:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:CompileTimeConstant:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:ForOverride:OFF -Xep:FutureTransformAsync:OFF -Xep:Immutable:OFF -Xep:IncompatibleArgumentType:OFF -Xep:InlineMeInliner:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MissingTestCall:OFF -Xep:MockNotUsedInProduction:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF -Xep:RedundantSetterCall:OFF -Xep:RxReturnValueIgnored:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthIncompatibleType:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryAssignment:OFF</error-prone.off>
     <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false ${error-prone.off}</error-prone>
     <!-- The checks of main sources, and of test sources. The profile "checks" turns the latter on. -->
     <error-prone.main>${error-prone} -Xep:NullAway:ERROR</error-prone.main>
@@ -247,12 +247,12 @@
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
-        <version>3.5.6</version>
+        <version>3.5.11</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
-        <version>4.0.3</version>
+        <version>7.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -294,7 +294,7 @@
       <dependency>
         <groupId>io.projectreactor</groupId>
         <artifactId>reactor-core</artifactId>
-        <version>3.7.12</version>
+        <version>3.7.19</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
@@ -539,7 +539,7 @@
       <dependency>
         <groupId>org.hibernate.orm</groupId>
         <artifactId>hibernate-core</artifactId>
-        <version>6.6.33.Final</version>
+        <version>6.6.53.Final</version>
       </dependency>
       <dependency>
         <groupId>org.springframework</groupId>

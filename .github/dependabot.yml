@@ -9,3 +9,36 @@ updates:
     directory: /docs/site
     schedule:
       interval: monthly
+  # The root POM and its modules.
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: monthly
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      # A major version changes what users need: the libraries are built against Spring Boot 3, Pekko 1 and JUnit 5.
+      - dependency-name: "*"
+        update-types: ["version-update:semver-major"]
+      # Their later lines need Java 21.
+      - dependency-name: org.jooq:jooq
+        update-types: ["version-update:semver-minor"]
+      - dependency-name: com.google.errorprone:*
+        update-types: ["version-update:semver-minor"]
+  # The projects that stand alone.
+  - package-ecosystem: maven
+    directories:
+      - /sample-app/example
+      - /dev/consumers/*
+      - /dev/publishing/scratch-maven
+    schedule:
+      interval: monthly
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      - dependency-name: io.holdfast:*
+      # The Scala project pins the versions that Play brings.
+      - dependency-name: org.apache.pekko:*
+      - dependency-name: com.fasterxml.jackson.module:jackson-module-scala_2.13

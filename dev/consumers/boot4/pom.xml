@@ -14,7 +14,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <junit-jupiter.version>5.14.4</junit-jupiter.version>
+    <junit-jupiter.version>5.14.5</junit-jupiter.version>
     <lombok.version>1.18.48</lombok.version>
   </properties>
 
@@ -47,7 +47,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.4</version>
+      <version>5.14.5</version>
       <scope>test</scope>
     </dependency>
     <dependency>

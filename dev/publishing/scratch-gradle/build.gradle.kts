@@ -10,11 +10,11 @@ repositories {
 dependencies {
   implementation(platform("io.holdfast:holdfast-bom:0.1.0-SNAPSHOT"))
   implementation("io.holdfast:holdfast-plugin")
-  implementation("com.fasterxml.jackson.module:jackson-module-kotlin:2.21.8") // for data classes
+  implementation("com.fasterxml.jackson.module:jackson-module-kotlin:2.21.9") // for data classes
   implementation("org.jetbrains.kotlinx:kotlinx-coroutines-core:1.10.2") // for await()
 
   testImplementation("io.holdfast:holdfast-testkit")
-  testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
+  testImplementation("org.junit.jupiter:junit-jupiter:5.14.5")
   testRuntimeOnly("org.junit.platform:junit-platform-launcher:1.14.4")
 }
 
