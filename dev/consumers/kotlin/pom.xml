@@ -76,6 +76,16 @@
           <execution>
             <goals>
               <goal>compile</goal>
+            </goals>
+            <configuration>
+              <args>
+                <arg>-Werror</arg>
+              </args>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tests</id>
+            <goals>
               <goal>test-compile</goal>
             </goals>
           </execution>

@@ -91,6 +91,17 @@
           <execution>
             <goals>
               <goal>compile</goal>
+            </goals>
+            <configuration>
+              <args>
+                <arg>-deprecation</arg>
+                <arg>-Werror</arg>
+              </args>
+            </configuration>
+          </execution>
+          <execution>
+            <id>tests</id>
+            <goals>
               <goal>testCompile</goal>
             </goals>
           </execution>
