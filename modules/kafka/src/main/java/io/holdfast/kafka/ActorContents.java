@@ -50,7 +50,10 @@ final class ActorContents {
           "org.apache.pekko.serialization.StringSerializer",
           "text/plain; charset=utf-8");
 
+  @SuppressWarnings("deprecation") // Holdfast never reads this JSON back.
   private static final EventSerializer BY_GETTERS = JsonEventSerializer.create();
+
+  @SuppressWarnings("deprecation") // Holdfast never reads this JSON back.
   private static final EventSerializer WITH_FIELDS =
       JsonEventSerializer.builder().module(new AllFields()).build();
 

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
  *
  * <pre>{@code
  * @Aggregate(entityType = "Order")
- * class OrderRules implements Decider<OrderCommand, Order, OrderEvent> { ... }
+ * class OrderRules implements StreamDecider<OrderCommand, Order, OrderEvent> { ... }
  *
  * @RestController
  * class OrderController {

@@ -5,12 +5,13 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.serialization.EventSerializer;
-import io.holdfast.serialization.Jackson3EventSerializer;
-import io.holdfast.serialization.JsonEventSerializer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -23,6 +24,8 @@ import org.springframework.core.ResolvableType;
  * collects their event types, for the default {@link #serializer}.
  */
 final class Aggregates implements BeanDefinitionRegistryPostProcessor {
+  private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
+
   /** By entity type. */
   private final Map<String, Class<?>> eventTypes = new LinkedHashMap<>();
 
@@ -58,14 +61,12 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
   }
 
   /** The serializer of an application that has none. */
-  EventSerializer serializer(HoldfastProperties.Json json, Stream<StoredTypes> others) {
+  EventSerializer serializer(Defaults defaults, Stream<StoredTypes> others) {
     Class<?>[] types =
         Stream.concat(eventTypes.values().stream(), others.flatMap(other -> other.types().stream()))
             .toArray(Class<?>[]::new);
     try {
-      return json == HoldfastProperties.Json.JACKSON3
-          ? Jackson3EventSerializer.create(types)
-          : JsonEventSerializer.create(types);
+      return defaults.serializer(types);
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(
           "the event types of the aggregates need a bean of type EventSerializer: "
@@ -87,11 +88,18 @@ final class Aggregates implements BeanDefinitionRegistryPostProcessor {
     return arguments;
   }
 
-  @SuppressWarnings("unchecked") // The event type is that of this decider.
+  // The event type is that of this decider, which need not be a StreamDecider.
+  @SuppressWarnings({"unchecked", "deprecation"})
   private static <E> CommandService<?, ?, E> service(
       BeanFactory beans, String name, Aggregate aggregate, Class<E> eventType) {
+    Decider<?, ?, E> decider = (Decider<?, ?, E>) beans.getBean(name);
+    if (decider.statePolicy() instanceof StatePolicy.Undeclared) {
+      LOG.warn(
+          "The @Aggregate '{}' declares no state policy. Implement StreamDecider, and return StatePolicy.immutable() if its state is never changed in place. See docs/guide/modelling.md#states",
+          name);
+    }
     return CommandService.of(
         new TypedStreams<>(beans.getBean(EventStore.class), aggregate.entityType(), eventType),
-        (Decider<?, ?, E>) beans.getBean(name));
+        decider);
   }
 }

@@ -31,12 +31,15 @@ public final class DurableSubscriptions {
   private final ActorSystem<?> system;
   private final EventStore store;
   private final ApplicationContext context;
+  private final Defaults defaults;
   private final Map<String, DurableSubscription> started = new ConcurrentHashMap<>();
 
-  DurableSubscriptions(ActorSystem<?> system, EventStore store, ApplicationContext context) {
+  DurableSubscriptions(
+      ActorSystem<?> system, EventStore store, ApplicationContext context, Defaults defaults) {
     this.system = system;
     this.store = store;
     this.context = context;
+    this.defaults = defaults;
   }
 
   /**
@@ -55,7 +58,7 @@ public final class DurableSubscriptions {
               .filter(bean.filter())
               .from(bean.from())
               .instances(bean.instances())
-              .onFailure(bean.onFailure());
+              .onFailure(defaults.policyOf(bean));
       bean.handlerTimeout().ifPresent(subscription::handlerTimeout);
       if (bean instanceof ErasureHandler callback) {
         subscription.onErased(callback);
@@ -73,6 +76,7 @@ public final class DurableSubscriptions {
     if (ClassUtils.isPresent("io.holdfast.jdbc.JdbcReadModel", context.getClassLoader())) {
       ReadModels.start(context, system).forEach(model -> started.put(model.name(), model));
     }
+    defaults.warnOfRisks();
     awaitStarted();
   }
 

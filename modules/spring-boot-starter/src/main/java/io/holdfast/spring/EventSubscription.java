@@ -67,11 +67,13 @@ public interface EventSubscription extends FeedEventHandler {
   }
 
   /**
-   * The policy for a handler that keeps failing. By default the event is parked, and later events
-   * of its stream overtake it; most handlers need {@link FailurePolicy#parkStream()}.
+   * The policy for a handler that keeps failing. If you do not override it, the starter chooses
+   * {@link FailurePolicy#retryForever} with {@code holdfast.spring.safe-defaults=true}. Without
+   * that setting, it chooses {@link FailurePolicy#parkEvent}, which lets later events of a stream
+   * overtake a failed one.
    */
   default FailurePolicy onFailure() {
-    return FailurePolicy.parkEvent();
+    return Defaults.UNCHOSEN;
   }
 
   /**

@@ -206,6 +206,11 @@ public final class HoldfastAutoConfiguration {
     return loader == null ? HoldfastAutoConfiguration.class.getClassLoader() : loader;
   }
 
+  @Bean
+  Defaults holdfastDefaults(HoldfastProperties properties) {
+    return new Defaults(properties);
+  }
+
   /** Defines a command service for each {@link Aggregate}, and collects their event types. */
   @Bean
   static Aggregates holdfastAggregates() {
@@ -217,6 +222,7 @@ public final class HoldfastAutoConfiguration {
   EventStore eventStore(
       ActorSystem<?> system,
       HoldfastProperties properties,
+      Defaults defaults,
       Aggregates aggregates,
       ObjectProvider<StoredTypes> storedTypes,
       ObjectProvider<EventSerializer> serializer,
@@ -236,8 +242,7 @@ public final class HoldfastAutoConfiguration {
             ? TestStores.inMemory(system)
             : EventStore.builder(system);
     builder.serializer(
-        serializer.getIfAvailable(
-            () -> aggregates.serializer(properties.json(), storedTypes.stream())));
+        serializer.getIfAvailable(() -> aggregates.serializer(defaults, storedTypes.stream())));
     idGenerator.ifAvailable(builder::idGenerator);
     clock.ifUnique(builder::clock);
     encryption.configure(builder, masterKey, subjects.getIfAvailable());
@@ -268,8 +273,8 @@ public final class HoldfastAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   DurableSubscriptions durableSubscriptions(
-      ActorSystem<?> system, EventStore store, ApplicationContext context) {
-    return new DurableSubscriptions(system, store, context);
+      ActorSystem<?> system, EventStore store, ApplicationContext context, Defaults defaults) {
+    return new DurableSubscriptions(system, store, context, defaults);
   }
 
   /** Starts the subscriptions before the web server, and ends the actor system after it. */

@@ -11,11 +11,10 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.DecidedAll;
+import io.holdfast.eventstore.decider.Committed;
 import io.holdfast.workflows.ProcessDecider.Answer;
 import io.holdfast.workflows.ProcessDecider.AnsweredException;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -51,7 +50,7 @@ record CommandDelivery(
         .and(serviceOf(command).command(target, payload).withSharedCommit())
         .withId(command.id())
         .withMetadata(command.metadata())
-        .tryHandle()
+        .tryCommit()
         .handle(
             (result, failure) ->
                 failure == null
@@ -77,14 +76,14 @@ record CommandDelivery(
   }
 
   private CompletionStage<?> afterDecision(
-      StoredMessage command, Answer accepted, CommandResult<DecidedAll<List<Object>>> result) {
+      StoredMessage command, Answer accepted, CommandResult<Committed> result) {
     if (result instanceof CommandResult.Refused<?> refused) {
       return refused.reason() instanceof AnsweredException
           ? completedFuture(true)
           : refuse(command, refused.reason());
     }
     // After a restore, only the target may have the command's id. Then nothing was written.
-    ProcessState<?> process = (ProcessState<?>) result.orThrow().state().get(0);
+    ProcessState<?> process = processes.stateAfter(result.orThrow(), command.processId());
     return process.awaits(command.id())
         ? processes.answer(accepted, command.metadata())
         : completedFuture(true);

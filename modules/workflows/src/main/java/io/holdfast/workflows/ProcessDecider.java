@@ -4,8 +4,8 @@ package io.holdfast.workflows;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.workflows.ProcessState.Phase;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandQueued;
@@ -38,7 +38,8 @@ import java.util.function.Predicate;
  *   <li>nothing for a second answer, because the command is no longer awaited.
  * </ol>
  */
-final class ProcessDecider<S, E> implements Decider<ProcessDecider.Call, ProcessState<S>, Object> {
+final class ProcessDecider<S, E>
+    implements StreamDecider<ProcessDecider.Call, ProcessState<S>, Object> {
   /** A command to the stream of a process. */
   sealed interface Call {}
 

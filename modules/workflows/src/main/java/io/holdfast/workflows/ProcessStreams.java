@@ -11,6 +11,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Commands;
+import io.holdfast.eventstore.decider.Committed;
 import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.workflows.ProcessDecider.Answer;
 import io.holdfast.workflows.ProcessDecider.Take;
@@ -162,6 +163,10 @@ final class ProcessStreams {
 
   Commands inTransaction(Answer answer) {
     return processes.command(answer.processId(), answer);
+  }
+
+  ProcessState<?> stateAfter(Committed transaction, String processId) {
+    return transaction.decided(processes, processId).state();
   }
 
   /** Stores an answer alone; empty if its message has one already. */

@@ -8,8 +8,8 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Commands;
-import io.holdfast.eventstore.decider.Decider;
 import io.holdfast.eventstore.decider.StatePolicy;
+import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.workflows.WorkflowEvent.UniqueKeyClaimed;
 import io.holdfast.workflows.WorkflowEvent.UniqueKeyReleased;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ import javax.crypto.spec.SecretKeySpec;
  * changed or released in one transaction with a command to its owner. Thread-safe.
  *
  * <pre>{@code
- * accounts.command("17", new Register(email)).and(emails.claim(email, "17")).handle();
+ * accounts.command("17", new Register(email)).and(emails.claim(email, "17")).commit();
  * }</pre>
  *
  * <p>Each key has the stream {@code NAME.key|HASH}. The hash is an HMAC-SHA256 with a secret, so
@@ -180,7 +180,7 @@ public final class UniqueKeys {
 
   /** The state of a key is its owner. */
   private record Ownership(String name)
-      implements Decider<Change, Optional<String>, WorkflowEvent> {
+      implements StreamDecider<Change, Optional<String>, WorkflowEvent> {
     @Override
     public Optional<String> initialState() {
       return Optional.empty();

@@ -3,7 +3,7 @@ package io.holdfast.workflows;
 
 /**
  * The events that this module stores. Register this type with the store's serializer, under the
- * simple names of the records, as {@code EventStore.start(system, WorkflowEvent.class, …)} does.
+ * simple names of the records, as {@code EventStore.of(system, WorkflowEvent.class, …)} does.
  * Applications need not read them. Times are in milliseconds since 1970.
  */
 public sealed interface WorkflowEvent {

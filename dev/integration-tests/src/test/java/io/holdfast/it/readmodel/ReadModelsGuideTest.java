@@ -116,7 +116,7 @@ class ReadModelsGuideTest {
               .withFallback(ConfigFactory.load()));
   private final EventStore store =
       InMemoryEventStore.builder(system)
-          .serializer(JsonEventSerializer.create(OrderPaid.class, CustomerRegistered.class))
+          .serializer(JsonEventSerializer.of(OrderPaid.class, CustomerRegistered.class))
           .start();
   private final TypedStreams<OrderPaid> orders = store.streams("Order", OrderPaid.class);
 

@@ -81,7 +81,7 @@ class DefaultStartTest {
     }
   }
 
-  private final EventStore store = InMemoryEventStore.create(Counted.class);
+  private final EventStore store = InMemoryEventStore.of(Counted.class);
   private final TypedStreams<Counted> counters = store.streams("Counter", Counted.class);
   private final Handler handler = new Handler();
 

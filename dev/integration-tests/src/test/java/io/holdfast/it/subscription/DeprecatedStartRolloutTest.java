@@ -34,7 +34,7 @@ class DeprecatedStartRolloutTest {
             KEYSPACES.empty(),
             2,
             "holdfast.journal.feed = on",
-            builder -> builder.serializer(JsonEventSerializer.create(Counted.class)))) {
+            builder -> builder.serializer(JsonEventSerializer.of(Counted.class)))) {
       TypedStreams<Counted> counters = cluster.store(0).streams("Counter", Counted.class);
       Handler handler = new Handler();
       Supplier<DurableSubscription> oldBuild =

@@ -122,7 +122,7 @@ class WorkflowRecipesGuideTest {
       for (String id : ids) {
         String email = Blocking.await(accounts.load(id)).state();
         var claim = accounts.command(id, new ConfirmEmail(email)).and(emails.claim(email, id));
-        if (Blocking.await(claim.tryHandle()) instanceof CommandResult.Refused) {
+        if (Blocking.await(claim.tryCommit()) instanceof CommandResult.Refused) {
           refused.add(id);
         }
       }
@@ -184,7 +184,7 @@ class WorkflowRecipesGuideTest {
   private final EventStore store =
       InMemoryEventStore.builder(system)
           .serializer(
-              JsonEventSerializer.create(
+              JsonEventSerializer.of(
                   WorkflowEvent.class,
                   ChargeRequested.class,
                   RecordOutcome.class,

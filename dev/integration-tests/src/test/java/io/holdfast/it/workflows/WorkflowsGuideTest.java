@@ -106,7 +106,7 @@ class WorkflowsGuideTest {
 
     static CompletionStage<?> register(
         CommandService<Register, ?, ?> accounts, UniqueKeys emails, String id, String email) {
-      return accounts.command(id, new Register(email)).and(emails.claim(email, id)).handle();
+      return accounts.command(id, new Register(email)).and(emails.claim(email, id)).commit();
     }
   }
 
@@ -156,7 +156,7 @@ class WorkflowsGuideTest {
         InMemoryEventStore.builder()
             .clock(past)
             .serializer(
-                JsonEventSerializer.create(BookingEvent.class, Expire.class, WorkflowEvent.class))
+                JsonEventSerializer.of(BookingEvent.class, Expire.class, WorkflowEvent.class))
             .start();
     TypedStreams<BookingEvent> streams = store.streams("Booking", BookingEvent.class);
     CommandService<BookingCommand, Integer, BookingEvent> bookings =
@@ -180,7 +180,7 @@ class WorkflowsGuideTest {
 
   @Test
   void anAddressHasOneAccount() {
-    EventStore store = InMemoryEventStore.create(Register.class, WorkflowEvent.class);
+    EventStore store = InMemoryEventStore.of(Register.class, WorkflowEvent.class);
     CommandService<Register, Integer, Register> accounts =
         CommandService.of(store.streams("Account", Register.class), new Plain<>(it -> it));
     UniqueKeys emails = await(Registration.emails(store, "0123456789abcdef"));
