@@ -170,10 +170,11 @@ final class EventRedaction {
     if (stored == null) {
       return;
     }
-    EventRow clean = cleaned(EventRows.read(id, stored).orElseThrow());
+    EventRow before = EventRows.read(id, stored).orElseThrow();
+    EventRow clean = cleaned(before);
     long epoch = reads.owner(id).orElseThrow().epoch();
     for (BoundStatement write :
-        EventRewrite.writes(rows.prepare(EventRewrite.STATEMENT), stored, clean, epoch)) {
+        EventRewrite.writes(rows.prepare(EventRewrite.STATEMENT), stored, before, clean, epoch)) {
       Answers.get(node.writer().confirm(id)); // Fails if another run has taken the lock over.
       node.change(() -> rows.write(write));
     }

@@ -299,7 +299,12 @@ class RedactTest {
     assertThat(assertCode(2, replace("11", option("metadata", "[]"))).err())
         .contains("JSON object");
 
-    BoundStatement late = firstWriteOfAnotherRun("Card|1", 11);
+    BoundStatement late;
+    try (KeyspaceReader keyspace = tool.open()) {
+      List<BoundStatement> writes = writesOfRun(new RawRows(keyspace), "Card|1", 11, 1, true);
+      CASSANDRA.session().execute(writes.get(0));
+      late = writes.get(1);
+    }
     assertCode(0, replace("11", option("payload", "{\"pin\":0}")));
     CASSANDRA.session().execute(late);
     assertCode(0, replace("11", option("metadata", "{\"userId\":\"bob\"}")));
@@ -314,23 +319,70 @@ class RedactTest {
     return tool.run("redact", "--stream=Card|1", "--at=" + version, content, "--apply", "-y");
   }
 
-  /** It adds a column, so that its header beats others with the same padding. */
-  private BoundStatement firstWriteOfAnotherRun(String id, long version) throws Exception {
-    try (KeyspaceReader keyspace = tool.open()) {
-      Row row =
-          get(new RawRows(keyspace)
-                  .scan(EventsTable.SCAN_PARTITION, id, 0L, version, version)
-                  .all())
-              .get(0);
-      long time = EventRows.read(id, row).orElseThrow().timestampMillis();
-      var data =
-          new EventData("e", "Set", SerializedPayload.json(1, ByteString.fromString("1")), "{}");
-      return EventRewrite.writes(
-              CASSANDRA.session().prepare(EventRewrite.STATEMENT.cql().formatted(tool.keyspace())),
-              row,
-              new EventRow(id, version, time, "", "", Set.of(), new StreamEvent(data), null),
-              BatchRows.epoch(row) + 1)
-          .get(0);
+  private static Row row(RawRows rows, String id, long version) throws Exception {
+    return get(rows.scan(EventsTable.SCAN_PARTITION, id, 0L, version, version).all()).get(0);
+  }
+
+  /** The payload is the run's number. A header with metadata beats others with the same padding. */
+  private static List<BoundStatement> writesOfRun(
+      RawRows rows, String id, long version, int run, boolean hasMetadata) throws Exception {
+    Row row = row(rows, id, version);
+    EventRow stored = EventRows.read(id, row).orElseThrow();
+    EventData old = ((StreamEvent) stored.content()).data();
+    var json = SerializedPayload.json(1, ByteString.fromString(String.valueOf(run)));
+    var data = new EventData(old.id(), old.type(), json, hasMetadata ? "{}" : null);
+    return EventRewrite.writes(
+        CASSANDRA.session().prepare(rows.prepare(EventRewrite.STATEMENT).getQuery()),
+        row,
+        stored,
+        new EventRow(
+            id, version, stored.timestampMillis(), "", "", Set.of(), new StreamEvent(data), null),
+        BatchRows.epoch(row) + 2L * run);
+  }
+
+  /** Three runs rewrite both events of a batch. Each crashes at one of its four writes, or ends. */
+  @Test
+  void eventsStayIntactWhereverRunsCrashAndWheneverTheirLastWritesArrive() throws Exception {
+    int crashPoints = 5 * 5 * 5;
+    int cases = crashPoints * 4; // The order of late writes, and whose header wins a tie.
+    // These runs leave outdated copies, which the other tests would find.
+    Tool own = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+    try (Application node = Application.start(CASSANDRA.config(), own.keyspace())) {
+      for (int i = 0; i < cases; i++) {
+        get(
+            node.store()
+                .appendBatch(
+                    AppendBatchInput.of(
+                        "Crash|" + i, List.of(NewEvent.of("Set", 0), NewEvent.of("Set", 0)))));
+      }
+    }
+    try (KeyspaceReader keyspace = own.open()) {
+      RawRows rows = new RawRows(keyspace);
+      for (int i = 0; i < cases; i++) {
+        String id = "Crash|" + i;
+        int[] crashAt = {i % 5, i / 5 % 5, i / 25 % 5};
+        int variant = i / crashPoints;
+        List<BoundStatement> late = new ArrayList<>();
+        for (int run = 1; run <= 3; run++) {
+          boolean hasMetadata = run % 2 == variant % 2;
+          List<BoundStatement> writes = new ArrayList<>(writesOfRun(rows, id, 1, run, hasMetadata));
+          writes.addAll(writesOfRun(rows, id, 2, run, hasMetadata));
+          writes.subList(0, crashAt[run - 1]).forEach(CASSANDRA.session()::execute);
+          late.addAll(
+              variant < 2 ? 0 : late.size(),
+              writes.stream().skip(crashAt[run - 1]).limit(1).toList());
+        }
+        for (BoundStatement write : late) {
+          CASSANDRA.session().execute(write);
+          long version = write.getLong("seq_nr");
+          EventRow intact = EventRows.read(id, row(rows, id, version)).orElseThrow();
+          if (crashAt[2] >= 2 * version) {
+            assertThat(((StreamEvent) intact.content()).data().payload().bytes().utf8String())
+                .as(id)
+                .isEqualTo("3");
+          }
+        }
+      }
     }
   }
 

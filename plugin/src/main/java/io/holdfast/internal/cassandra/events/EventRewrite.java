@@ -19,6 +19,17 @@ import java.util.Map;
  * higher. So the new header gets more {@linkplain EventHeader#encode(int) padding} than the old
  * one. The other columns get the present owner's epoch, which is above that of all earlier
  * rewrites, and below the write time of all later deletions.
+ *
+ * <p>Writes of interrupted rewrites may arrive at any time. Header and content still match, because
+ * of two writes with different content, the later one has both more padding and a higher write
+ * time. A rewrite that reads the padding p ensures this in two steps:
+ *
+ * <ol>
+ *   <li>It writes the content that it has read again, with the padding p + 2. This write beats all
+ *       earlier ones, except the same step of a rewrite that has read the same content.
+ *   <li>It writes the new content with p + 3. Each later rewrite reads at least p + 2, so already
+ *       its first step beats this one.
+ * </ol>
  */
 public final class EventRewrite {
   private static final String ROW =
@@ -37,34 +48,45 @@ public final class EventRewrite {
   private EventRewrite() {}
 
   /**
-   * The writes to make, each after the previous one is acknowledged. There are two, because a write
-   * of an interrupted rewrite may still arrive. Its header may beat that of the first write, which
-   * has the same padding, but never that of the second.
+   * The writes to make, each after the previous one is acknowledged. The caller must confirm its
+   * ownership before each.
    *
    * @param stored the intact row, as {@link EventsTable#SCAN_PARTITION} selects it
-   * @param event differs from the stored one only in payload, content type and metadata
+   * @param before the event of that row
+   * @param after differs from it only in payload, content type and metadata
    */
   public static List<BoundStatement> writes(
-      PreparedStatement statement, Row stored, EventRow event, long ownersEpoch) {
+      PreparedStatement statement, Row stored, EventRow before, EventRow after, long ownersEpoch) {
+    ByteBuffer header = stored.getBytesUnsafe("header");
+    int padding = header == null ? 0 : EventHeader.paddingOf(header);
+    // Epochs are at least two apart. The clearing in between covers only rows after the settled
+    // ones.
+    return List.of(
+        write(statement, stored, before, padding + 2, ownersEpoch - 1),
+        write(statement, stored, after, padding + 3, ownersEpoch));
+  }
+
+  private static BoundStatement write(
+      PreparedStatement statement, Row stored, EventRow event, int padding, long writeTime) {
     Map<ContentColumn, ByteBuffer> columns = ContentColumn.of(event.content());
     EventHeader header = header(HeaderColumns.read(stored), event, columns);
     String id = event.persistenceId();
     long partitionNr = stored.getLong("partition_nr");
-    BoundStatement content =
-        statement
-            .bind(BatchRows.epoch(stored), null, id, partitionNr, event.sequenceNr(), ownersEpoch)
-            .setString("persistence_id", id) // Sets each variable of this name.
-            .setLong("partition_nr", partitionNr)
-            .setLong("seq_nr", event.sequenceNr())
-            .setBytesUnsafe("content_type", columns.get(ContentColumn.CONTENT_TYPE))
-            .setBytesUnsafe("json", columns.get(ContentColumn.JSON))
-            .setBytesUnsafe("payload", columns.get(ContentColumn.PAYLOAD))
-            .setBytesUnsafe("metadata", columns.get(ContentColumn.METADATA));
-    ByteBuffer before = stored.getBytesUnsafe("header");
-    int padding = before == null ? 0 : EventHeader.paddingOf(before);
-    return List.of(
-        content.setBytesUnsafe("header", header.encode(padding + 1)),
-        content.setBytesUnsafe("header", header.encode(padding + 2)));
+    return statement
+        .bind(
+            BatchRows.epoch(stored),
+            header.encode(padding),
+            id,
+            partitionNr,
+            event.sequenceNr(),
+            writeTime)
+        .setString("persistence_id", id) // Sets each variable of this name.
+        .setLong("partition_nr", partitionNr)
+        .setLong("seq_nr", event.sequenceNr())
+        .setBytesUnsafe("content_type", columns.get(ContentColumn.CONTENT_TYPE))
+        .setBytesUnsafe("json", columns.get(ContentColumn.JSON))
+        .setBytesUnsafe("payload", columns.get(ContentColumn.PAYLOAD))
+        .setBytesUnsafe("metadata", columns.get(ContentColumn.METADATA));
   }
 
   private static EventHeader header(
