@@ -2,6 +2,7 @@
 package io.holdfast.eventstore;
 
 import io.holdfast.feed.FeedOffset;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,20 @@ public final class UnreadableEventException extends RejectedException {
   private final long version;
   private final String type;
   private final transient @Nullable FeedOffset offset;
+  private final @Nullable Instant recordedAt;
 
   public UnreadableEventException(
       String streamId, long version, String type, @Nullable FeedOffset offset, Throwable cause) {
+    this(streamId, version, type, /* recordedAt= */ null, offset, cause);
+  }
+
+  public UnreadableEventException(
+      String streamId,
+      long version,
+      String type,
+      @Nullable Instant recordedAt,
+      @Nullable FeedOffset offset,
+      Throwable cause) {
     super(
         streamId,
         "event %s of stream '%s' (type '%s') cannot be read: %s%s"
@@ -32,6 +44,7 @@ public final class UnreadableEventException extends RejectedException {
     this.version = version;
     this.type = type;
     this.offset = offset;
+    this.recordedAt = recordedAt;
   }
 
   /** The event's version in its stream. */
@@ -42,6 +55,11 @@ public final class UnreadableEventException extends RejectedException {
   /** The logical type name that the event is stored with. */
   public String type() {
     return type;
+  }
+
+  /** When the event was stored, if that is known. */
+  public Optional<Instant> recordedAt() {
+    return Optional.ofNullable(recordedAt);
   }
 
   /**

@@ -81,23 +81,28 @@ final class PastState<S, E> {
   }
 
   private CompletionStage<Decided<S, E>> foldFrom(long next) {
-    return next > lastVersion
-        ? completedFuture(result(lastVersion))
-        : read(next, lastVersion).thenCompose(page -> fold(next, page));
+    return next > lastVersion ? completedFuture(result(lastVersion)) : foldPage(next, lastVersion);
   }
 
-  /** An unreadable event ends the page, because it may be later than the wanted time. */
-  private CompletionStage<ReadStreamResult> read(long from, long to) {
+  private CompletionStage<Decided<S, E>> foldPage(long from, long to) {
     var range = ReadStreamOptions.all().fromVersion(from).toVersion(to).limit(PAGE_EVENTS);
     return store
         .readStream(streamId, range, StreamPages.PAGE_BYTES)
-        .exceptionallyCompose(
-            failure ->
-                Stages.unwrap(failure) instanceof UnreadableEventException event
-                        && event.version() > from
-                        && event.version() <= to
-                    ? read(from, event.version() - 1)
-                    : failedFuture(failure));
+        .handle(
+            (page, failure) -> failure == null ? fold(from, page) : foldBefore(failure, from, to))
+        .thenCompose(rest -> rest);
+  }
+
+  /** An unreadable event matters only if the wanted state includes it. */
+  private CompletionStage<Decided<S, E>> foldBefore(Throwable failure, long from, long to) {
+    if (Stages.unwrap(failure) instanceof UnreadableEventException event && event.version() <= to) {
+      if (event.version() > from) {
+        return foldPage(from, event.version() - 1);
+      } else if (event.recordedAt().filter(time::isBefore).isPresent()) {
+        return completedFuture(result(from - 1));
+      }
+    }
+    return failedFuture(failure);
   }
 
   private CompletionStage<Decided<S, E>> fold(long from, ReadStreamResult page) {

@@ -22,6 +22,7 @@ import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.SerializedPayload;
 import io.holdfast.serialization.TypedPayload;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -225,7 +226,9 @@ record EventCodec(
       }
       return events;
     } catch (Exception e) { // a serializer may throw any exception
-      throw new UnreadableEventException(streamId, versioned.version(), data.type(), offset, e);
+      Instant time = Instant.ofEpochMilli(versioned.event().timestampMillis());
+      throw new UnreadableEventException(
+          streamId, versioned.version(), data.type(), time, offset, e);
     }
   }
 

@@ -93,12 +93,15 @@ class DecidersInMemoryTest {
       time.advance(Duration.ofSeconds(1));
       get(events.append(AppendEventInput.of("a", NewEvent.of(new Account.Deposited(1)))));
     }
+    time.advance(Duration.ofSeconds(1));
     get(events.append(AppendEventInput.of("a", "Broken", "")));
     var service = CommandService.of(events, new Account(), Account.Event.class);
 
     assertThat(get(service.loadAt("a", 1_001)).state()).isEqualTo(1_001);
     assertThat(get(service.loadAt("a", Instant.ofEpochSecond(1_200))).state()).isEqualTo(1_200);
-    failure(service.loadAt("a", Instant.MAX), UnreadableEventException.class);
+    assertThat(get(service.loadAt("a", Instant.ofEpochSecond(1_500))))
+        .isEqualTo(get(service.loadAt("a", 1_500)));
+    failure(service.loadAt("a", Instant.ofEpochSecond(1_501)), UnreadableEventException.class);
   }
 
   @Test
