@@ -20,8 +20,11 @@ import java.util.stream.Collectors;
  *
  * <p>The check deserializes every stored event of the event store, with the upcasters. It does not
  * join a cluster or write anything. It leaves out snapshots, and the events of persistent actors.
- * It does not run deciders, and accepts whatever the serializer accepts, such as a renamed field
- * that is read as {@code null}.
+ * It does not run deciders.
+ *
+ * <p>With the JSON serializers, a renamed field also makes an event unreadable: its class ignores a
+ * stored value, and has a field that the event lacks. If you have removed one field and added
+ * another, name the removed one in {@code @JsonIgnoreProperties}.
  *
  * @param events how many stored events were checked
  * @param skipped how many of them gave no payload, because they are erased, or because the

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.json.JsonBinding;
 import io.holdfast.internal.serialization.json.Language;
+import io.holdfast.internal.serialization.json.RenamedFields;
 import java.io.IOException;
 
 /** Converts payloads to JSON and back with Jackson 2, for {@link JsonEventSerializer}. */
@@ -39,11 +40,19 @@ final class Jackson2Binding implements JsonBinding {
 
   @Override
   public Object read(byte[] json, Class<?> target) throws IOException {
-    return requireNonNullElse(parse(json, target), mapper.nullNode());
+    return RenamedFields.checked(
+        this,
+        target,
+        () -> requireNonNullElse(parse(json, target), mapper.nullNode()),
+        () -> parse(json, JsonNode.class));
   }
 
   @Override
   public Object convert(JsonNode tree, Class<?> target) throws IOException {
+    return RenamedFields.checked(this, target, () -> bind(tree, target), () -> tree);
+  }
+
+  private Object bind(JsonNode tree, Class<?> target) throws IOException {
     // A Java object in a POJO node, or a tree that stays one, is not parsed, and keeps its -0.0.
     Object read =
         JsonNode.class.isAssignableFrom(target) || tree.isPojo()

@@ -3,8 +3,11 @@ package io.holdfast.serialization;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,6 +16,7 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -28,6 +32,7 @@ import io.holdfast.internal.serialization.json.ForeignAnnotations;
 import io.holdfast.internal.serialization.json.Jackson;
 import io.holdfast.internal.serialization.json.Language;
 import io.holdfast.internal.serialization.json.OtherNames;
+import io.holdfast.internal.serialization.json.RenamedFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +68,22 @@ final class Jackson2Rules extends SimpleModule {
     context.insertAnnotationIntrospector(new ImpliedAnnotations(context.getOwner()));
     context.addBeanSerializerModifier(new Writing());
     context.addBeanDeserializerModifier(new Reading());
+    context.addDeserializationProblemHandler(new UnknownFields());
+  }
+
+  private static final class UnknownFields extends DeserializationProblemHandler {
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        JsonDeserializer<?> deserializer,
+        Object beanOrClass,
+        String name) {
+      if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
+        RenamedFields.noteUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+      }
+      return false; // Jackson goes on as it is configured.
+    }
   }
 
   private final class ImpliedAnnotations extends NopAnnotationIntrospector {

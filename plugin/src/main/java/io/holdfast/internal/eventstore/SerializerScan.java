@@ -22,6 +22,7 @@ import io.holdfast.internal.query.ToolSystems;
 import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.jackson3.Jackson3Trees;
 import io.holdfast.internal.serialization.json.Jackson;
+import io.holdfast.internal.serialization.json.RenamedFields;
 import io.holdfast.serialization.EventData;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -115,7 +116,13 @@ public final class SerializerScan {
   private void check(EventCodec ready, String streamId, VersionedEvent event) {
     events++;
     try {
-      List<StreamDomainEvent<?>> parts = ready.decode(streamId, event, /* offset= */ null);
+      List<RenamedFields.Renamed> renamed = new ArrayList<>();
+      List<StreamDomainEvent<?>> parts =
+          RenamedFields.reportingTo(
+              renamed::add, () -> ready.decode(streamId, event, /* offset= */ null));
+      if (!renamed.isEmpty()) {
+        count(streamId, event, /* lacksClass= */ false, explain(renamed.get(0), event));
+      }
       if (parts.stream().allMatch(part -> part.payload() instanceof ErasedPayload)) {
         skipped++;
       }
@@ -134,6 +141,16 @@ public final class SerializerScan {
           /* lacksClass= */ false,
           String.valueOf(requireNonNull(e.getCause()).getMessage()));
     }
+  }
+
+  /** A stored name may be the key of a map, so it is quoted only from plain JSON. */
+  private static String explain(RenamedFields.Renamed field, VersionedEvent event) {
+    boolean isPlain = event.event().data().payload().isJson();
+    return "%s ignores %s, and finds no value for %s. If the field was renamed, add an upcaster or @JsonAlias. If it was removed, name it in @JsonIgnoreProperties"
+        .formatted(
+            field.type().getName(),
+            isPlain ? "the stored field '%s'".formatted(field.stored()) : "a stored field",
+            field.missing());
   }
 
   /** An application's own serializer need not name its types, so its objects count as classes. */

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.EventStore;
@@ -20,8 +23,10 @@ import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestConfig;
+import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.Jackson3EventSerializer;
+import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.testkit.CassandraExtension;
@@ -51,6 +56,36 @@ class SerializerCheckTest {
   record Rated(String stars) {}
 
   record RatedAsNumber(int stars) {}
+
+  record Line(String item, int cents) {
+    public boolean isFree() {
+      return cents == 0;
+    }
+  }
+
+  record Billed(List<Line> lines) {}
+
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  record Priced(String item, int price) {}
+
+  record Renamed(List<Priced> lines) {}
+
+  record Removed(List<Unpriced> lines) {
+    record Unpriced(String item) {}
+  }
+
+  record Added(List<Taxed> lines) {
+    record Taxed(String item, int cents, int tax) {
+      public boolean isFree() {
+        return cents == 0;
+      }
+    }
+  }
+
+  record Aliased(@JsonAlias("lines") List<Line> items) {}
+
+  @JsonIgnoreProperties("lines")
+  record Replaced(String note) {}
 
   private static JsonEventSerializer.Builder ratedAs(Class<?> type) {
     return JsonEventSerializer.builder().register("Rated", type, 2).drop("Rated", 1);
@@ -151,6 +186,51 @@ class SerializerCheckTest {
                 .toString())
         .contains("1 unreadable")
         .doesNotContain("secret");
+    assertThat(
+            findings
+                .apply(JsonEventSerializer.builder().register("Rated", Opened.class).build())
+                .toString())
+        .contains("[title]")
+        .doesNotContain("stars");
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("store")
+  void findsARenamedFieldButAcceptsOtherChangesOfFields() {
+    String keyspace = KEYSPACES.empty();
+    var two = JsonEventSerializer.builder();
+    var three = Jackson3EventSerializer.builder();
+    try (TestCluster running = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      for (Class<?> next :
+          List.of(
+              Renamed.class,
+              Removed.class,
+              Added.class,
+              Aliased.class,
+              Replaced.class,
+              Opened.class)) {
+        two.register(next);
+        three.register(next);
+        var old = new Billed(List.of(new Line("tea", 250)));
+        get(running.store(0).append(AppendEventInput.of("Bill|1", next.getSimpleName(), old)));
+      }
+    }
+    Config config = TestConfig.node(CASSANDRA, keyspace, "");
+
+    for (EventSerializer next :
+        List.of(two.build(), CompressingEventSerializer.of(three.build()))) {
+      SerializerCheck check = get(SerializerCheck.run(config, next));
+      assertThat(check.findings()).extracting(Finding::type).containsExactly("Opened", "Renamed");
+      assertThatThrownBy(check::orThrow)
+          .hasMessageContainingAll("'cents'", "[price]", "@JsonAlias");
+    }
+
+    two.upcaster("Opened", 1, old -> List.of(new JsonEvent("Aliased", 1, old.payload())))
+        .upcaster("Added", 1, old -> List.of(new JsonEvent("Renamed", 1, old.payload())));
+    assertThat(get(SerializerCheck.run(config, two.build())).findings())
+        .extracting(Finding::type)
+        .containsExactly("Added", "Renamed");
   }
 
   @Test

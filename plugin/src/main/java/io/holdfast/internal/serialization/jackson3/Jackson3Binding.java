@@ -8,6 +8,7 @@ import io.holdfast.internal.serialization.NegativeZeros;
 import io.holdfast.internal.serialization.json.ContentOrder;
 import io.holdfast.internal.serialization.json.JsonBinding;
 import io.holdfast.internal.serialization.json.Language;
+import io.holdfast.internal.serialization.json.RenamedFields;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,8 +91,12 @@ public final class Jackson3Binding implements JsonBinding {
   }
 
   @Override
-  public Object read(byte[] json, Class<?> target) {
-    return read(mapper, json, target);
+  public Object read(byte[] json, Class<?> target) throws IOException {
+    return RenamedFields.checked(
+        this,
+        target,
+        () -> read(mapper, json, target),
+        () -> jackson2.read(json, jackson2.treeType()));
   }
 
   /** Parses fewer than four bytes as a string; {@code Jackson2Binding.parse} has the reason. */

@@ -8,16 +8,22 @@ import io.holdfast.internal.serialization.json.ForeignAnnotations;
 import io.holdfast.internal.serialization.json.Jackson;
 import io.holdfast.internal.serialization.json.Language;
 import io.holdfast.internal.serialization.json.OtherNames;
+import io.holdfast.internal.serialization.json.RenamedFields;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.std.StdValueInstantiator;
 import tools.jackson.databind.introspect.Annotated;
@@ -54,6 +60,22 @@ final class Jackson3Rules extends SimpleModule {
     context.insertAnnotationIntrospector(new NamesAndCreators());
     context.addSerializerModifier(new Writing());
     context.addDeserializerModifier(new Reading());
+    context.addHandler(new UnknownFields());
+  }
+
+  private static final class UnknownFields extends DeserializationProblemHandler {
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        ValueDeserializer<?> deserializer,
+        Object beanOrClass,
+        String name) {
+      if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
+        RenamedFields.noteUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+      }
+      return false; // Jackson goes on as it is configured.
+    }
   }
 
   private void checkAnnotations(MapperConfig<?> config, Class<?> type) {
