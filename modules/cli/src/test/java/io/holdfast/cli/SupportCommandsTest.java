@@ -153,11 +153,18 @@ class SupportCommandsTest {
     assertThat(run(ExitCode.WRONG_USE, "subscriptions reset --to beginning"))
         .contains("subscriptions rebuild");
     assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild")).contains("onRebuild", "--emptied");
-    run(ExitCode.FINE, "subscriptions rebuild --emptied");
+    run(ExitCode.FINE, "subscriptions rebuild --emptied seen");
     run(ExitCode.FINE, "subscriptions resume");
 
     assertComplete(model);
-    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied")).contains("not paused");
+    for (String tables : List.of("seen", "PUBLIC.\"SEEN\"")) {
+      assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied " + tables))
+          .contains("has rows");
+    }
+    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied sean")).contains("sean");
+    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied seen;--"))
+        .contains("not a table name");
+    assertComplete(model);
   }
 
   @Test
@@ -229,21 +236,24 @@ class SupportCommandsTest {
   }
 
   @Test
-  void refusesToRebuildEmptiedTablesWhileATransactionIsOpen() throws Exception {
+  void refusesToRebuildTablesThatGotRowsAfterTheyWereEmptied() throws Exception {
     mayCommit = new CompletableFuture<>();
     DurableSubscription model = start(model());
-    awaitError(model, "has not completed");
-    get(model.pause());
     try {
-      assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied --wait 3"))
-          .contains("not paused yet");
+      awaitError(model, "has not completed");
+      get(model.pause());
+      execute("DELETE FROM seen");
     } finally {
       mayCommit.complete(null);
     }
+    run(ExitCode.FINE, "subscriptions pause");
+
+    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied seen"))
+        .contains("table seen has rows");
 
     run(ExitCode.FINE, "subscriptions pause");
     execute("DELETE FROM seen");
-    run(ExitCode.FINE, "subscriptions rebuild --emptied");
+    run(ExitCode.FINE, "subscriptions rebuild --emptied seen");
     run(ExitCode.FINE, "subscriptions resume");
     assertComplete(model);
   }

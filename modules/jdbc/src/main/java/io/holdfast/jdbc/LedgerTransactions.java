@@ -334,13 +334,19 @@ final class LedgerTransactions implements LedgerStore {
   }
 
   @Override
-  public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied) {
-    if (definition.onRebuild().isEmpty() && !isEmptied) {
+  public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, List<String> emptied) {
+    if (definition.onRebuild().isEmpty() && emptied.isEmpty()) {
       return CompletableFuture.failedFuture(
           new IllegalArgumentException(
-              "it has no onRebuild, so its nodes do not know which tables to empty. Pause it, empty its tables, run holdfast subscriptions rebuild with --emptied, and resume it"));
+              "it has no onRebuild, so its nodes do not know which tables to empty. Pause it, empty its tables, run holdfast subscriptions rebuild with --emptied and their names, and resume it"));
     }
-    return rebuilds.apply(from, definition.onRebuild().orElse(connection -> {}));
+    JdbcWork clear = definition.onRebuild().orElse(connection -> {});
+    return rebuilds.apply(
+        from,
+        connection -> {
+          new EmptiedTables(emptied).requireEmpty(connection);
+          clear.run(connection);
+        });
   }
 
   /**

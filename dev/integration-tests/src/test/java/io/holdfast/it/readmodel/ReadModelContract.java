@@ -28,6 +28,7 @@ import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
+import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.it.readmodel.Booking.Booked;
 import io.holdfast.it.readmodel.Booking.Upgraded;
 import io.holdfast.jdbc.JdbcHandler;
@@ -291,6 +292,24 @@ abstract class ReadModelContract {
     get(rebuilt);
     assertComplete(model);
     assertThat(calls).hasValue(4);
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("sql")
+  void aRebuildOfEmptiedTablesSeesTheTransactionThatItHasWaitedFor() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    then = (connection, event) -> get(released);
+    append("a", new Booked(1));
+    JdbcReadModel model = start();
+    await().until(() -> calls.get() == 1);
+    var rebuilt =
+        SubscriptionOperations.of(system(), store())
+            .rebuild(name, Optional.empty(), List.of("effects"));
+    await().until(ReadModelContract::aRebuildIsInTheDatabase);
+    released.complete(null);
+    assertThat(failure(rebuilt, RejectedException.class)).hasMessageContaining("effects has rows");
+    assertComplete(model);
   }
 
   @Test

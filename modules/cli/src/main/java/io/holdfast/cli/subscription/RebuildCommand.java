@@ -3,6 +3,8 @@ package io.holdfast.cli.subscription;
 
 import io.holdfast.internal.subscription.operations.Outcome;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -23,24 +25,26 @@ final class RebuildCommand extends ChangeCommand {
 
   @Option(
       names = "--emptied",
+      paramLabel = "TABLE",
+      split = ",",
       description =
-          "You have paused the read model, and then emptied its tables. Needed if it has no onRebuild.")
-  private boolean isEmptied;
+          "All tables of the read model, which you have emptied. Needed if it has no onRebuild. The rebuild is refused if one has rows.")
+  private List<String> emptied = new ArrayList<>();
 
   @Override
   String question() {
     return "Rebuilding '%s' %s. Queries see incomplete tables until it has caught up."
         .formatted(
             name(),
-            isEmptied
-                ? "applies its events again, also to any rows that you have left"
-                : "empties its tables");
+            emptied.isEmpty()
+                ? "empties its tables"
+                : "applies its events again, also to any table that you have not named");
   }
 
   @Override
   CompletionStage<Outcome> change(SubscriptionOperations operations) {
     return operations.rebuild(
-        name(), Optional.ofNullable(from).map(ResetCommand.Place::offset), isEmptied);
+        name(), Optional.ofNullable(from).map(ResetCommand.Place::offset), emptied);
   }
 
   @Override

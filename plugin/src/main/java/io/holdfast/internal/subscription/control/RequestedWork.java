@@ -38,8 +38,10 @@ record RequestedWork(LocalSubscription local, Predicate<Subscription> hasInterru
   @Override
   public CompletionStage<?> carryOut(Request request) {
     if (request instanceof Request.Replay replay) {
-      ParkedEvents parked = new ParkedEvents(local);
-      return parked.read().thenApply(replay.events()::among).thenCompose(parked::replay);
+      return local
+          .read()
+          .thenCompose(definition -> replay.events().read(local.parked(definition)))
+          .thenCompose(new ParkedEvents(local)::replay);
     } else if (request instanceof Request.Skip skip) {
       return skip(skip.instance());
     } else if (request instanceof Request.Rebuild rebuild) {
@@ -81,7 +83,7 @@ record RequestedWork(LocalSubscription local, Predicate<Subscription> hasInterru
         .read()
         .thenCompose(
             definition -> {
-              SubscriptionChanges.checkRebuild(definition, request.emptied());
+              SubscriptionChanges.checkRebuild(definition);
               return local.progress().rebuild(from, request.emptied());
             });
   }

@@ -152,9 +152,10 @@ public interface LedgerStore extends TransactionalFeedHandler {
    * Rebuilds for an operator, with the application's callback that empties its tables. Does not
    * block.
    *
-   * @param isEmptied whether the operator has emptied them, so that no callback is needed
+   * @param emptied tables that must be empty in the rebuild's transaction. If there are any, no
+   *     callback is needed
    */
-  CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied);
+  CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, List<String> emptied);
 
   /** Takes no lock, creates nothing, and runs none of the application's code. */
   CompletionStage<Contents> read() throws Exception;

@@ -147,7 +147,7 @@ public interface ProgressStore {
   }
 
   /** Rebuilds a read model in SQL for an operator; see {@code LedgerStore.rebuildOnRequest}. */
-  default CompletionStage<Void> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
+  default CompletionStage<Void> rebuild(Optional<FeedOffset> from, List<String> emptied) {
     return CompletableFuture.failedFuture(
         new IllegalArgumentException("it is not a read model in SQL on this node"));
   }

@@ -207,35 +207,17 @@ record OperatorChanges(
                             + " That has no effect if its handler stores its own offsets, which its nodes' release does not record."));
   }
 
-  CompletionStage<Outcome> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
-    SubscriptionChanges.checkRebuild(before, isEmptied);
-    Request request = new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), isEmptied);
-    CompletionStage<Void> checked = isEmptied ? requirePaused() : completedFuture(null);
-    return checked
-        .thenCompose(done -> nodes.ask(request, Object.class))
+  CompletionStage<Outcome> rebuild(Optional<FeedOffset> from, List<String> emptied) {
+    SubscriptionChanges.checkRebuild(before);
+    Request request = new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), emptied);
+    return nodes
+        .ask(request, Object.class)
         .thenApply(
             committed ->
                 new Outcome(
                     true,
                     "Read model '%s' begins again%s. Its tables are incomplete until it has caught up."
                         .formatted(nodes.name(), before.paused() ? " when you resume it" : "")));
-  }
-
-  /**
-   * A transaction in flight would commit into the emptied tables, and its events would apply twice.
-   * Waiting for the pause would not help, because the tables are emptied already.
-   */
-  private CompletionStage<Void> requirePaused() {
-    return nodes
-        .notFollowing(running, (number, report) -> shows(report, State.PAUSED))
-        .thenAccept(
-            busy -> {
-              if (!busy.isEmpty()) {
-                throw new IllegalArgumentException(
-                    "the instances %s have not paused yet, so its tables may get new rows. Repeat holdfast subscriptions pause until it succeeds, empty the tables again, and rebuild it"
-                        .formatted(busy));
-              }
-            });
   }
 
   CompletionStage<Skipped> skip(OptionalInt chosen) {

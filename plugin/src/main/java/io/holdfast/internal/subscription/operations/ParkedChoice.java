@@ -27,7 +27,7 @@ public record ParkedChoice(boolean all, List<Event> events) {
   }
 
   /** Reads only the streams of the chosen events. */
-  CompletionStage<List<ParkedEvent>> read(ParkedRows rows) {
+  public CompletionStage<List<ParkedEvent>> read(ParkedRows rows) {
     Map<String, Long> lastVersions = new HashMap<>();
     for (Event event : events) {
       lastVersions.merge(

@@ -25,7 +25,7 @@ public sealed interface Request {
   record Skip(int instance) implements Request {}
 
   /** Rebuilds a read model in SQL from an offset, or with null from where it first began. */
-  record Rebuild(@Nullable String from, boolean emptied) implements Request {}
+  record Rebuild(@Nullable String from, List<String> emptied) implements Request {}
 
   /**
    * The result lists those of the instances that run on the node, and follow the stored definition.

@@ -85,7 +85,7 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
   }
 
   /** The checks of a rebuild on request, beside those of each rebuild. */
-  public static void checkRebuild(Subscription definition, boolean isEmptied) {
+  public static void checkRebuild(Subscription definition) {
     if (!isReadModel(definition)) {
       throw new IllegalArgumentException(
           "only a JdbcReadModel can be rebuilt. Pause this subscription, delete its data, %s, and resume it"
@@ -93,9 +93,6 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
                   handlerStoresOffsets(definition)
                       ? "and with it the offsets that its handler stores"
                       : "reset it to the beginning"));
-    } else if (isEmptied && !definition.paused()) {
-      throw new IllegalArgumentException(
-          "it is not paused, so its tables may have new rows. Pause it, empty the tables, rebuild it, and resume it");
     }
   }
 

@@ -129,19 +129,6 @@ public record SubscriptionNodes(
             });
   }
 
-  /** The instances that have not followed a change by now. Each answer covers only one node. */
-  CompletionStage<Set<Integer>> notFollowing(
-      Map<Integer, Progress> running, BiFunction<Integer, Progress, Evidence> evidence) {
-    Set<Integer> followed = ConcurrentHashMap.newKeySet();
-    Map<Integer, Progress> rest = new TreeMap<>(running);
-    return addFollowers(running, evidence, followed)
-        .thenCompose(
-            done ->
-                rest.keySet().removeAll(followed)
-                    ? notFollowing(rest, evidence)
-                    : completedFuture(rest.keySet()));
-  }
-
   private CompletionStage<Void> addFollowers(
       Map<Integer, Progress> running,
       BiFunction<Integer, Progress, Evidence> evidence,

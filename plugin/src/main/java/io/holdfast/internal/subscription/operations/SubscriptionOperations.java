@@ -169,11 +169,11 @@ public final class SubscriptionOperations {
   /**
    * Rebuilds a read model in SQL, and completes when that transaction is committed.
    *
-   * @param isEmptied whether the operator has paused it, and then emptied its tables
+   * @param emptied the tables that the operator has emptied; the transaction fails if one has rows
    */
   public CompletionStage<Outcome> rebuild(
-      String name, Optional<FeedOffset> from, boolean isEmptied) {
-    return change(name, changes -> changes.rebuild(from, isEmptied));
+      String name, Optional<FeedOffset> from, List<String> emptied) {
+    return change(name, changes -> changes.rebuild(from, emptied));
   }
 
   /**

@@ -89,8 +89,8 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
-  public CompletionStage<Void> rebuild(Optional<FeedOffset> from, boolean isEmptied) {
-    return ledger.rebuildOnRequest(from, isEmptied);
+  public CompletionStage<Void> rebuild(Optional<FeedOffset> from, List<String> emptied) {
+    return ledger.rebuildOnRequest(from, emptied);
   }
 
   @Override

@@ -580,7 +580,7 @@ final class ModelDatabase {
 
     /** The database ends the transaction if it takes too long. */
     @Override
-    public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, boolean isEmptied) {
+    public CompletionStage<Void> rebuildOnRequest(Optional<FeedOffset> from, List<String> emptied) {
       rebuild();
       return CompletableFuture.completedFuture(null);
     }

@@ -51,7 +51,7 @@ final class SimulatedRequests {
     Request request =
         world.oneIn(3)
             ? world.any(
-                List.of(new Request.Replay(ParkedChoice.ALL), new Request.Rebuild(null, false)))
+                List.of(new Request.Replay(ParkedChoice.ALL), new Request.Rebuild(null, List.of())))
             : new Request.Skip(world.random.nextInt(rows.definition().instances()));
     World.Machine sender = world.new Machine();
     Duration timeout = Duration.ofMillis(world.random.nextInt(6_000));

@@ -16,6 +16,7 @@ import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import io.holdfast.internal.subscriptionstore.ParkedRows.Listing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -134,15 +135,24 @@ final class StoredSubscriptions implements Subscriptions {
             List.of("from"),
             (name, body) ->
                 report(
-                    operations.reset(name, SubscriptionRoutes.offset(body), /* force= */ false))),
+                    operations.reset(
+                        name, SubscriptionRoutes.offset(body), /* isForced= */ false))),
         new Change(
             "rebuild",
             List.of("emptied"),
             (name, body) ->
-                report(
-                    operations.rebuild(
-                        name, Optional.empty(), body.path("emptied").booleanValue()))),
+                report(operations.rebuild(name, Optional.empty(), emptiedTables(body)))),
         new Change("skip", List.of("instance"), this::skip));
+  }
+
+  private static List<String> emptiedTables(JsonNode body) {
+    JsonNode given = body.path("emptied");
+    if (!given.isMissingNode() && !given.isArray()) {
+      throw Problem.badRequest("emptied must be a list of table names");
+    }
+    List<String> tables = new ArrayList<>();
+    given.forEach(table -> tables.add(table.asText()));
+    return tables;
   }
 
   private CompletionStage<String> skip(String name, JsonNode body) {

@@ -81,13 +81,13 @@ export function subscriptionCard(name, { signal, onChange }) {
   }
 
   function rebuildDialog() {
-    const emptied = h("input", { type: "checkbox" });
+    const emptied = h("input", { type: "text", placeholder: "payments, totals" });
     dialog({
       title: `Rebuild ${name}`,
       className: "danger",
       action: "Rebuild",
-      content: [h("p", {}, "The service empties the read model, and handles all events again. Until it has caught up, its tables are incomplete."), h("label", { class: "check" }, emptied, "I have paused it and emptied its tables myself")],
-      submit: () => send("rebuild", { emptied: emptied.checked }),
+      content: [h("p", {}, "The service empties the read model, and handles all events again. Until it has caught up, its tables are incomplete."), h("label", {}, h("span", {}, "Tables that you have emptied yourself, if it has no onRebuild"), emptied)],
+      submit: () => send("rebuild", { emptied: emptied.value.split(",").map((table) => table.trim()).filter(Boolean) }),
     });
   }
 
