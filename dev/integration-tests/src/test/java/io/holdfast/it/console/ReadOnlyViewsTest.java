@@ -16,8 +16,10 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.SerializerCheck;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.UnsettledStream;
+import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.HostedStreams;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.ToolConsole;
 import io.holdfast.it.fixtures.WriterLogs;
@@ -30,6 +32,7 @@ import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -55,8 +58,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Looks at a keyspace whose writers have died. A service's own readers would write there: they
  * revoke the writer of {@code Lost|1}, whose last event is only in the log, and have {@code Torn|1}
- * claimed, whose takeover was cut off. A stream's actor would claim the process, whose last event
- * is in no log.
+ * claimed, whose takeover was cut off.
  */
 @Tag("slow")
 @Tag("sample")
@@ -92,6 +94,7 @@ class ReadOnlyViewsTest {
   /** An idle service writes its heartbeats. */
   private static final Pattern HEARTBEAT = Pattern.compile("\\.(nodes|writers) ");
 
+  private static final Queue<RegisteredWriter> DEAD = new ConcurrentLinkedQueue<>();
   private static final Queue<CqlGate.Request> WRITES = new ConcurrentLinkedQueue<>();
   private static final Queue<UnsettledStream> WANTED_CLAIMS = new ConcurrentLinkedQueue<>();
 
@@ -114,12 +117,13 @@ class ReadOnlyViewsTest {
     system = service.node(0).system();
     CassandraStorage storage = new CassandraStorage(system);
     get(storage.connect());
+    postponeSweeps(storage);
     runAndKill(
         (writer, network) -> {
           startProcess(writer);
           loseEvent(writer, network, storage);
         });
-    runAndKill((writer, network) -> loseLogEntry(writer, network, storage, PROCESS));
+
     runAndKill((writer, network) -> loseLogEntry(writer, network, storage, "Torn|1"));
     var torn = get(storage.readOwnership("Torn|1")).orElseThrow().owners().get(0);
     get(storage.revoke(torn.writer(), Map.of("Torn|1", torn.epoch())));
@@ -145,6 +149,20 @@ class ReadOnlyViewsTest {
         });
   }
 
+  /** The service would clean up by itself once the heartbeats have been missing for a while. */
+  private static void postponeSweeps(CassandraStorage storage) {
+    Runnable beat =
+        () ->
+            DEAD.forEach(
+                writer ->
+                    storage.heartbeat(
+                        writer.id(), writer.number(), Instant.now(), /* idleAt= */ 0));
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            Duration.ZERO, Duration.ofSeconds(2), beat, system.executionContext());
+  }
+
   private static TestCluster node(String settings) {
     return TestCluster.start(
         CASSANDRA, keyspace, 1, settings, store -> store.serializer(SERIALIZER));
@@ -159,6 +177,7 @@ class ReadOnlyViewsTest {
                     + "pekko.coordinated-shutdown { run-by-actor-system-terminate = off }")) {
       work.accept(writer.store(0), network);
       network.kill();
+      DEAD.addAll(get(new CassandraStorage(system).readWriters(1)));
     }
   }
 
@@ -276,13 +295,14 @@ class ReadOnlyViewsTest {
   /** Runs last, because a running manager writes. */
   @Test
   @Order(Integer.MAX_VALUE)
-  void showsAStateWithoutTakingItsStreamOver() {
+  void showsAStateWithoutTheActorThatMayTakeItsStreamOver() {
     Workflows workflows = Workflows.builder(service.store(0)).run(STAY).start();
     try (HoldfastConsole console = HoldfastConsole.start(service.store(0))) {
-      assertThat(read(console.link(), "/processes/Stay/1")).contains("\"state\":\"in the cellar\"");
+      assertThat(read(console.link(), "/processes/Stay/1")).contains("\"state\":\"in the attic\"");
     } finally {
       get(workflows.stop());
     }
     assertThat(WRITES).filteredOn(write -> write.mentions(PROCESS)).isEmpty();
+    assertThat(get(HostedStreams.of(system))).noneMatch(id -> id.contains("Stay.process"));
   }
 }

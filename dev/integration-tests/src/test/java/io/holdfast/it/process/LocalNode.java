@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.it.fixtures.HostedStreams;
 import io.holdfast.it.fixtures.SingleTries;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.process.Subject.Kind;
