@@ -5,12 +5,15 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cassandra.SessionSetup;
 import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.ReadOnlyUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.setup.Setup;
@@ -49,6 +52,16 @@ public final class ToolSystems {
     Optional<SessionSetup> session = service.settings().setup().get(SessionSetup.class);
     ActorSystem reading =
         ActorSystem.create(service.name() + "-read-only", session.map(setup::and).orElse(setup));
+    // The application may close a shared session as soon as the service has ended.
+    CoordinatedShutdown.get(service)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceStop(),
+            "holdfast-end-read-only-system",
+            () -> {
+              reading.terminate();
+              return Stages.on(SharedThreads.workers(), reading.getWhenTerminated())
+                  .thenApply(ended -> Done.getInstance());
+            });
     service.getWhenTerminated().thenRunAsync(reading::terminate, SharedThreads.workers());
     return reading;
   }

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The routes of the console. Each GET request is answered in an actor system that {@linkplain
  * io.holdfast.internal.cassandra.ReadOnlyUse cannot write}, because even the readers of a service
- * revoke writers and take streams over. Only actions use the storage of the service. The routes of
- * {@link StoreApi} that append, or whose responses have no limit, are left out.
+ * revoke writers and take streams over. Actions use the storage of the service. So do the reads of
+ * subjects' keys, whose shared cache makes an erasure take effect here, too. The routes of {@link
+ * StoreApi} that append, or whose responses have no limit, are left out.
  */
 final class ConsoleRoutes extends Responder {
   private final ActorSystem<?> system;
