@@ -29,8 +29,8 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
  * Runs the tests of {@code docs/guide/spring-boot.md} and of {@code sample-app/example/} with
- * Spring Boot 3, as their readers do. {@code ./release} runs those of the example with Spring Boot
- * 4.
+ * Spring Boot 3, as their readers do. {@code ConsumerProjectsTest} runs those of the example with
+ * Spring Boot 4.
  */
 @Tag("slow")
 class SpringBootGuideTest {
