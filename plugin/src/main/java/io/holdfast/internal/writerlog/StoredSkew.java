@@ -63,7 +63,7 @@ final class StoredSkew {
   private CompletionStage<Void> widen(CompletionStage<Long> number, CompletableFuture<Void> write) {
     number
         .thenCompose(this::storeAt)
-        .whenComplete((done, failure) -> Stages.complete(write, done, failure));
+        .whenComplete((done, failure) -> Stages.complete(write, null, failure));
     return write;
   }
 }

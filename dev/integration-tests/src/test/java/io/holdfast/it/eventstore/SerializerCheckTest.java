@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -215,6 +216,10 @@ class SerializerCheckTest {
         var old = new Billed(List.of(new Line("tea", 250)));
         get(running.store(0).append(AppendEventInput.of("Bill|1", next.getSimpleName(), old)));
       }
+      two.register(Billed.class); // It has lost a field whose name its lines still have.
+      three.register(Billed.class);
+      var withTotal = Map.of("cents", 250, "lines", List.of(new Line("tea", 250)));
+      get(running.store(0).append(AppendEventInput.of("Bill|1", "Billed", withTotal)));
     }
     Config config = TestConfig.node(CASSANDRA, keyspace, "");
 

@@ -68,14 +68,16 @@ final class EventRedaction {
           "'%s' is a persistent actor, whose snapshots cannot simply be deleted. Use --secret-file without --stream."
               .formatted(id));
     }
-    planFor(event);
+    planFor(row, event);
   }
 
   /** Checks a row of {@link EventsTable#SCAN_RANGE}. */
   void check(Row row) {
     String id = requireNonNull(row.getString("persistence_id"));
     try {
-      EventRows.read(id, row).filter(this::hasSecret).ifPresent(this::planFor);
+      EventRows.read(id, row)
+          .filter(event -> hasSecret(event) || EventRewrite.isUnfinished(row))
+          .ifPresent(event -> planFor(row, event));
     } catch (StorageException damaged) {
       if (secret.isIn(row)) { // New checksums would hide the damage.
         plan.leave(
@@ -85,12 +87,12 @@ final class EventRedaction {
     }
   }
 
-  private void planFor(EventRow event) {
+  private void planFor(Row row, EventRow event) {
     String id = event.persistenceId();
     long version = event.sequenceNr();
     String place = "event %s of '%s' (%s)".formatted(version, id, event.type());
     EventRow clean = cleaned(event);
-    if (!clean.equals(event)) {
+    if (!clean.equals(event) || EventRewrite.isUnfinished(row)) {
       streams.add(id);
       plan.change(Plan.Kind.STREAM, "stream '%s'".formatted(id), node -> removeDerived(node, id));
       plan.change(Plan.Kind.EVENT, place, node -> rewrite(node, id, version));

@@ -340,10 +340,35 @@ class RedactTest {
         BatchRows.epoch(row) + 2L * run);
   }
 
-  /** Three runs rewrite both events of a batch. Each crashes at one of its four writes, or ends. */
+  @Test
+  void aRunThatFindsTheNewContentStillBeatsALateWriteOfTheOldOne() throws Exception {
+    Tool own = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+    try (Application node = Application.start(CASSANDRA.config(), own.keyspace())) {
+      get(
+          node.store()
+              .appendBatch(
+                  AppendBatchInput.of("Pin|1", List.of(NewEvent.of("Set", "hunter2-secret")))));
+    }
+    try (KeyspaceReader keyspace = own.open()) {
+      RawRows rows = new RawRows(keyspace);
+      List<BoundStatement> first = writesOfRun(rows, "Pin|1", 1, 1, false);
+      CASSANDRA.session().execute(first.get(0));
+      BoundStatement oldContent = writesOfRun(rows, "Pin|1", 1, 2, false).get(0);
+      CASSANDRA.session().execute(first.get(1));
+
+      assertCode(0, own.run("redact", option("secret-file", "hunter2-secret"), "--apply", "-y"));
+      CASSANDRA.session().execute(oldContent);
+
+      EventRow event = EventRows.read("Pin|1", row(rows, "Pin|1", 1)).orElseThrow();
+      assertThat(((StreamEvent) event.content()).data().payload().bytes().utf8String())
+          .isEqualTo("1");
+    }
+  }
+
+  /** Three runs rewrite both events of a batch. Each crashes at one of its six writes, or ends. */
   @Test
   void eventsStayIntactWhereverRunsCrashAndWheneverTheirLastWritesArrive() throws Exception {
-    int crashPoints = 5 * 5 * 5;
+    int crashPoints = 7 * 7 * 7;
     int cases = crashPoints * 4; // The order of late writes, and whose header wins a tie.
     // These runs leave outdated copies, which the other tests would find.
     Tool own = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
@@ -360,7 +385,7 @@ class RedactTest {
       RawRows rows = new RawRows(keyspace);
       for (int i = 0; i < cases; i++) {
         String id = "Crash|" + i;
-        int[] crashAt = {i % 5, i / 5 % 5, i / 25 % 5};
+        int[] crashAt = {i % 7, i / 7 % 7, i / 49 % 7};
         int variant = i / crashPoints;
         List<BoundStatement> late = new ArrayList<>();
         for (int run = 1; run <= 3; run++) {
@@ -376,7 +401,7 @@ class RedactTest {
           CASSANDRA.session().execute(write);
           long version = write.getLong("seq_nr");
           EventRow intact = EventRows.read(id, row(rows, id, version)).orElseThrow();
-          if (crashAt[2] >= 2 * version) {
+          if (crashAt[2] >= 3 * version - 1) {
             assertThat(((StreamEvent) intact.content()).data().payload().bytes().utf8String())
                 .as(id)
                 .isEqualTo("3");

@@ -22,13 +22,16 @@ import java.util.Map;
  *
  * <p>Writes of interrupted rewrites may arrive at any time. Header and content still match, because
  * of two writes with different content, the later one has both more padding and a higher write
- * time. A rewrite that reads the padding p ensures this in two steps:
+ * time. A rewrite that reads the padding p ensures this in three steps:
  *
  * <ol>
- *   <li>It writes the content that it has read again, with the padding p + 2. This write beats all
- *       earlier ones, except the same step of a rewrite that has read the same content.
- *   <li>It writes the new content with p + 3. Each later rewrite reads at least p + 2, so already
- *       its first step beats this one.
+ *   <li>It writes the content that it has read again, with s, the first odd padding from p + 3 on.
+ *       This write beats all earlier ones, except the same step of a rewrite that has read the same
+ *       content.
+ *   <li>It writes the new content with s + 2. Each later rewrite reads at least s, so already its
+ *       first step beats this one.
+ *   <li>It writes that content again, with s + 3. This even padding shows that no later rewrite has
+ *       read the old content, and could bring it back.
  * </ol>
  */
 public final class EventRewrite {
@@ -57,13 +60,23 @@ public final class EventRewrite {
    */
   public static List<BoundStatement> writes(
       PreparedStatement statement, Row stored, EventRow before, EventRow after, long ownersEpoch) {
-    ByteBuffer header = stored.getBytesUnsafe("header");
-    int padding = header == null ? 0 : EventHeader.paddingOf(header);
+    int first = (padding(stored) + 3) | 1;
     // Epochs are at least two apart. The clearing in between covers only rows after the settled
     // ones.
     return List.of(
-        write(statement, stored, before, padding + 2, ownersEpoch - 1),
-        write(statement, stored, after, padding + 3, ownersEpoch));
+        write(statement, stored, before, first, ownersEpoch - 1),
+        write(statement, stored, after, first + 2, ownersEpoch),
+        write(statement, stored, after, first + 3, ownersEpoch));
+  }
+
+  /** Whether a late write may still change the content. Another rewrite prevents that. */
+  public static boolean isUnfinished(Row stored) {
+    return padding(stored) % 2 == 1;
+  }
+
+  private static int padding(Row stored) {
+    ByteBuffer header = stored.getBytesUnsafe("header");
+    return header == null ? 0 : EventHeader.paddingOf(header);
   }
 
   private static BoundStatement write(

@@ -4,6 +4,7 @@ package io.holdfast.internal.serialization.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,8 +82,8 @@ public final class RenamedFields {
       unknown.removeAll(computedFields(objects, payload, target));
       JsonNode stored = (JsonNode) asTree.get();
       for (Unknown field : unknown) {
-        Set<String> missing = new TreeSet<>();
-        addMissing(stored, field, missing);
+        Set<String> missing =
+            missingIn(stored, field).min(Comparator.comparingInt(Set::size)).orElse(Set.of());
         if (!missing.isEmpty()) {
           listener.accept(new Renamed(field.type(), field.name(), missing));
         }
@@ -100,12 +103,16 @@ public final class RenamedFields {
     }
   }
 
-  /** Jackson does not say which object had the field, so each object with that name counts. */
-  private static void addMissing(JsonNode node, Unknown field, Set<String> missing) {
-    if (node.hasNonNull(field.name())) {
-      field.known().stream().filter(name -> !node.has(name)).forEach(missing::add);
+  /** For each object with that field, as Jackson does not say which it was. The best fit counts. */
+  private static Stream<Set<String>> missingIn(JsonNode node, Unknown field) {
+    Stream<Set<String>> nested =
+        StreamSupport.stream(node.spliterator(), false).flatMap(child -> missingIn(child, field));
+    if (!node.hasNonNull(field.name())) {
+      return nested;
     }
-    node.forEach(child -> addMissing(child, field, missing));
+    Set<String> missing = new TreeSet<>(field.known());
+    missing.removeIf(node::has);
+    return Stream.concat(Stream.of(missing), nested);
   }
 
   private static Object collecting(Set<Unknown> found, Read read) throws IOException {

@@ -86,7 +86,7 @@ export function subscriptionCard(name, { signal, onChange }) {
       title: `Rebuild ${name}`,
       className: "danger",
       action: "Rebuild",
-      content: [h("p", {}, "The service empties the read model, and handles all events again. Until it has caught up, its tables are incomplete."), h("label", {}, h("span", {}, "Tables that you have emptied yourself, if it has no onRebuild"), emptied)],
+      content: [h("p", {}, "The service empties the read model, and handles all events again. Until it has caught up, its tables are incomplete."), h("label", {}, h("span", {}, "If it has no onRebuild, empty all of its tables yourself, and list every one here"), emptied)],
       submit: () => send("rebuild", { emptied: emptied.value.split(",").map((table) => table.trim()).filter(Boolean) }),
     });
   }
