@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The outcome of an append to several streams: all events are stored, or none. */
-public sealed interface AppendAllOutcome {
+public sealed interface AppendAllOutcome extends HasWriteStatus {
   /**
    * All events are stored, exactly once.
    *
@@ -43,6 +43,7 @@ public sealed interface AppendAllOutcome {
   }
 
   /** Whether the events are stored. The answer holds for all streams. */
+  @Override
   default WriteStatus writeStatus() {
     return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * });
  * }</pre>
  */
-public sealed interface AppendOutcome {
+public sealed interface AppendOutcome extends HasWriteStatus {
   /** The events are stored, exactly once. */
   sealed interface Stored extends AppendOutcome {
     /** The events as they are stored, in order; empty for an empty batch. */
@@ -126,6 +126,7 @@ public sealed interface AppendOutcome {
   }
 
   /** Whether the events are stored. */
+  @Override
   default WriteStatus writeStatus() {
     return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
   }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  *     });
  * }</pre>
  */
-public sealed interface Outcome<T> {
+public sealed interface Outcome<T> extends HasWriteStatus {
   /** The operation has succeeded. */
   record Done<T>(T result) implements Outcome<T> {}
 
@@ -61,8 +61,12 @@ public sealed interface Outcome<T> {
     return outcome;
   }
 
-  /** Whether the change is stored. For a read, which stores nothing, use {@link #failure}. */
+  /** Whether the change is stored. If the result is itself an outcome, as with {@code tryHandle}, this is its status. For a read, which stores nothing, use {@link #failure}. */
+  @Override
   default WriteStatus writeStatus() {
+    if (this instanceof Done<T> done && done.result() instanceof HasWriteStatus inner) {
+      return inner.writeStatus();
+    }
     return failure().map(EventStoreException::writeStatus).orElse(WriteStatus.STORED);
   }
 

@@ -3,6 +3,7 @@ package io.holdfast.eventstore.decider;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.eventstore.HasWriteStatus;
 import io.holdfast.eventstore.WriteStatus;
 
 /**
@@ -17,7 +18,7 @@ import io.holdfast.eventstore.WriteStatus;
  *
  * @param <D> {@link Decided} or {@link Committed}
  */
-public sealed interface CommandResult<D> {
+public sealed interface CommandResult<D> extends HasWriteStatus {
   /** The command's events are stored, or there were none. */
   record Accepted<D>(D decided) implements CommandResult<D> {
     public Accepted {
@@ -40,6 +41,7 @@ public sealed interface CommandResult<D> {
    * {@code STORED} if the command was accepted, and {@code NOT_STORED} if it was refused. An
    * unknown outcome fails the stage instead.
    */
+  @Override
   default WriteStatus writeStatus() {
     return this instanceof Accepted<?> ? WriteStatus.STORED : WriteStatus.NOT_STORED;
   }

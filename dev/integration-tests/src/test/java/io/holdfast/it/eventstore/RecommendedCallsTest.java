@@ -174,6 +174,15 @@ class RecommendedCallsTest {
   }
 
   @Test
+  void anOutcomeOfAnotherOutcomeHasItsStatus() {
+    var stale = AppendEventInput.of("a", new Posted(1)).withExpectedVersion(7);
+
+    assertThat(get(Outcome.of(store.tryAppend(stale))).writeStatus()).isEqualTo(NOT_STORED);
+    assertThat(get(Outcome.of(accounts.tryHandle("17", -1L))).writeStatus()).isEqualTo(NOT_STORED);
+    assertThat(get(Outcome.of(accounts.tryHandle("17", 1L))).writeStatus()).isEqualTo(STORED);
+  }
+
+  @Test
   void aTransactionNamesEachStreamInConflict() {
     List<NewEvent<Posted>> events = List.of(NewEvent.of(new Posted(1)));
     AppendToStreams input =
