@@ -61,7 +61,10 @@ public sealed interface Outcome<T> extends HasWriteStatus {
     return outcome;
   }
 
-  /** Whether the change is stored. If the result is itself an outcome, as with {@code tryHandle}, this is its status. For a read, which stores nothing, use {@link #failure}. */
+  /**
+   * Whether the change is stored. If the result is itself an outcome, as with {@code tryHandle},
+   * this is its status. For a read, which stores nothing, use {@link #failure}.
+   */
   @Override
   default WriteStatus writeStatus() {
     if (this instanceof Done<T> done && done.result() instanceof HasWriteStatus inner) {

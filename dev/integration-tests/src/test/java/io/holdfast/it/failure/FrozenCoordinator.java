@@ -87,6 +87,7 @@ final class FrozenCoordinator {
               () -> completedFuture(null),
               () -> false,
               isShared,
+              /* isReadOnly= */ false,
               (problem, text) -> {},
               hedges::incrementAndGet);
       String table = settings.keyspace() + ".unlogged_batches";
