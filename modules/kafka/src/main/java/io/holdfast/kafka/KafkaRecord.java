@@ -46,8 +46,8 @@ public final class KafkaRecord {
   /**
    * A record with its own payload.
    *
-   * @param payload is written as JSON with Jackson 2, as {@link JsonEventSerializer#create()} does.
-   *     For another format or mapper, pass a {@link SerializedPayload}
+   * @param payload is written as JSON with Jackson 2, as {@link JsonEventSerializer#of} does. For
+   *     another format or mapper, pass a {@link SerializedPayload}
    * @throws io.holdfast.serialization.SerializationException if it cannot be written
    */
   public static KafkaRecord of(String type, Object payload) {

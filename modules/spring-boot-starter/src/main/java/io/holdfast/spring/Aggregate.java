@@ -2,7 +2,7 @@
 package io.holdfast.spring;
 
 import io.holdfast.eventstore.decider.CommandService;
-import io.holdfast.eventstore.decider.Decider;
+import io.holdfast.eventstore.decider.StreamDecider;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -11,8 +11,8 @@ import java.lang.annotation.Target;
 import org.springframework.stereotype.Component;
 
 /**
- * Marks a {@link Decider} for which the starter creates a {@link CommandService}. Put it on the
- * decider's class, which then becomes a component, or on its {@code @Bean} method.
+ * Marks a {@link StreamDecider} for which the starter creates a {@link CommandService}. Put it on
+ * the decider's class, which then becomes a component, or on its {@code @Bean} method.
  *
  * <pre>{@code
  * @Aggregate(entityType = "Order")

@@ -13,7 +13,7 @@
  * <pre>{@code
  * class OrdersTest {
  *   private static final EventStore STORE =
- *       CassandraExtension.shared().newEventStore(OrderEvent.class);
+ *       CassandraExtension.shared().startEventStore(OrderEvent.class);
  * }
  * }</pre>
  *

@@ -151,8 +151,9 @@ public final class DurableSubscriptionBuilder {
    * Like {@link #onErased}, for {@link #startInTransactions(EventStore, int,
    * TransactionalFeedHandler)}. No transaction with an event of the subject in plaintext commits
    * after the last callback. A restore of the handler's database repeats the callbacks that it has
-   * undone. A rescale does not repeat those that all instances have finished. The handler must
-   * {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow offsets in replays}.
+   * undone. A rescale does not repeat those that all instances have finished. With the deprecated
+   * start, the handler must {@linkplain TransactionalFeedHandler#allowsOffsetsInReplays allow
+   * offsets in replays}.
    */
   public DurableSubscriptionBuilder onErasedInTransaction(ErasureHandler.Transactional callback) {
     requireNonNull(callback, "callback");
@@ -311,14 +312,15 @@ public final class DurableSubscriptionBuilder {
   /**
    * Starts the subscription like {@link #startInBatches(EventStore, int, FeedBatchHandler)}, with a
    * handler that stores the offset together with the effects of the events, so that each event
-   * takes effect exactly once.
+   * takes effect exactly once. The replay of a parked event changes the offset, too.
    *
    * @param maxEvents the maximum number of events per transaction, 1–10,000
    */
   public DurableSubscription startInTransactions(
       EventStore store, int maxEvents, TransactionalFeedHandler handler) {
     requireNonNull(handler, "handler");
-    return launch(store, EventHandling.inTransactions(checked(maxEvents), handler));
+    return launch(
+        store, EventHandling.inTransactions(checked(maxEvents), new WithOffsetsInReplays(handler)));
   }
 
   /**

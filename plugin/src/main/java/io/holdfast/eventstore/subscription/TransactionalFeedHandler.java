@@ -83,8 +83,9 @@ public interface TransactionalFeedHandler {
 
   /**
    * Whether the batches of {@link DurableSubscription#replayParked()} may change the offset. If so,
-   * it records the replay, and a crash after the commit does not repeat the event. By default they
-   * have no offset. Return true unless the handler recognizes replays by the missing offset.
+   * it records the replay, and a crash after the commit does not repeat the event. Only the
+   * deprecated {@code startInTransactions}, which takes an actor system, asks. With the other one,
+   * replays always have an offset.
    *
    * <p>Without an offset, the instance records the replay some poll intervals later, in a
    * transaction without events. If the database loses the replay before that, rebuild. If it loses

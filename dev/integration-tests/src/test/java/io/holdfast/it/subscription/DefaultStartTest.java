@@ -53,6 +53,7 @@ class DefaultStartTest {
   /** Fails at the first event until it is fixed. A policy that parks does so at once. */
   static final class Handler implements TransactionalFeedHandler {
     final List<Long> versions = new CopyOnWriteArrayList<>();
+    final List<FeedBatch> batches = new CopyOnWriteArrayList<>();
     final AtomicInteger failures = new AtomicInteger();
     volatile boolean isFixed;
     private volatile Optional<String> offset = Optional.empty();
@@ -76,6 +77,7 @@ class DefaultStartTest {
 
     @Override
     public CompletionStage<?> handle(FeedBatch batch) {
+      batches.add(batch);
       return all(batch.events())
           .thenRun(() -> batch.offset().ifPresent(change -> offset = Optional.of(change.after())));
     }
@@ -118,6 +120,22 @@ class DefaultStartTest {
             .start(counters, handler::one);
     get(subscription.awaitCaughtUp(Patience.LIMIT));
     assertThat(get(subscription.parked())).hasSize(2);
+    get(subscription.stop());
+  }
+
+  @Test
+  void aReplayCommitsAnOffsetWithItsEvents() {
+    DurableSubscription subscription =
+        DurableSubscription.named("replays")
+            .onFailure(FailurePolicy.parkStream())
+            .startInTransactions(store, 1, handler);
+    get(subscription.awaitCaughtUp(Patience.LIMIT));
+
+    handler.isFixed = true;
+    get(subscription.replayParked());
+
+    await().untilAsserted(() -> assertThat(handler.versions).containsExactly(1L, 2L));
+    assertThat(handler.batches).allSatisfy(batch -> assertThat(batch.offset()).isPresent());
     get(subscription.stop());
   }
 
