@@ -25,6 +25,7 @@ import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.it.fixtures.TestConfig;
 import io.holdfast.it.fixtures.TextActor;
+import io.holdfast.test.Patience;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -226,6 +227,7 @@ class OrdinaryWeekTest {
       assertThat(SteadyCallers.failuresDuring(readyNodes(), drain)).isEmpty();
     } finally {
       cassandra.node(2).restart();
+      cassandra.awaitAllUp(Patience.LIMIT); // The next test reads from all replicas.
     }
   }
 
