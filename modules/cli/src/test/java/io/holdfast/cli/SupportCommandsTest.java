@@ -161,7 +161,8 @@ class SupportCommandsTest {
       assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied " + tables))
           .contains("has rows");
     }
-    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied sean")).contains("sean");
+    assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied sean"))
+        .contains("sean", "check its name");
     assertThat(run(ExitCode.WRONG_USE, "subscriptions rebuild --emptied seen;--"))
         .contains("not a table name");
     assertComplete(model);

@@ -22,7 +22,7 @@ record EmptiedTables(List<String> names) {
 
   void requireEmpty(Connection connection) throws SQLException {
     for (String name : names) {
-      if (!NAME.matcher(name).matches()) {
+      if (!NAME.matcher(name.strip()).matches()) {
         throw new IllegalArgumentException(
             "'%s' is not a table name. Use a name such as payments, shop.payments or \"Payments\""
                 .formatted(name));
@@ -34,6 +34,13 @@ record EmptiedTables(List<String> names) {
               "table %s has rows, so events would be applied twice. Pause the read model, empty all its tables again, and repeat the rebuild"
                   .formatted(name));
         }
+      } catch (SQLException e) {
+        throw new SQLException(
+            "could not read table %s; check its name, and repeat the rebuild. %s"
+                .formatted(name, e.getMessage()),
+            e.getSQLState(),
+            e.getErrorCode(),
+            e);
       }
     }
   }
