@@ -24,7 +24,13 @@ public final class AppendOutcomes {
       ForwardingEventStore wrapper, AppendToStreams input, ForwardingEventStore.Append next) {
     SentAppends sent = new SentAppends(input);
     return sent.verified(
-        outcomeOf(input, given -> wrapper.onAppend(given, changed -> sent.send(changed, next))));
+        outcomeOf(input, given -> wrapper.onAppend(given, changed -> sent.send(changed, next)))
+            .whenComplete(
+                (answer, failure) -> {
+                  if (sent.isEmpty()) {
+                    WatchedAppends.notSent(input);
+                  }
+                }));
   }
 
   static CompletionStage<AppendAllOutcome> outcomeOf(

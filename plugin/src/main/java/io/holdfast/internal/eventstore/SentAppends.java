@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,22 +98,30 @@ final class SentAppends {
 
   /** The wrapper's answer, unless the outcomes of the sent appends contradict it. */
   CompletionStage<AppendAllOutcome> verified(CompletionStage<AppendAllOutcome> answer) {
-    return Stages.unwrapped(
-        answer
-            .handle(
-                (outcome, failure) -> {
-                  if (failure != null) {
-                    return Stages.unwrap(failure) instanceof CommandRefusedException refusal
-                        ? verifyRefusal(answer, refusal)
-                        : answer;
-                  }
-                  return switch (outcome.writeStatus()) {
-                    case NOT_STORED -> verifyRefusal(answer, outcome.failure().orElseThrow());
-                    case STORED -> verifyStored(outcome.orThrow());
-                    case UNKNOWN -> answer;
-                  };
-                })
-            .thenCompose(stage -> stage));
+    CompletionStage<AppendAllOutcome> own =
+        answer.thenCompose(
+            outcome ->
+                outcome instanceof AppendAllOutcome.Stored stored ? verifyStored(stored) : answer);
+    return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(answer, refusal)));
+  }
+
+  /** Replaces an answer that claims that nothing is stored. */
+  static CompletionStage<AppendAllOutcome> ifRefused(
+      CompletionStage<AppendAllOutcome> answer,
+      Function<RuntimeException, CompletionStage<AppendAllOutcome>> replace) {
+    return answer
+        .handle(
+            (outcome, failure) -> {
+              if (failure != null) {
+                return Stages.unwrap(failure) instanceof CommandRefusedException refusal
+                    ? replace.apply(refusal)
+                    : answer;
+              }
+              return outcome.writeStatus() == WriteStatus.NOT_STORED
+                  ? replace.apply(outcome.failure().orElseThrow())
+                  : answer;
+            })
+        .thenCompose(stage -> stage);
   }
 
   private CompletionStage<AppendAllOutcome> verifyRefusal(

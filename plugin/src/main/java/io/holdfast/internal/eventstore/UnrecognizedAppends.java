@@ -3,100 +3,202 @@ package io.holdfast.internal.eventstore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
-import io.holdfast.eventstore.EventStoreException;
-import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
- * The appends to a command's streams that arrive during its call to a wrapper, and that {@link
- * WatchedAppends} attributes to no command. Each may be a rival's, or the command's own with a new
- * condition. The refusal of another stream does not tell which, so if one has written, the
- * command's outcome is unknown. Thread-safe.
+ * The appends that reach any store of this JVM during a command's call to a wrapper, and that
+ * {@link WatchedAppends} attributes to no command. Each may be a rival's, or the command's own with
+ * a new condition and another stream id. Thread-safe.
+ *
+ * <p>The wrapper's refusal counts only if none of them has put an event into the command's streams.
+ * A read through the same wrapper shows that, whatever it calls the streams. An append is left out
+ * as a rival's if another one to its stream has more of the command's objects.
  */
 final class UnrecognizedAppends {
-  private static final Map<String, Set<UnrecognizedAppends>> BY_STREAM = new ConcurrentHashMap<>();
+  /** Bounds the memory and the work for a wrapper that never answers. */
+  private static final int MAX_ARRIVALS = 10_000;
 
-  private final List<String> streamIds;
-  private final Set<CompletionStage<?>> inFlight = ConcurrentHashMap.newKeySet();
-  private volatile boolean mayHaveWritten;
+  private static final int PAGE_EVENTS = 100;
 
-  private UnrecognizedAppends(List<String> streamIds) {
-    this.streamIds = streamIds;
+  private static final Set<UnrecognizedAppends> WATCHING = ConcurrentHashMap.newKeySet();
+
+  /** The objects that an append shares with the command. Rivals may share a constant payload. */
+  private enum Shared {
+    NOTHING,
+    PAYLOAD,
+    EVENT
   }
 
-  static UnrecognizedAppends watch(List<AppendBatchInput> batches) {
-    var watcher =
-        new UnrecognizedAppends(batches.stream().map(AppendBatchInput::streamId).toList());
-    for (String streamId : watcher.streamIds) {
-      BY_STREAM.compute(
-          streamId,
-          (id, earlier) -> {
-            Set<UnrecognizedAppends> all =
-                earlier == null ? ConcurrentHashMap.newKeySet() : earlier;
-            all.add(watcher);
-            return all;
-          });
+  /** The events that some appends have stored. If an outcome is unknown, any event may be one. */
+  private record Written(Set<String> eventIds, boolean isUnknown) {
+    static final Written UNKNOWN = new Written(Set.of(), /* isUnknown= */ true);
+
+    static Written by(AppendAllOutcome outcome) {
+      Set<String> ids = new HashSet<>();
+      if (outcome instanceof AppendAllOutcome.Stored stored) {
+        stored.streams().values().forEach(one -> one.events().forEach(e -> ids.add(e.id())));
+      }
+      return new Written(ids, outcome.writeStatus() == WriteStatus.UNKNOWN);
     }
-    return watcher;
+
+    static Written union(List<Written> all) {
+      Set<String> ids = new HashSet<>();
+      all.forEach(one -> ids.addAll(one.eventIds));
+      return new Written(ids, all.stream().anyMatch(Written::isUnknown));
+    }
+
+    boolean isEmpty() {
+      return eventIds.isEmpty() && !isUnknown;
+    }
+
+    boolean mayHave(String eventId) {
+      return isUnknown || eventIds.contains(eventId);
+    }
   }
 
-  void stopWatching() {
-    for (String streamId : streamIds) {
-      BY_STREAM.computeIfPresent(
-          streamId, (id, all) -> all.remove(this) && all.isEmpty() ? null : all);
+  private record Arrival(String streamId, Shared shared, CompletionStage<Written> written) {}
+
+  private final EventStore wrapper;
+  private final List<AppendBatchInput> batches;
+  private final Set<Object> ownObjects = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  @GuardedBy("this")
+  private final List<Arrival> arrivals = new ArrayList<>();
+
+  /** Whether the command's condition has been seen, so that unrelated appends are no suspects. */
+  @GuardedBy("this")
+  private boolean isRecognized;
+
+  @GuardedBy("this")
+  private boolean hasEnded;
+
+  UnrecognizedAppends(EventStore wrapper, List<AppendBatchInput> batches) {
+    this.wrapper = wrapper;
+    this.batches = batches.stream().filter(batch -> !batch.events().isEmpty()).toList();
+    for (AppendBatchInput batch : batches) {
+      batch.events().forEach(event -> Collections.addAll(ownObjects, event, event.payload()));
     }
+  }
+
+  synchronized void watch() {
+    if (!hasEnded) {
+      WATCHING.add(this);
+    }
+  }
+
+  /** Pauses the watch, so that the usual wrappers cost other appends nothing. */
+  synchronized void recognized() {
+    isRecognized = true;
+    WATCHING.remove(this);
+  }
+
+  synchronized void end() {
+    hasEnded = true;
+    WATCHING.remove(this);
   }
 
   /** Call it before the append's sender gets the stage. */
-  static <T> void arrived(
-      AppendBatchInput batch, CompletionStage<T> outcome, Function<T, WriteStatus> status) {
-    Set<UnrecognizedAppends> watchers = BY_STREAM.get(batch.streamId());
-    if (watchers != null && !batch.events().isEmpty()) {
-      watchers.forEach(watcher -> watcher.add(outcome.thenApply(status)));
+  static void arrived(AppendToStreams input, CompletionStage<AppendAllOutcome> outcome) {
+    if (!WATCHING.isEmpty()) {
+      var written = outcome.handle((done, e) -> e == null ? Written.by(done) : Written.UNKNOWN);
+      WATCHING.forEach(watcher -> watcher.add(input, written));
     }
   }
 
-  private void add(CompletionStage<WriteStatus> outcome) {
-    CompletionStage<?> noted =
-        outcome
-            .exceptionally(failure -> WriteStatus.UNKNOWN)
-            .thenAccept(
-                status -> {
-                  if (status != WriteStatus.NOT_STORED) {
-                    mayHaveWritten = true;
-                  }
-                });
-    inFlight.add(noted);
-    noted.thenRun(() -> inFlight.remove(noted));
+  /** Resumes the watch after the recognized append, which the wrapper may send again. */
+  void refused(AppendToStreams input, AppendAllOutcome refusal) {
+    add(input, completedFuture(Written.by(refusal)));
+    watch();
   }
 
-  /** The wrapper's answer, unless these appends put it in doubt. */
-  CompletionStage<AppendAllOutcome> verified(AppendAllOutcome answer) {
-    if (answer.writeStatus() != WriteStatus.NOT_STORED) {
-      return completedFuture(answer);
+  private synchronized void add(AppendToStreams input, CompletionStage<Written> written) {
+    for (AppendBatchInput batch : input.batches()) {
+      batch.events().stream()
+          .map(this::sharedWith)
+          .max(Comparator.naturalOrder())
+          .ifPresent(shared -> arrivals.add(new Arrival(batch.streamId(), shared, written)));
     }
-    EventStoreException refusal = answer.failure().orElseThrow();
-    return streamIds.contains(refusal.streamId())
-        ? completedFuture(answer)
-        : Stages.all(List.copyOf(inFlight))
-            .thenApply(ended -> mayHaveWritten ? unknown(refusal) : answer);
+    if (arrivals.size() >= MAX_ARRIVALS) {
+      end();
+    }
   }
 
-  private AppendAllOutcome unknown(EventStoreException refusal) {
-    return AppendOutcomes.failed(
-        new UnknownOutcomeException(
-            streamIds.get(0),
-            "a wrapper has answered an append to stream '%s' with a refusal of stream '%s', and the events may be stored; let it pass the ExpectedVersion object on as it is, or handle appends in ForwardingEventStore.onAppend"
-                .formatted(streamIds.get(0), refusal.streamId()),
-            refusal));
+  private Shared sharedWith(NewEvent<?> event) {
+    if (ownObjects.contains(event)) {
+      return Shared.EVENT;
+    }
+    return ownObjects.contains(event.payload()) ? Shared.PAYLOAD : Shared.NOTHING;
+  }
+
+  /** Whether the command may be stored, although the wrapper has refused it. Never fails. */
+  CompletionStage<Boolean> mayHaveStoredCommand() {
+    return Stages.results(suspects(), written -> written)
+        .thenApply(Written::union)
+        .thenCompose(written -> written.isEmpty() ? completedFuture(false) : isInStreams(written))
+        .exceptionally(unreadable -> true);
+  }
+
+  private synchronized List<CompletionStage<Written>> suspects() {
+    Map<String, Shared> most = new HashMap<>();
+    BinaryOperator<Shared> more = BinaryOperator.maxBy(Comparator.<Shared>naturalOrder());
+    arrivals.forEach(one -> most.merge(one.streamId(), one.shared(), more));
+    List<CompletionStage<Written>> suspects = new ArrayList<>();
+    for (Arrival one : arrivals) {
+      if (one.shared() == most.get(one.streamId())
+          && !(isRecognized && one.shared() == Shared.NOTHING)) {
+        suspects.add(one.written());
+      }
+    }
+    if (!isRecognized && arrivals.size() >= MAX_ARRIVALS) {
+      suspects.add(completedFuture(Written.UNKNOWN));
+    }
+    return suspects;
+  }
+
+  private CompletionStage<Boolean> isInStreams(Written written) {
+    return Stages.results(
+            batches, batch -> find(batch.streamId(), decidedAt(batch) + 1, written::mayHave))
+        .thenApply(found -> found.contains(true));
+  }
+
+  private static long decidedAt(AppendBatchInput batch) {
+    return batch.expectedVersion() instanceof ExpectedVersion.NoneMatching condition
+        ? condition.afterVersion()
+        : ((ExpectedVersion.Exactly) batch.expectedVersion()).version();
+  }
+
+  private CompletionStage<Boolean> find(String streamId, long from, Predicate<String> eventId) {
+    ReadStreamOptions next = ReadStreamOptions.all().fromVersion(from).limit(PAGE_EVENTS);
+    return wrapper
+        .readStream(streamId, next, StreamPages.PAGE_BYTES)
+        .thenCompose(
+            page -> {
+              boolean isFound = page.events().stream().anyMatch(event -> eventId.test(event.id()));
+              return isFound || page.continueFrom().isEmpty()
+                  ? completedFuture(isFound)
+                  : find(streamId, page.continueFrom().getAsLong(), eventId);
+            });
   }
 }

@@ -9,6 +9,8 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
+import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * UnrecognizedAppends} covers wrappers that replace them.
  */
 public final class WatchedAppends {
-  private static final Map<Identity, SentAppends> IN_FLIGHT = new ConcurrentHashMap<>();
+  private static final Map<Identity, Attempt> IN_FLIGHT = new ConcurrentHashMap<>();
 
   private record Identity(ExpectedVersion condition) {
     @Override
@@ -42,7 +44,44 @@ public final class WatchedAppends {
     }
   }
 
+  private record Attempt(SentAppends sent, UnrecognizedAppends others) {
+    CompletionStage<AppendAllOutcome> send(
+        AppendToStreams input, ForwardingEventStore.Append append) {
+      others.recognized();
+      return Stages.unwrapped(
+          sent.send(input, append)
+              .thenApply(
+                  outcome -> {
+                    if (outcome.writeStatus() == WriteStatus.NOT_STORED) {
+                      others.refused(input, outcome);
+                    }
+                    return outcome;
+                  }));
+    }
+
+    CompletionStage<AppendAllOutcome> verified(
+        CompletionStage<AppendAllOutcome> given, String streamId) {
+      var answer = sent.verified(given.whenComplete((done, failure) -> others.end()));
+      return SentAppends.ifRefused(
+          answer,
+          refusal ->
+              others
+                  .mayHaveStoredCommand()
+                  .thenCompose(mayBeStored -> mayBeStored ? unknown(streamId, refusal) : answer));
+    }
+  }
+
   private WatchedAppends() {}
+
+  private static CompletionStage<AppendAllOutcome> unknown(
+      String streamId, RuntimeException refusal) {
+    return CompletableFuture.failedFuture(
+        new UnknownOutcomeException(
+            streamId,
+            "a wrapper has refused an append to stream '%s' (%s), but the events may be stored; let it pass the ExpectedVersion object on as it is, or handle appends in ForwardingEventStore.onAppend"
+                .formatted(streamId, refusal.getMessage()),
+            refusal));
+  }
 
   /** Appends batches whose condition objects no other append uses. */
   public static CompletionStage<Map<String, AppendBatchResult>> send(
@@ -51,27 +90,21 @@ public final class WatchedAppends {
       return append(store, batches);
     }
     AppendToStreams input = new AppendToStreams(batches, Map.of());
-    SentAppends sent = new SentAppends(input);
+    Attempt attempt = new Attempt(new SentAppends(input), new UnrecognizedAppends(store, batches));
     for (AppendBatchInput batch : batches) {
-      SentAppends other = IN_FLIGHT.put(new Identity(batch.expectedVersion()), sent);
+      Attempt other = IN_FLIGHT.put(new Identity(batch.expectedVersion()), attempt);
       assert other == null : "each attempt has its own conditions";
     }
-    UnrecognizedAppends others = UnrecognizedAppends.watch(batches);
+    attempt.others().watch();
     var answer =
         AppendOutcomes.outcomeOf(
             input, all -> append(store, batches).thenApply(AppendOutcomes::stored));
     return AppendOutcomes.results(
-        sent.verified(answer)
-            .thenCompose(
-                outcome ->
-                    sent.isEmpty()
-                        ? others.verified(outcome)
-                        : CompletableFuture.completedFuture(outcome))
+        attempt
+            .verified(answer, batches.get(0).streamId())
             .whenComplete(
-                (done, failure) -> {
-                  others.stopWatching();
-                  batches.forEach(batch -> IN_FLIGHT.remove(new Identity(batch.expectedVersion())));
-                }));
+                (done, failure) ->
+                    batches.forEach(one -> IN_FLIGHT.remove(new Identity(one.expectedVersion())))));
   }
 
   /** Makes a transaction only for several batches. */
@@ -88,36 +121,48 @@ public final class WatchedAppends {
    */
   static CompletionStage<AppendAllOutcome> arrived(
       AppendToStreams input, ForwardingEventStore.Append append) {
-    for (AppendBatchInput batch : input.batches()) {
-      SentAppends sent = IN_FLIGHT.get(new Identity(batch.expectedVersion()));
-      if (sent != null) {
-        return sent.send(input, append);
-      }
+    Attempt attempt = attemptOf(input);
+    if (attempt != null) {
+      return attempt.send(input, append);
     }
     CompletionStage<AppendAllOutcome> outcome = append.send(input);
-    for (AppendBatchInput batch : input.batches()) {
-      UnrecognizedAppends.arrived(batch, outcome, AppendAllOutcome::writeStatus);
-    }
-    return outcome;
+    UnrecognizedAppends.arrived(input, outcome);
+    return Stages.unwrapped(outcome); // A copy, because a wrapper may complete it.
   }
 
   /** The same for one stream. */
   static CompletionStage<AppendOutcome> arrived(
       AppendBatchInput input, Function<AppendBatchInput, CompletionStage<AppendOutcome>> append) {
-    SentAppends sent =
-        IN_FLIGHT.isEmpty() ? null : IN_FLIGHT.get(new Identity(input.expectedVersion()));
-    if (sent == null) {
-      CompletionStage<AppendOutcome> outcome = append.apply(input);
-      UnrecognizedAppends.arrived(input, outcome, AppendOutcome::writeStatus);
-      return outcome;
+    if (IN_FLIGHT.isEmpty()) {
+      return append.apply(input);
     }
-    ForwardingEventStore.Append toOneStream =
-        all ->
-            append
-                .apply(input)
-                .thenApply(
-                    done -> new AppendAllOutcome.Stored(Map.of(input.streamId(), done.orThrow())));
+    Function<AppendOutcome, AppendAllOutcome> widened =
+        done ->
+            done.failure()
+                .map(AppendOutcomes::failed)
+                .orElseGet(
+                    () -> new AppendAllOutcome.Stored(Map.of(input.streamId(), done.orThrow())));
     return Stages.unwrapped(
-        sent.send(AppendToStreams.of(input), toOneStream).thenApply(AppendOutcomes::ofOnlyStream));
+        arrived(AppendToStreams.of(input), all -> append.apply(input).thenApply(widened))
+            .thenApply(AppendOutcomes::ofOnlyStream));
+  }
+
+  /** Tells the command, if there is one, that {@code onAppend} has answered without sending. */
+  static void notSent(AppendToStreams input) {
+    Attempt attempt = attemptOf(input);
+    if (attempt != null) {
+      attempt.others().recognized();
+      attempt.others().watch();
+    }
+  }
+
+  private static @Nullable Attempt attemptOf(AppendToStreams input) {
+    for (AppendBatchInput batch : input.batches()) {
+      Attempt attempt = IN_FLIGHT.get(new Identity(batch.expectedVersion()));
+      if (attempt != null) {
+        return attempt;
+      }
+    }
+    return null;
   }
 }

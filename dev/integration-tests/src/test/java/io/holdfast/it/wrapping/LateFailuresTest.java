@@ -119,7 +119,7 @@ class LateFailuresTest extends OnBothStores {
 
   private CompletionStage<?> appendCopy(AppendBatchInput given) {
     long version = ((ExpectedVersion.Exactly) given.expectedVersion()).version();
-    return store.appendBatch(input.withExpectedVersion(version));
+    return store.appendBatch(given.withExpectedVersion(version));
   }
 
   @Test
