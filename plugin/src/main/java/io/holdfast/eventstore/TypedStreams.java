@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.EntityTypes;
 import io.holdfast.internal.eventstore.StreamPages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
           "entity type '%s': must have a character, and no '|', which separates it from the entity's id"
               .formatted(entityType));
     }
+    EntityTypes.declare(store, entityType);
   }
 
   private static boolean isNoPart(String text) {

@@ -236,7 +236,7 @@ public final class Destination {
           streamId,
           hidden.reached().isEmpty()
               ? "an event of stream '%s' may have a subject, but %s hides its store, so the transaction might not encrypt it; pass config() on, or create the services on the same store"
-                  .formatted(streamId, hidden.innermost().getClass().getName())
+                  .formatted(streamId, innermost(hidden.store).getClass().getName())
               : "an event of stream '%s' has a subject, but the store of the transaction's first stream would not encrypt it; create the services on the same store"
                   .formatted(streamId));
     }
@@ -246,11 +246,11 @@ public final class Destination {
   private boolean isSameAs(Destination other) {
     return store == other.store
         || (reached().isEmpty()
-            ? innermost() == other.innermost()
+            ? innermost(store) == innermost(other.store)
             : stores().equals(other.stores()));
   }
 
-  private EventStore innermost() {
+  static EventStore innermost(EventStore store) {
     EventStore inner = store;
     while (inner instanceof ForwardingEventStore wrapper) {
       inner = wrapper.delegate();

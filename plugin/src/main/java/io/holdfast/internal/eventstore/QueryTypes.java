@@ -90,6 +90,7 @@ public final class QueryTypes {
    */
   public static FeedFilter ofSubscription(
       String name, FeedFilter filter, EventStore store, Class<?> payloadType) {
+    EntityTypes.check(name, filter, store);
     if (filter.eventTypes().isEmpty()) {
       return filter;
     }

@@ -232,6 +232,26 @@ class QueriedTypesTest extends OnBothStores {
   }
 
   @Test
+  void aSubscriptionWarnsOfAMisspeltEntityType() {
+    EventStore store = storeWith(JSON);
+    String right = store.streams("Seminar", StudentEnrolled.class).entityType();
+    FeedFilter filter =
+        FeedFilter.all().entityType("Seminars").category(right, "seminar", "Seminar2", "Invoice");
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      DurableSubscription subscription =
+          DurableSubscription.named(unique)
+              .filter(filter)
+              .start(store, event -> completedFuture(event));
+      get(subscription.started());
+      get(subscription.stop());
+      assertThat(log.containing(unique))
+          .satisfiesExactly(
+              first -> assertThat(first).contains("'Seminars'", "[Seminar]"),
+              second -> assertThat(second).contains("'seminar'", "[Seminar]"));
+    }
+  }
+
+  @Test
   void aConditionWarnsOnceOfAnUnknownType() {
     EventStore store = storeWith(JSON);
     var input =
