@@ -39,6 +39,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.DriverSessions;
+import io.holdfast.internal.cassandra.session.LocalRack;
 import io.holdfast.internal.cassandra.session.TlsFailures;
 import io.holdfast.internal.cassandra.startup.CommitLogSyncCheck;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
@@ -620,6 +621,7 @@ final class CassandraConnection {
 
   private Requests checkedRequests(
       CqlSession opened, InLimits inLimits, Reconnection reconnection) {
+    new LocalRack(opened, settings).warning().ifPresent(LOG::warn);
     return new Requests(
         opened,
         settings,

@@ -29,6 +29,7 @@ import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.retries.Failures.Sent;
 import io.holdfast.internal.cassandra.retries.RetryRule;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.cassandra.session.LocalRack;
 import io.holdfast.internal.cassandra.session.SharedSession;
 import io.holdfast.internal.metrics.Problem;
 import java.nio.ByteBuffer;
@@ -133,7 +134,8 @@ public final class Requests {
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
     Attempts.Driver driver =
         new CheckedDriver(session, settings.driverProfile(), keyspaceCheck, admission, direct);
-    this.attempts = new Attempts(driver, settings, Clocks.system(), onHedge);
+    Optional<String> rack = new LocalRack(session, settings).preferred();
+    this.attempts = new Attempts(driver, settings, rack, Clocks.system(), onHedge);
   }
 
   /** The driver, behind the checks that each attempt must pass. */

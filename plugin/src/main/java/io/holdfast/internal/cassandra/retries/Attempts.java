@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * call. It needs no setting of the session, so it also works on one of the application.
  *
  * <ul>
- *   <li>The driver chooses the first coordinator, unless nodes are <em>silent</em> to probes.
+ *   <li>The driver chooses the first coordinator, unless nodes are <em>silent</em> to probes, or
+ *       the {@link RackPreference} has one.
  *   <li>After a failure, the {@link RetryRule} decides. A coordinator that the request has not used
  *       gets it at once, and any other after a backoff.
  *   <li>After half the hedge delay, an unanswered request starts a search for silent nodes. After
@@ -63,14 +65,22 @@ public final class Attempts {
 
   private final Driver driver;
   private final SilentNodes silent;
+  private final @Nullable RackPreference preference;
   private final Clocks clocks;
   private final Duration retryTimeout;
   private final @Nullable Duration halfHedgeDelay;
   private final Runnable onHedge;
   private final HedgeBudget budget = new HedgeBudget();
 
-  public Attempts(Driver driver, CassandraSettings settings, Clocks clocks, Runnable onHedge) {
+  public Attempts(
+      Driver driver,
+      CassandraSettings settings,
+      Optional<String> localRack,
+      Clocks clocks,
+      Runnable onHedge) {
     this.driver = driver;
+    this.preference =
+        localRack.map(rack -> new RackPreference(rack, driver, settings, clocks)).orElse(null);
     this.clocks = clocks;
     this.retryTimeout = settings.retryTimeout().orElse(Duration.ZERO);
     this.halfHedgeDelay = settings.hedgeDelay().map(delay -> delay.dividedBy(2)).orElse(null);
@@ -128,7 +138,9 @@ public final class Attempts {
     }
 
     CompletionStage<Answer> begin() {
-      attempt(silent.isEmpty() ? null : nextCoordinator().map(this::addUse).orElse(null));
+      if (!beginInLocalRack()) {
+        attempt(silent.isEmpty() ? null : nextCoordinator().map(this::addUse).orElse(null));
+      }
       if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
         budget.countRequest();
         boolean isRepeatable = rule != RetryRule.SINGLE;
@@ -138,10 +150,28 @@ public final class Attempts {
       return result;
     }
 
+    /** A request that is sent only once could not leave a local node that has just failed. */
+    private boolean beginInLocalRack() {
+      RackPreference rack = preference;
+      if (rack == null || rule == RetryRule.SINGLE) {
+        return false;
+      }
+      Optional<Node> local =
+          rack.choose(connected().filter(node -> !silent.contains(node)).toList());
+      local.ifPresent(
+          node ->
+              attempt(addUse(node))
+                  .whenComplete((answer, failure) -> rack.ended(node, failure != null)));
+      return local.isPresent();
+    }
+
+    private Stream<Node> connected() {
+      return driver.plan(statement).stream().filter(node -> node.getOpenConnections() > 0);
+    }
+
     /** The least used coordinator that has not refused. A silent one counts only if all are. */
     private synchronized Optional<Node> nextCoordinator() {
-      List<Node> connected =
-          driver.plan(statement).stream().filter(node -> node.getOpenConnections() > 0).toList();
+      List<Node> connected = connected().toList();
       boolean areAllSilent = connected.stream().allMatch(silent::contains);
       return connected.stream()
           .filter(node -> (areAllSilent || !silent.contains(node)) && !refusers.contains(node))
@@ -158,8 +188,8 @@ public final class Attempts {
     }
 
     /** Sends the request once. Without a coordinator, the driver chooses one. */
-    private void attempt(@Nullable Node coordinator) {
-      CompletableFuture.completedStage(statement)
+    private CompletionStage<?> attempt(@Nullable Node coordinator) {
+      return CompletableFuture.completedStage(statement)
           .thenCompose(any -> driver.execute(coordinator == null ? any : any.setNode(coordinator)))
           .whenComplete(
               (answer, failure) -> {

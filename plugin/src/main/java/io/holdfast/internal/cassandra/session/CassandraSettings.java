@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * @param replication the options of the keyspace's replication, as CQL takes them
  * @param feed the journal's setting {@code feed}
  * @param copies the setting {@code feed.copies}
+ * @param localRack see {@link LocalRack}; empty for none
  * @param pageSize the most rows in a page of events
  * @param maxRequestPartitions the most partitions that one request writes to
  * @param maxRequestBytes the most bytes that a request to several partitions writes
@@ -42,6 +43,7 @@ public record CassandraSettings(
     boolean requireCommitLogSync,
     int partitionSize,
     String driverProfile,
+    String localRack,
     int maxConcurrentRequests,
     int maxQueuedRequests,
     Optional<Duration> hedgeDelay,
@@ -79,6 +81,7 @@ public record CassandraSettings(
         section.flag("require-commitlog-sync"),
         section.integer("partition-size", 1, 10_000_000),
         section.text("driver-profile"),
+        LocalRack.configuredIn(root),
         section.integer("max-concurrent-requests", 1, 1_000_000),
         section.integer("max-queued-requests", 0, 100_000_000),
         section.periodOrOff("hedge-delay"),

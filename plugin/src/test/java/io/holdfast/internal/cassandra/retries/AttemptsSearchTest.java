@@ -8,6 +8,7 @@ import io.holdfast.internal.cassandra.retries.AttemptsWorld.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,10 +20,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AttemptsSearchTest {
   private static final int STEPS = 5;
 
+  /** No local rack, and that of the node that may freeze. */
+  private static final List<Optional<String>> RACKS = List.of(Optional.empty(), Optional.of("a"));
+
   @ParameterizedTest
   @EnumSource
   void outcomesAreExactAndOneNodeCostsNoRequest(Kind kind) {
-    assertThat(search(kind, Bug.NONE)).isEmpty();
+    assertThat(RACKS).allSatisfy(rack -> assertThat(search(kind, Bug.NONE, rack)).isEmpty());
   }
 
   @ParameterizedTest
@@ -37,22 +41,25 @@ class AttemptsSearchTest {
     "NO_HEDGES, RECOGNIZED, has not ended"
   })
   void findsPlantedBug(Bug bug, Kind kind, String violation) {
-    assertThat(search(kind, bug)).get().asString().contains(violation);
+    assertThat(RACKS)
+        .allSatisfy(
+            rack -> assertThat(search(kind, bug, rack)).get().asString().contains(violation));
   }
 
-  private static Optional<String> search(Kind kind, Bug bug) {
-    return search(kind, bug, false, List.of()).or(() -> search(kind, bug, true, List.of()));
+  private static Optional<String> search(Kind kind, Bug bug, Optional<String> rack) {
+    return search(() -> new AttemptsWorld(kind, bug, false, rack), List.of())
+        .or(() -> search(() -> new AttemptsWorld(kind, bug, true, rack), List.of()));
   }
 
-  private static Optional<String> search(Kind kind, Bug bug, boolean freezes, List<Integer> path) {
-    AttemptsWorld world = new AttemptsWorld(kind, bug, freezes);
+  private static Optional<String> search(Supplier<AttemptsWorld> start, List<Integer> path) {
+    AttemptsWorld world = start.get();
     path.forEach(choice -> world.choices().get(choice).run());
     int choices = path.size() < STEPS ? world.choices().size() : 0;
     Optional<String> violation = world.calmDown();
     for (int choice = 0; choice < choices && violation.isEmpty(); choice++) {
       List<Integer> longer = new ArrayList<>(path);
       longer.add(choice);
-      violation = search(kind, bug, freezes, longer);
+      violation = search(start, longer);
     }
     return violation;
   }

@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.ExecutionInfo;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One write through the real {@link Attempts}, with three coordinators and a virtual clock. The
- * first coordinator may be frozen. The model leaves out the driver's own retries and its timeout,
- * and gives all timers one length.
+ * first coordinator may be frozen. Each is in a rack of its name. The model leaves out the driver's
+ * own retries and its timeout, and gives all timers one length.
  */
 final class AttemptsWorld implements Attempts.Driver {
   enum Kind {
@@ -74,8 +75,8 @@ final class AttemptsWorld implements Attempts.Driver {
   private record Attempt(Node coordinator, CompletableFuture<AsyncResultSet> answer) {}
 
   private static final SimpleStatement WRITE = SimpleStatement.newInstance("INSERT");
-  private static final List<Node> NODES = List.of(node("a"), node("b"), node("c"));
-  private static final CassandraSettings DEFAULTS = settings("");
+  static final List<Node> NODES = List.of(node("a"), node("b"), node("c"));
+  static final CassandraSettings DEFAULTS = settings("");
   private static final CassandraSettings NO_RETRIES = settings("retry-timeout = off");
   private static final CassandraSettings NO_HEDGES = settings("hedge-delay = off");
   private static final Duration TIMER = Duration.ofMillis(100);
@@ -95,7 +96,7 @@ final class AttemptsWorld implements Attempts.Driver {
   private @Nullable Throwable lastFailure;
   private @Nullable String violation;
 
-  AttemptsWorld(Kind kind, Bug bug, boolean freezes) {
+  AttemptsWorld(Kind kind, Bug bug, boolean freezes, Optional<String> localRack) {
     this.kind = kind;
     this.bug = bug;
     this.freezes = freezes;
@@ -103,7 +104,7 @@ final class AttemptsWorld implements Attempts.Driver {
         bug == Bug.NO_RETRIES ? NO_RETRIES : bug == Bug.NO_HEDGES ? NO_HEDGES : DEFAULTS;
     Clocks clocks = new Clocks(InstantSource.system(), () -> nanos, time -> timer());
     this.result =
-        new Attempts(this, settings, clocks, () -> {})
+        new Attempts(this, settings, localRack, clocks, () -> {})
             .send(
                 WRITE,
                 bug == Bug.CONDITION_FORGOTTEN ? Sent.PLAIN : kind.sent,
@@ -127,6 +128,7 @@ final class AttemptsWorld implements Attempts.Driver {
             (self, method, arguments) ->
                 switch (method.getName()) {
                   case "getOpenConnections" -> 1;
+                  case "getDistance" -> NodeDistance.LOCAL;
                   case "hashCode" -> name.hashCode();
                   case "equals" -> self == arguments[0];
                   default -> name;
