@@ -42,6 +42,12 @@ final class RunOptions {
   private int replicas;
 
   @Option(
+      names = "--racks",
+      description =
+          "Gives each replica its own rack, and each application one of them as its local-rack.")
+  private boolean racks;
+
+  @Option(
       names = "--applications",
       paramLabel = "N",
       defaultValue = "3",
@@ -135,6 +141,7 @@ final class RunOptions {
         Duration.ofMillis((long) (minutes * 60_000)),
         Duration.ofSeconds(calmSeconds),
         replicas,
+        racks,
         applications,
         requireNonNullElse(clients, flaps ? 20 : 600),
         requireNonNullElse(actors, flaps ? 64 : 16),

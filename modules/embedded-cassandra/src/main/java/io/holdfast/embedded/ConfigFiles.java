@@ -35,7 +35,7 @@ final class ConfigFiles {
     Files.writeString(folder.file("conf", "cassandra.yaml"), yaml(folder, settings, ports));
     Files.writeString(
         folder.file("conf", "cassandra-rackdc.properties"),
-        "dc=" + settings.datacenter() + "\nrack=rack1\n");
+        "dc=" + settings.datacenter() + "\nrack=" + settings.rack() + "\n");
     Files.writeString(folder.file("conf", "logback.xml"), resource("logback.xml"));
     writeChildClasses(folder.file("child"));
   }

@@ -22,6 +22,7 @@ public final class EmbeddedCassandraBuilder {
   private @Nullable Path dataFolder;
   private String clusterName = "holdfast";
   private String datacenter = "datacenter1";
+  private String rack = "rack1";
   private @Nullable Path javaHome;
   private @Nullable Path jars;
   private String heap = DEFAULT_HEAP;
@@ -179,6 +180,11 @@ public final class EmbeddedCassandraBuilder {
     return EmbeddedCassandra.start(settings(address, Ring.single(address), dataFolder));
   }
 
+  EmbeddedCassandraBuilder rack(String name) {
+    this.rack = name;
+    return this;
+  }
+
   NodeSettings settings(InetAddress nodeAddress, Ring ring, @Nullable Path folder) {
     return new NodeSettings(
         nodeAddress,
@@ -187,6 +193,7 @@ public final class EmbeddedCassandraBuilder {
         folder,
         clusterName,
         datacenter,
+        rack,
         javaHome,
         jars,
         heap,

@@ -19,6 +19,7 @@ public final class EmbeddedCassandraClusterBuilder {
   private String baseAddress = "127.0.0.1";
   private @Nullable String broadcastAddress;
   private List<String> datacenters = List.of("datacenter1");
+  private boolean hasRackPerNode;
   private int cqlPort;
   private int storagePort;
   private @Nullable Path dataFolder;
@@ -106,6 +107,15 @@ public final class EmbeddedCassandraClusterBuilder {
     return this;
   }
 
+  /**
+   * Gives each node its own rack: {@code rack1}, {@code rack2} and so on. This cannot change for an
+   * existing data folder. Default: all nodes are in {@code rack1}.
+   */
+  public EmbeddedCassandraClusterBuilder rackPerNode() {
+    this.hasRackPerNode = true;
+    return this;
+  }
+
   /** See {@link EmbeddedCassandraBuilder#javaHome}. */
   public EmbeddedCassandraClusterBuilder javaHome(Path home) {
     node.javaHome(home);
@@ -172,6 +182,7 @@ public final class EmbeddedCassandraClusterBuilder {
             .mapToObj(
                 index ->
                     node.datacenter(datacenters.get(index % datacenters.size()))
+                        .rack("rack" + (hasRackPerNode ? index + 1 : 1))
                         .settings(addresses.get(index), new Ring(index, broadcast), folder(index)))
             .toList();
     EmbeddedCassandraCluster cluster = new EmbeddedCassandraCluster(ClusterStart.run(settings));

@@ -32,6 +32,7 @@ record NodeSettings(
     @Nullable Path dataFolder,
     String clusterName,
     String datacenter,
+    String rack,
     @Nullable Path javaHome,
     @Nullable Path jars,
     String heap,
@@ -61,6 +62,7 @@ record NodeSettings(
     checkPort("storagePort", storagePort);
     checkName("clusterName", clusterName);
     checkName("datacenter", datacenter);
+    checkName("rack", rack);
     if (!HEAP.matcher(heap).matches() || mebibytes(heap) < LEAST_HEAP_MEBIBYTES) {
       throw new IllegalArgumentException(
           "heap \"" + heap + "\" must be a size like 512m or 1g, and at least 256m");

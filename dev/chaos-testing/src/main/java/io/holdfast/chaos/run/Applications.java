@@ -26,7 +26,7 @@ final class Applications implements AutoCloseable {
   private static final int POLL_MILLIS = 200;
 
   private final Config config;
-  private final List<String> jvmOptions;
+  private final RunSettings run;
   private final List<InetSocketAddress> replicas;
   private final Links links;
   private final Path logs;
@@ -41,19 +41,18 @@ final class Applications implements AutoCloseable {
    * Starts none yet.
    *
    * @param config what all have in common
-   * @param jvmOptions for all
    * @param durable consumers that all run by themselves, by their names
    */
   Applications(
       Config config,
-      List<String> jvmOptions,
+      RunSettings run,
       List<InetSocketAddress> replicas,
       Links links,
       Path logs,
       Map<String, AppProcess.ConsumerListener> durable,
       Progress progress) {
     this.config = config;
-    this.jvmOptions = jvmOptions;
+    this.run = run;
     this.replicas = replicas;
     this.links = links;
     this.logs = logs;
@@ -120,11 +119,13 @@ final class Applications implements AutoCloseable {
   private synchronized AppProcess add() {
     started++;
     AppLinks own = new AppLinks(started, replicas, links);
-    Config settings = ConfigFactory.parseString(own.settings()).withFallback(config);
+    Config settings =
+        ConfigFactory.parseString(own.settings() + "\n" + run.rackSetting(started))
+            .withFallback(config);
     AppProcess process =
         AppProcess.start(
             own.name(),
-            jvmOptions,
+            run.jvmOptions(),
             settings.root().render(ConfigRenderOptions.concise()),
             logs,
             durable);

@@ -107,7 +107,7 @@ public final class ChaosRun {
     try (Applications applications =
             new Applications(
                 config(replicas),
-                settings.jvmOptions(),
+                settings,
                 replicas.contactPoints(),
                 links,
                 logs,

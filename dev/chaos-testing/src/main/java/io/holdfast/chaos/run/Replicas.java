@@ -69,6 +69,9 @@ final class Replicas implements AutoCloseable {
               .jvmOption("-Dcassandra.approximate_time_precision_ms=20")
               // Idle workers look for requests every 60 µs, with a fifth of it.
               .jvmOption("-Dholdfast.child.timer-slack-micros=400");
+      if (settings.racks()) {
+        builder.rackPerNode();
+      }
       settings.jvmOptions().forEach(builder::jvmOption);
       settings.cassandraSettings().forEach(builder::setting);
       RateLimit rateLimit = new RateLimit();

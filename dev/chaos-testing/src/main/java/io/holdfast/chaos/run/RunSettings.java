@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
  * @param seed decides what clients ask, and what is broken
  * @param length how long clients ask and things are broken, unless a scheduled step needs longer
  * @param calm how long to wait after the faults for answers that are missing
+ * @param racks whether each replica has its own rack, and each application prefers one
  * @param faults what is broken
  * @param pause the mean time between two faults of one of the usual sorts
  * @param lag how long each consumer stands still after ten seconds of work
@@ -31,6 +32,7 @@ public record RunSettings(
     Duration length,
     Duration calm,
     int replicas,
+    boolean racks,
     int applications,
     int streamClients,
     int actorClients,
@@ -62,6 +64,7 @@ public record RunSettings(
           Duration.parse(value(settings, "length")),
           Duration.parse(value(settings, "calm")),
           Integer.parseInt(value(settings, "replicas")),
+          Boolean.parseBoolean(settings.get("racks")),
           Integer.parseInt(value(settings, "applications")),
           Integer.parseInt(value(settings, "streamClients")),
           Integer.parseInt(value(settings, "actorClients")),
@@ -143,12 +146,21 @@ public record RunSettings(
         : "";
   }
 
+  /** The rack of the application with this number, as a setting. They take the racks in turn. */
+  String rackSetting(int application) {
+    return racks
+        ? "datastax-java-driver.basic.load-balancing-policy.local-rack = rack"
+            + ((application - 1) % replicas + 1)
+        : "";
+  }
+
   /** For the header of the history. */
   Map<String, String> described() {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("length", length.toString());
     settings.put("calm", calm.toString());
     settings.put("replicas", Integer.toString(replicas));
+    settings.put("racks", Boolean.toString(racks));
     settings.put("applications", Integer.toString(applications));
     settings.put("streamClients", Integer.toString(streamClients));
     settings.put("actorClients", Integer.toString(actorClients));

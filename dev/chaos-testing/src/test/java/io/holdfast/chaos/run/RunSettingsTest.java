@@ -37,6 +37,7 @@ class RunSettingsTest {
         Duration.ofSeconds(seconds),
         Duration.ofSeconds(25),
         3,
+        /* racks= */ true,
         applications,
         600,
         16,
