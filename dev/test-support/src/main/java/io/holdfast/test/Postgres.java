@@ -30,6 +30,7 @@ public final class Postgres implements AutoCloseable {
   private final String password = UUID.randomUUID().toString();
   private final Thread hook = new Thread(this::remove);
   private volatile boolean isRunning;
+  private volatile boolean hasStandby;
 
   /** Creates a database and starts it. */
   public Postgres() throws IOException {
@@ -72,7 +73,7 @@ public final class Postgres implements AutoCloseable {
     return List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups");
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
@@ -107,6 +108,11 @@ public final class Postgres implements AutoCloseable {
 
   /** The JDBC URL, with user and password as its parameters. */
   public String url() {
+    return url(port);
+  }
+
+  /** The same through a relay on this port. */
+  public String url(int port) {
     return "jdbc:postgresql://127.0.0.1:%s/postgres?user=test&password=%s"
         .formatted(port, password);
   }
@@ -128,6 +134,32 @@ public final class Postgres implements AutoCloseable {
     run(
         programs.resolve("pg_basebackup"),
         "-D backup -U test -h 127.0.0.1 --checkpoint=fast --no-sync -p " + port);
+  }
+
+  /**
+   * Starts a standby from a {@linkplain #backUp backup}. Commits then wait for its disk, too.
+   *
+   * @param primaryPort where the standby reaches this server, such as the port of a relay
+   */
+  public void startSynchronousStandby(int primaryPort) throws IOException {
+    backUp();
+    Files.writeString(
+        folder.resolve("backup/postgresql.conf"),
+        "\nport = "
+            + FreePort.on("127.0.0.1")
+            + "\nprimary_conninfo = "
+            + "'host=127.0.0.1 port=%s user=test password=%s'".formatted(primaryPort, password),
+        StandardOpenOption.APPEND);
+    asItsUser(Files.createFile(folder.resolve("backup/standby.signal")));
+    run(
+        programs.resolve("pg_ctl"),
+        "start -D backup -l standby-log -w -t " + Patience.LIMIT.toSeconds());
+    hasStandby = true;
+    Files.writeString(
+        folder.resolve("data/postgresql.conf"),
+        "\nsynchronous_standby_names = '*'",
+        StandardOpenOption.APPEND);
+    run(programs.resolve("pg_ctl"), "reload -D data");
   }
 
   /** Replaces the files of the crashed server with those of {@link #backUp}. */
@@ -186,6 +218,9 @@ public final class Postgres implements AutoCloseable {
   }
 
   private void remove() {
+    if (hasStandby) {
+      run(programs.resolve("pg_ctl"), "stop -D backup -m immediate -w");
+    }
     if (isRunning) {
       crash();
     }

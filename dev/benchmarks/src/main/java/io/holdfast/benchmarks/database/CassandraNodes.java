@@ -31,11 +31,13 @@ public final class CassandraNodes implements AutoCloseable {
   private static final CommitLogSync SYNC = CommitLogSync.PERIODIC;
 
   private final List<TcpRelay> relays = new ArrayList<>();
-  private final Duration roundTrip;
+  private final boolean hasRelays;
   private final EmbeddedCassandraCluster cluster;
 
   /** The port to which clients connect, at the address of each node. */
   private final int port;
+
+  private volatile Duration roundTrip;
 
   /**
    * Starts the nodes.
@@ -55,15 +57,33 @@ public final class CassandraNodes implements AutoCloseable {
       Map<String, String> settings,
       @Nullable Path javaHome,
       List<String> jvmOptions) {
+    this(nodes, roundTrip, /* hasZones= */ false, settings, javaHome, jvmOptions);
+  }
+
+  /**
+   * @param hasZones whether each node has its own rack. Clients then reach the first node without a
+   *     delay
+   */
+  CassandraNodes(
+      int nodes,
+      Duration roundTrip,
+      boolean hasZones,
+      Map<String, String> settings,
+      @Nullable Path javaHome,
+      List<String> jvmOptions) {
     if (roundTrip.isNegative()) {
       throw new IllegalArgumentException(
           "the round trip is %s; it must not be negative".formatted(roundTrip));
     }
     this.roundTrip = roundTrip;
+    hasRelays = hasZones || !roundTrip.isZero();
     EmbeddedCassandraClusterBuilder builder =
         EmbeddedCassandraCluster.builder().nodes(nodes).baseAddress(OWN + 1).heap("2g");
     if (!settings.containsKey("commitlog_sync")) {
       builder.commitLogSync(SYNC);
+    }
+    if (hasZones) {
+      builder.rackPerNode();
     }
     settings.forEach(builder::setting);
     jvmOptions.forEach(builder::jvmOption);
@@ -72,16 +92,16 @@ public final class CassandraNodes implements AutoCloseable {
     }
     // The nodes never start again. A flush of the schema would cost seconds for each keyspace.
     builder.jvmOption("-Dcassandra.test.flush_local_schema_changes=false");
-    if (!roundTrip.isZero()) {
+    if (hasRelays) {
       int storagePort = FreePort.on(OWN + 1);
       builder.broadcastAddress(BROADCAST + 1).storagePort(storagePort);
-      relay(nodes, BROADCAST, storagePort, storagePort);
+      relay(nodes, BROADCAST, storagePort, storagePort, /* isFirstNear= */ false);
     }
     cluster = builder.start();
     int cqlPort = direct().port();
-    port = roundTrip.isZero() ? cqlPort : FreePort.on(OWN + 1);
-    if (!roundTrip.isZero()) {
-      relay(nodes, OWN, port, cqlPort);
+    port = hasRelays ? FreePort.on(OWN + 1) : cqlPort;
+    if (hasRelays) {
+      relay(nodes, OWN, port, cqlPort, /* isFirstNear= */ hasZones);
     }
   }
 
@@ -90,15 +110,26 @@ public final class CassandraNodes implements AutoCloseable {
     return EmbeddedCassandra.builder().heap("2g").commitLogSync(SYNC);
   }
 
-  private void relay(int nodes, String network, int listenPort, int targetPort) {
-    TcpRelay.Pump oneWay = new DelayedPump(roundTrip.dividedBy(2));
+  private void relay(
+      int nodes, String network, int listenPort, int targetPort, boolean isFirstNear) {
     for (int node = 1; node <= nodes; node++) {
+      boolean isNear = isFirstNear && node == 1;
       relays.add(
           TcpRelay.start(
               new InetSocketAddress(network + node, listenPort),
               new InetSocketAddress(OWN + node, targetPort),
-              client -> new TcpRelay.Connection(oneWay, oneWay)));
+              client ->
+                  isNear ? TcpRelay.Connection.plain() : DelayedPump.bothWays(this::roundTrip)));
     }
+  }
+
+  public Duration roundTrip() {
+    return roundTrip;
+  }
+
+  /** Changes the delay of nodes that were started with one, or in zones. */
+  public void delay(Duration roundTrip) {
+    this.roundTrip = roundTrip;
   }
 
   /** The address for measured clients. Their JVMs need the {@link #jvmOptions}. */
@@ -136,7 +167,7 @@ public final class CassandraNodes implements AutoCloseable {
 
   /** The options that let a driver reach all nodes with the delay. */
   public List<String> jvmOptions() {
-    return roundTrip.isZero() ? List.of() : RelayTranslator.jvmOptions(port);
+    return hasRelays ? RelayTranslator.jvmOptions(port) : List.of();
   }
 
   @Override

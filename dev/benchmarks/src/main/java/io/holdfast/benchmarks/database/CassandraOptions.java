@@ -46,6 +46,17 @@ public final class CassandraOptions {
    * @param sync the {@code commitlog_sync}, unless a setting names another one that is as durable
    */
   public CassandraNodes start(String sync, @Nullable Path javaHome, List<String> jvmOptions) {
+    return new CassandraNodes(replicas, Duration.ZERO, allSettings(sync), javaHome, jvmOptions);
+  }
+
+  /** The same for three nodes in three racks, at first without a delay. Clients are in rack1. */
+  public CassandraNodes startInZones(
+      String sync, @Nullable Path javaHome, List<String> jvmOptions) {
+    return new CassandraNodes(
+        3, Duration.ZERO, /* hasZones= */ true, allSettings(sync), javaHome, jvmOptions);
+  }
+
+  private Map<String, String> allSettings(String sync) {
     boolean isDurable = !sync.equals("periodic");
     String mode = settings.getOrDefault("commitlog_sync", sync);
     if (mode.equals("periodic") == isDurable) {
@@ -55,7 +66,7 @@ public final class CassandraOptions {
     }
     Map<String, String> all = settingsOf(mode);
     all.putAll(settings);
-    return new CassandraNodes(replicas, Duration.ZERO, all, javaHome, jvmOptions);
+    return all;
   }
 
   /** The manual's settings for a value of {@code commitlog_sync}. */

@@ -5,6 +5,7 @@ import io.holdfast.benchmarks.database.CassandraNodes;
 import io.holdfast.benchmarks.database.CassandraOptions;
 import io.holdfast.benchmarks.database.Contact;
 import io.holdfast.benchmarks.database.SyncShim;
+import io.holdfast.benchmarks.database.ZonedPostgres;
 import io.holdfast.benchmarks.harness.Figures;
 import io.holdfast.benchmarks.harness.Rounds;
 import io.holdfast.benchmarks.harness.RunOptions;
@@ -62,6 +63,13 @@ public final class LatencyCommand implements Callable<Integer> {
   private boolean transactions;
 
   @Option(
+      names = "--zones",
+      paramLabel = "MILLIS",
+      description =
+          "Runs cases of its own across three zones, with a round trip of 0 to 10 ms between them, and counts the trips. Cassandra has three replicas, and PostgreSQL a synchronous standby.")
+  private @Nullable Double zones;
+
+  @Option(
       names = "--only",
       paramLabel = "SUBJECT",
       split = ",",
@@ -115,7 +123,7 @@ public final class LatencyCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "200",
       description =
-          "Streams of a cold case with one client; 64 clients use five times as many, also in send-64 (default: ${DEFAULT-VALUE}).")
+          "Streams of a cold case with one client; 64 clients use five times as many, also in send-64. With --zones, the most requests of one client (default: ${DEFAULT-VALUE}).")
   private int streams;
 
   @Option(
@@ -142,6 +150,10 @@ public final class LatencyCommand implements Callable<Integer> {
     delays.forEach(millis -> RunOptions.require("--slower-sync", millis, 0, 100));
     RunOptions.require("--streams", streams, 1, 10_000);
     RunOptions.require("--commands", commands, 1, 100_000);
+    if (zones != null) {
+      measureZones(zones);
+      return 0;
+    }
     List<LatencyCase> chosen = cases();
     List<LatencyCase> warm =
         chosen.stream()
@@ -151,15 +163,9 @@ public final class LatencyCommand implements Callable<Integer> {
     List<LatencyCase> cold = chosen.stream().filter(LatencyCase::isCold).toList();
     Set<JobSubject> subjects = subjects();
     try (SyncShim shim = delays.isEmpty() ? null : new SyncShim();
-        Postgres postgres =
-            subjects.contains(JobSubject.PEER_JDBC)
-                ? new Postgres(shim == null ? Map.of() : shim.environment())
-                : null;
+        Postgres postgres = postgres(subjects, shim);
         CassandraNodes nodes =
-            cassandra.start(
-                delays.stream().anyMatch(millis -> millis > 0) ? "group" : "batch",
-                shim == null ? null : shim.javaHome(),
-                jvmOptions);
+            cassandra.start(commitLogSync(), shim == null ? null : shim.javaHome(), jvmOptions);
         DatabaseMeter meter = new DatabaseMeter(nodes.direct(), shim)) {
       List<Site> sites =
           subjects.stream()
@@ -196,6 +202,57 @@ public final class LatencyCommand implements Callable<Integer> {
               jvmOptions));
     }
     return 0;
+  }
+
+  private static @Nullable Postgres postgres(Set<JobSubject> subjects, @Nullable SyncShim shim)
+      throws IOException {
+    return subjects.contains(JobSubject.PEER_JDBC)
+        ? new Postgres(shim == null ? Map.of() : shim.environment())
+        : null;
+  }
+
+  private String commitLogSync() {
+    return delays.stream().anyMatch(millis -> millis > 0) ? "group" : "batch";
+  }
+
+  private void measureZones(double millis) throws Exception {
+    if (!(millis >= 0 && millis <= 10)) {
+      throw new IllegalArgumentException(
+          "--zones is %s; it must be from 0 to 10".formatted(millis));
+    } else if (!cases.isEmpty() || busyStream || transactions || log != null) {
+      throw new IllegalArgumentException(
+          "--zones has its own cases; leave out --cases, --busy, --transactions and --log");
+    } else if (delays.size() > 1 || (cassandra.replicas() != 1 && cassandra.replicas() != 3)) {
+      throw new IllegalArgumentException(
+          "--zones has three replicas and one disk; leave out --replicas, and give --slower-sync one value");
+    }
+    int syncMillis = delays.isEmpty() ? 0 : delays.get(0);
+    Set<JobSubject> subjects = subjects();
+    try (SyncShim shim = delays.isEmpty() ? null : new SyncShim();
+        Postgres primary = postgres(subjects, shim);
+        CassandraNodes nodes =
+            cassandra.startInZones(
+                commitLogSync(), shim == null ? null : shim.javaHome(), jvmOptions);
+        ZonedPostgres postgres =
+            primary == null ? null : new ZonedPostgres(primary, nodes::roundTrip)) {
+      Duration roundTrip = Duration.ofNanos(Math.round(millis * 1e6));
+      Results measured =
+          new ZoneBenchmark(
+                  nodes,
+                  postgres,
+                  shim,
+                  roundTrip,
+                  Duration.ofMillis(syncMillis),
+                  run.plan(),
+                  streams)
+              .run(subjects, baseline, jvmOptions);
+      run.report(
+          "zones",
+          measured,
+          Tables.blocks(measured) + ZoneBenchmark.markdown(measured),
+          Map.of(
+              "roundTripMillis", millis, "slowerSyncMillis", syncMillis, "jvmOptions", jvmOptions));
+    }
   }
 
   private List<LatencyCase> cases() throws IOException {

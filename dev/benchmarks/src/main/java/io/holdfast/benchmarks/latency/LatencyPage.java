@@ -146,7 +146,7 @@ public final class LatencyPage {
     return rate.isEmpty() || latency.isEmpty() ? rate : rate + "; " + latency;
   }
 
-  private static List<String> subjects(Map<String, Map<String, Map<String, List<Double>>>> cases) {
+  static List<String> subjects(Map<String, Map<String, Map<String, List<Double>>>> cases) {
     return cases.values().stream()
         .flatMap(one -> one.keySet().stream())
         .distinct()
@@ -154,18 +154,18 @@ public final class LatencyPage {
         .toList();
   }
 
-  private static StringBuilder header(String unit, List<String> subjects) {
+  static StringBuilder header(String unit, List<String> subjects) {
     StringBuilder text =
         new StringBuilder("| " + unit + " | " + String.join(" | ", subjects) + " |\n");
     return text.append("|---|").append("---:|".repeat(subjects.size())).append('\n');
   }
 
-  private static List<Map<String, List<Double>>> columns(
+  static List<Map<String, List<Double>>> columns(
       List<String> subjects, Map<String, Map<String, List<Double>>> measured) {
     return subjects.stream().map(subject -> measured.getOrDefault(subject, Map.of())).toList();
   }
 
-  private static String row(
+  static String row(
       String name,
       List<Map<String, List<Double>>> columns,
       Function<Map<String, List<Double>>, String> cell) {
@@ -182,7 +182,7 @@ public final class LatencyPage {
         : median + " (" + median(figures, prefix + Figures.P99_MILLIS) + ")";
   }
 
-  private static String median(Map<String, List<Double>> figures, String figure) {
+  static String median(Map<String, List<Double>> figures, String figure) {
     List<Double> rounds = figures.get(figure);
     return rounds == null ? "" : Tables.number(Statistics.median(rounds));
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -35,9 +36,9 @@ final class SqlTransactions implements WarmWorker.Calls {
   SqlTransactions(String url) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url);
         Statement schema = connection.createStatement()) {
-      schema.execute("CREATE TABLE tx_streams (id text PRIMARY KEY, version bigint)");
+      schema.execute("CREATE TABLE IF NOT EXISTS tx_streams (id text PRIMARY KEY, version bigint)");
       schema.execute(
-          "CREATE TABLE tx_events (id text, version bigint, payload bytea, PRIMARY KEY (id, version))");
+          "CREATE TABLE IF NOT EXISTS tx_events (id text, version bigint, payload bytea, PRIMARY KEY (id, version))");
     }
     for (int i = 0; i < CONNECTIONS; i++) {
       Connection connection = DriverManager.getConnection(url);
@@ -49,11 +50,11 @@ final class SqlTransactions implements WarmWorker.Calls {
   @Override
   public Figures measure(LatencyCase load, Duration window) throws Exception {
     return TransactionBenchmark.run(
-        load,
-        window,
-        client ->
-            CompletableFuture.runAsync(
-                () -> append(TransactionBenchmark.streamsOf(load, client)), threads));
+        load, window, client -> commit(TransactionBenchmark.streamsOf(load, client)));
+  }
+
+  CompletionStage<?> commit(List<String> streams) {
+    return CompletableFuture.runAsync(() -> append(streams), threads);
   }
 
   private void append(List<String> streams) {

@@ -28,7 +28,7 @@ public final class ColdNode implements AutoCloseable {
 
   /** Returns when the shards run and the node has written, so that no request waits for a start. */
   public ColdNode(Site site, Set<Use> uses) throws Exception {
-    store = site.startNextNode();
+    store = site.startNextNode("");
     streams = store.prepareUses(NAME, uses);
     for (Use.Streams used : uses.stream().map(this::streams).distinct().toList()) {
       write(used, PRIMER + UUID.randomUUID() + "-", PRIMERS, PRIMER_EVENTS);

@@ -45,7 +45,7 @@ public final class HoldfastJobStore implements JobStore {
   }
 
   /** A node with the serializers and settings that {@link #prepareUses} needs. */
-  static JobStore forAllUses(CassandraKeyspace keyspace) throws Exception {
+  static JobStore forAllUses(CassandraKeyspace keyspace, String settings) throws Exception {
     EventSerializer events =
         new VersionedDecider.Serializer(
             JsonEventSerializer.lossless().register(StreamEvent.Written.class).build());
@@ -53,7 +53,11 @@ public final class HoldfastJobStore implements JobStore {
         keyspace,
         new EventStoreSubject(
             StoreCluster.start(
-                keyspace.cassandra(), keyspace.name(), 1, events, PeerJobStore.SETTINGS)));
+                keyspace.cassandra(),
+                keyspace.name(),
+                1,
+                events,
+                PeerJobStore.SETTINGS + settings)));
   }
 
   public EventStore eventStore() {

@@ -64,6 +64,12 @@ public abstract class PeerJobStore implements JobStore {
     return uses.stream().collect(Collectors.toMap(use -> use, use -> streams));
   }
 
+  /** Entities whose events have no tag, so that no subscriber gets them. */
+  public Use.Streams prepareUntagged(String name) throws Exception {
+    return new EntityStreams(
+        name, startShards(entities.streams(name, Set.of())), queries(), system());
+  }
+
   static Appends.Streams startShards(Appends.Streams streams) throws Exception {
     ClosedLoop.send(
         PRIMED_STREAMS,

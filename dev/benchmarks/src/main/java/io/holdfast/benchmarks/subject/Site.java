@@ -33,8 +33,10 @@ public record Site(JobSubject subject, CassandraKeyspace keyspace, @Nullable Str
   }
 
   /** Starts one of several nodes that use these tables in turn. It supports each {@code Use}. */
-  JobStore startNextNode() throws Exception {
-    return subject.isPeer() ? startPeer(Sync.DURABLE, true) : HoldfastJobStore.forAllUses(keyspace);
+  public JobStore startNextNode(String holdfastSettings) throws Exception {
+    return subject.isPeer()
+        ? startPeer(Sync.DURABLE, true)
+        : HoldfastJobStore.forAllUses(keyspace, holdfastSettings);
   }
 
   private JobStore startPeer(Sync sync, boolean keepsTables) throws Exception {
