@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the next round. A round is one request to storage, and serves only entries that joined before it
  * began. If none is in flight, a round begins at once; within {@link DeferredActions#runAfter}, it
  * begins after the last step, so that the steps' entries go together. A round begins beside another
- * one only if it has enough entries to be worth a request. Thread-safe.
+ * one only if it has enough entries to be worth a request, or if both have a single entry. So the
+ * two parts of a transfer do not wait for each other. Thread-safe.
  */
 public final class GroupCommit<E> {
   private static final class Round<E> {
@@ -37,6 +38,9 @@ public final class GroupCommit<E> {
 
   @GuardedBy("this")
   private int inFlight;
+
+  @GuardedBy("this")
+  private int entriesInFlight;
 
   public GroupCommit(
       int maxOverlapping, int maxEntries, Function<List<E>, CompletionStage<Void>> request) {
@@ -70,21 +74,24 @@ public final class GroupCommit<E> {
       }
       inFlight++;
       round = waiting.remove();
+      entriesInFlight += round.entries.size();
     }
     request.apply(round.entries).whenComplete((done, failure) -> end(round, failure));
   }
 
   @GuardedBy("this")
   private boolean mayBegin() {
-    return !waiting.isEmpty()
-        && (inFlight == 0
-            || (inFlight < maxRoundsInFlight
-                && waiting.element().entries.size() >= MIN_BESIDE_ANOTHER));
+    if (waiting.isEmpty() || inFlight >= maxRoundsInFlight) {
+      return false;
+    }
+    int entries = waiting.element().entries.size();
+    return inFlight == 0 || entries >= MIN_BESIDE_ANOTHER || (entries == 1 && entriesInFlight == 1);
   }
 
   private void end(Round<E> round, @Nullable Throwable failure) {
     synchronized (this) {
       inFlight--;
+      entriesInFlight -= round.entries.size();
     }
     begin();
     Stages.complete(round.done, null, failure);

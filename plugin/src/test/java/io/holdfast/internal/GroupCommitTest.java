@@ -28,16 +28,18 @@ class GroupCommitTest {
   }
 
   @Test
-  void aLoneEntryGoesAtOnceAndThoseThatComeMeanwhileGoTogether() {
+  void twoLoneEntriesGoAtOnceAndThoseThatComeMeanwhileGoTogether() {
     join(1, 4);
-    assertThat(begun).containsExactly(List.of(1));
+    answers.get(1).complete(null);
+    assertThat(begun).containsExactly(List.of(1), List.of(2));
     answers.get(0).complete(null);
-    assertThat(begun).containsExactly(List.of(1), List.of(2, 3, 4));
+    assertThat(begun).containsExactly(List.of(1), List.of(2), List.of(3, 4));
   }
 
   @Test
   void aRoundBeginsBesideAnotherOnceManyWaitForIt() {
-    join(1, 50);
+    DeferredActions.runAfter(() -> join(0, 1));
+    join(2, 50);
     assertThat(begun).hasSize(1);
     join(51, 51);
     assertThat(begun).hasSize(2);

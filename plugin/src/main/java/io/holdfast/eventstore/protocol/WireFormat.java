@@ -188,6 +188,7 @@ final class WireFormat {
   /**
    * @param revision {@code null} for 0
    * @param sizes only in the answer to a query that asks for them
+   * @param previewSettled {@code null} for false
    */
   record Info(
       long version,
@@ -196,8 +197,9 @@ final class WireFormat {
       @Nullable Long maxCount,
       @Nullable Long maxAge,
       @Nullable Long revision,
-      @Nullable Sizes sizes) {
-    static Info of(StreamReply.Info info, @Nullable SizeBound sizes) {
+      @Nullable Sizes sizes,
+      @Nullable Boolean previewSettled) {
+    static Info of(StreamReply.Info info, @Nullable SizeBound sizes, boolean previewSettled) {
       StreamMetadata metadata = info.metadata();
       return new Info(
           info.version(),
@@ -206,7 +208,8 @@ final class WireFormat {
           nullable(metadata.maxCount()),
           maxAgeMillis(metadata),
           info.metadataRevision() == 0 ? null : (Long) info.metadataRevision(),
-          sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()));
+          sizes == null ? null : new Sizes(sizes.from(), sizes.to(), sizes.rowBytes()),
+          previewSettled ? true : null);
     }
 
     StreamReply.Info info() {
@@ -284,9 +287,14 @@ final class WireFormat {
    * @param consistency {@code null} for linearizable
    * @param sized {@code null} unless the sender wants the size of the stream's rows
    * @param lock {@code null} unless the sender takes or leaves the stream's advisory lock
+   * @param previewTo {@code null} unless the sender wants a preview of the answer
    */
   record Ask(
-      String replyTo, @Nullable String consistency, @Nullable Boolean sized, @Nullable Lock lock) {}
+      String replyTo,
+      @Nullable String consistency,
+      @Nullable Boolean sized,
+      @Nullable Lock lock,
+      @Nullable String previewTo) {}
 
   record Lock(long owner, boolean wanted) {}
 

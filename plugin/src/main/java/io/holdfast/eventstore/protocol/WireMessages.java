@@ -256,7 +256,8 @@ final class WireMessages {
         // Three queries share "I1". Optional fields tell them apart; see infoQuery.
         infoEntry(GetInfo.class, ask -> askBody(ask.consistency(), ask.replyTo())),
         infoEntry(
-            SizedQuery.class, ask -> infoBody(ask.command(), /* sized= */ true, /* lock= */ null)),
+            SizedQuery.class,
+            ask -> infoBody(ask.command(), /* sized= */ true, /* lock= */ null, ask.previewTo())),
         infoEntry(AdvisoryLock.Request.class, this::lockBody));
   }
 
@@ -308,17 +309,22 @@ final class WireMessages {
             "i1",
             Info.class,
             WireFormat.Info.class,
-            info -> WireFormat.Info.of(info, /* sizes= */ null),
+            info -> WireFormat.Info.of(info, /* sizes= */ null, /* previewSettled= */ false),
             WireFormat.Info::info),
         new WireMessage<>( // Reads both kinds of "i1", and tells them apart by the sizes.
             "i1",
             SizedQuery.Answer.class,
             WireFormat.Info.class,
-            answer -> WireFormat.Info.of((Info) answer.reply(), answer.sizes()),
+            answer ->
+                WireFormat.Info.of(
+                    (Info) answer.reply(), answer.sizes(), answer.isPreviewSettled()),
             body ->
                 body.sizes() == null
                     ? body.info()
-                    : new SizedQuery.Answer(body.info(), body.sizes().bound()),
+                    : new SizedQuery.Answer(
+                        body.info(),
+                        body.sizes().bound(),
+                        Boolean.TRUE.equals(body.previewSettled())),
             answer -> answer.reply() instanceof Info),
         new WireMessage<>(
             "p1",
@@ -370,7 +376,7 @@ final class WireMessages {
   }
 
   private WireFormat.Ask askBody(ReadConsistency consistency, ActorRef<?> replyTo) {
-    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null, null);
+    return new WireFormat.Ask(path(replyTo), WireFormat.nullable(consistency), null, null, null);
   }
 
   private <M> WireMessage<M, WireFormat.Ask> infoEntry(
@@ -381,20 +387,30 @@ final class WireMessages {
 
   private WireFormat.Ask lockBody(AdvisoryLock.Request request) {
     WireFormat.Lock lock = new WireFormat.Lock(request.owner(), request.wanted());
-    return infoBody(request.query(), /* sized= */ null, lock);
+    return infoBody(request.query(), /* sized= */ null, lock, /* previewTo= */ null);
   }
 
   private WireFormat.Ask infoBody(
-      GetInfo query, @Nullable Boolean sized, WireFormat.@Nullable Lock lock) {
+      GetInfo query,
+      @Nullable Boolean sized,
+      WireFormat.@Nullable Lock lock,
+      @Nullable ActorRef<?> previewTo) {
     String consistency = WireFormat.nullable(query.consistency());
-    return new WireFormat.Ask(path(query.replyTo()), consistency, sized, lock);
+    return new WireFormat.Ask(
+        path(query.replyTo()),
+        consistency,
+        sized,
+        lock,
+        previewTo == null ? null : path(previewTo));
   }
 
   private Object infoQuery(WireFormat.Ask body) {
     if (body.lock() != null) {
       return new AdvisoryLock.Request(getInfo(body), body.lock().owner(), body.lock().wanted());
     }
-    return body.sized() == null ? getInfo(body) : new SizedQuery(getInfo(body));
+    return body.sized() == null
+        ? getInfo(body)
+        : new SizedQuery(getInfo(body), body.previewTo() == null ? null : ref(body.previewTo()));
   }
 
   private GetInfo getInfo(WireFormat.Ask body) {

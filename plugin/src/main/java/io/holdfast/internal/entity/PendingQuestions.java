@@ -12,6 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queries that wait until a request to the journal has confirmed the stream's state. Their
@@ -22,7 +23,15 @@ final class PendingQuestions {
   record Question(
       ReadConsistency consistency,
       ActorRef<? super StreamReply.ToAny> replyTo,
-      Consumer<StreamReply.Info> answer) {
+      Consumer<StreamReply.Info> answer,
+      Previews.@Nullable Receiver preview) {
+
+    Question(
+        ReadConsistency consistency,
+        ActorRef<? super StreamReply.ToAny> replyTo,
+        Consumer<StreamReply.Info> answer) {
+      this(consistency, replyTo, answer, /* preview= */ null);
+    }
 
     static Question of(StreamCommand.GetInfo ask) {
       return new Question(ask.consistency(), ask.replyTo(), ask.replyTo()::tell);
@@ -30,11 +39,16 @@ final class PendingQuestions {
 
     static Question of(SizedQuery query, Supplier<SizeBound> sizes) {
       StreamCommand.GetInfo ask = query.command();
+      ActorRef<Object> caller = ask.replyTo().unsafeUpcast();
+      Previews.Receiver preview =
+          query.previewTo() == null ? null : new Previews.Receiver(query.previewTo());
       return new Question(
           ask.consistency(),
           ask.replyTo(),
           info ->
-              ask.replyTo().<Object>unsafeUpcast().tell(new SizedQuery.Answer(info, sizes.get())));
+              caller.tell(
+                  new SizedQuery.Answer(info, sizes.get(), preview != null && preview.isSettled())),
+          preview);
     }
 
     static Question of(StreamCommand.GetVersion ask) {
@@ -90,9 +104,20 @@ final class PendingQuestions {
     return questions.isEmpty();
   }
 
-  /** Notes that a request begins whose success answers the queries that wait now. */
-  void ask() {
+  /**
+   * Notes that a request begins whose success answers the queries that wait now.
+   *
+   * @return leaves out the queries of a failed request, which may have had their preview
+   */
+  Previews ask() {
+    List<Previews.Receiver> receivers = new ArrayList<>();
+    for (Question question : questions.subList(asked, questions.size())) {
+      if (question.preview() != null) {
+        receivers.add(question.preview());
+      }
+    }
     asked = questions.size();
+    return new Previews(receivers);
   }
 
   /** Answers the queries of the request that has succeeded. */

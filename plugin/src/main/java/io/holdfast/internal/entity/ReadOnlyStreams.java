@@ -70,15 +70,9 @@ public class ReadOnlyStreams implements Streams {
     return reader
         .extent(streamId)
         .thenApply(
-            stream -> {
-              StreamProperties properties = StreamProperties.of(stream.properties());
-              return new StreamReply.Info(
-                  stream.version(),
-                  stream.deletedTo(),
-                  properties.closed(),
-                  properties.metadata(),
-                  properties.metadataRevision());
-            });
+            stream ->
+                StreamProperties.of(stream.properties())
+                    .info(stream.version(), stream.deletedTo()));
   }
 
   @Override

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.sharding.ShardCoordinator.ShardAllocationStrategy;
@@ -171,7 +172,12 @@ public final class ShardedStreams implements Streams {
       ActorRef<AttemptReply.Reserved> reservedTo =
           onReserved == null
               ? null
-              : requests.listener(part.streamId(), host.system().ignoreRef(), timeout, onReserved);
+              : requests.listener(
+                  part.streamId(),
+                  host.system().ignoreRef(),
+                  timeout,
+                  AttemptReply.Reserved.class,
+                  reserved -> onReserved.run());
       Duration maxSilence = transaction.isPresent() ? maxSilence() : null;
       holdsStream =
           transaction.isPresent(); // The next part follows only if this one has its stream.
@@ -285,24 +291,49 @@ public final class ShardedStreams implements Streams {
 
   @Override
   public CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency) {
-    return sizedInfo(streamId, consistency, readTimeout).thenApply(SizedQuery.Answer::reply);
+    return sizedInfo(streamId, consistency, readTimeout, /* onPreview= */ null)
+        .thenApply(SizedQuery.Answer::reply);
   }
 
   /** Queries in flight are lost when a node stops, so they are retried. */
   @Override
   public CompletionStage<SizedQuery.Answer> sizedInfo(
-      String streamId, ReadConsistency consistency, Duration timeLeft) {
+      String streamId,
+      ReadConsistency consistency,
+      Duration timeLeft,
+      @Nullable Consumer<SizedQuery.Answer> onPreview) {
     Duration share = readTimeout.dividedBy(QUERY_ATTEMPTS);
     long began = System.nanoTime();
+    Duration timeout = timeLeft.compareTo(share) < 0 ? timeLeft : share;
     CompletableFuture<SizedQuery.Answer> answer =
-        requests.query(streamId, consistency, timeLeft.compareTo(share) < 0 ? timeLeft : share);
+        onPreview == null
+            ? requests.query(streamId, consistency, timeout, /* previewTo= */ null)
+            : queryWithPreview(streamId, consistency, timeout, onPreview);
     return answer.exceptionallyCompose(
         failure -> {
           Duration left = timeLeft.minusNanos(System.nanoTime() - began);
           return left.toMillis() > 0 && Stages.unwrap(failure) instanceof TimeoutException
-              ? sizedInfo(streamId, consistency, left)
+              ? sizedInfo(streamId, consistency, left, /* onPreview= */ null)
               : CompletableFuture.failedFuture(failure);
         });
+  }
+
+  private CompletableFuture<SizedQuery.Answer> queryWithPreview(
+      String streamId,
+      ReadConsistency consistency,
+      Duration timeout,
+      Consumer<SizedQuery.Answer> onPreview) {
+    ActorRef<SizedQuery.Answer> previewTo =
+        requests.listener(
+            streamId, host.system().ignoreRef(), timeout, SizedQuery.Answer.class, onPreview);
+    return requests
+        .query(streamId, consistency, timeout, previewTo)
+        .whenComplete(
+            (answer, failure) -> {
+              if (previewTo != null && (failure != null || !answer.isPreviewSettled())) {
+                StreamRequests.dismiss(previewTo); // It may have got no preview.
+              }
+            });
   }
 
   /** Returns the stream's version. Without an answer it returns 0: the lock is only advisory. */

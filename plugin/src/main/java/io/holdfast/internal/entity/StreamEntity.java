@@ -409,16 +409,15 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return stamp == null ? Admission.Verdict.DECIDE : admission.admit(stamp, acknowledged);
   }
 
-  private void beginRequest() {
+  private Previews beginRequest() {
     assert !(phase instanceof Busy)
         : TRUE_ANSWERS.violated("one request is in flight at a time", streamId);
-    questions.ask(); // Its success will answer the queries that wait now.
     timer.start();
+    return questions.ask(); // Its success will answer the queries that wait now.
   }
 
   private Looking look() {
-    beginRequest();
-    journal.look();
+    journal.look(beginRequest());
     return new Looking(phase.knowsStream(), phase.isTaken());
   }
 
@@ -478,8 +477,12 @@ final class StreamEntity extends AbstractBehavior<Object> {
 
   private Writing send(InFlight request) {
     ONE_OWNER.require(phase instanceof Owning, "only an idle owner writes", streamId);
-    beginRequest();
+    Previews previews = beginRequest();
     request.send(journal);
+    if (request instanceof AppendGroup group && group.events().isEmpty()) {
+      // Any other request changes the state, so that callers would have to read again.
+      previews.showAcknowledged(acknowledged, storedEvents.sizes());
+    }
     return new Writing(request, /* looksAhead= */ false);
   }
 

@@ -57,8 +57,8 @@ final class StreamJournal {
   }
 
   /** Asks for the stream's state, without taking the stream if that can be avoided. */
-  void look() {
-    send(new OwnerRequest.Look(streamId, begin(), self), /* bytes= */ 0);
+  void look(Previews previews) {
+    send(new OwnerRequest.Look(streamId, begin(), previews, self), /* bytes= */ 0);
   }
 
   void change(StreamState.Effect effect) {

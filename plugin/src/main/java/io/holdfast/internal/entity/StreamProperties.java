@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.eventstore.protocol.StreamReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -80,5 +81,9 @@ public record StreamProperties(boolean closed, StreamMetadata metadata, long met
 
   StreamProperties with(StreamMetadata other) {
     return new StreamProperties(closed, other, metadataRevision + 1);
+  }
+
+  StreamReply.Info info(long version, long deletedTo) {
+    return new StreamReply.Info(version, deletedTo, closed, metadata, metadataRevision);
   }
 }

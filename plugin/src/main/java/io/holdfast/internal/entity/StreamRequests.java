@@ -36,6 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.Scheduler;
@@ -93,6 +94,10 @@ final class StreamRequests {
     }
   }
 
+  private enum Dismissed implements DeadLetterSuppression {
+    INSTANCE
+  }
+
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
   private final Handoffs handoffs;
@@ -131,16 +136,19 @@ final class StreamRequests {
 
   /** Asks a stream for its state. A linearizable query first ends this node's attempts in doubt. */
   CompletableFuture<SizedQuery.Answer> query(
-      String streamId, ReadConsistency consistency, Duration timeout) {
+      String streamId,
+      ReadConsistency consistency,
+      Duration timeout,
+      @Nullable ActorRef<SizedQuery.Answer> previewTo) {
     if (consistency == ReadConsistency.OWNER || !attempts.isInDoubt(streamId)) {
-      return askForState(streamId, consistency, timeout);
+      return askForState(streamId, consistency, timeout, previewTo);
     }
     long deadline = System.nanoTime() + timeout.toNanos();
     return endDoubt(streamId, timeout)
         .thenCompose(
             reply ->
                 reply instanceof StreamReply.Appended
-                    ? askForState(streamId, consistency, timeLeft(deadline))
+                    ? askForState(streamId, consistency, timeLeft(deadline), previewTo)
                     : completedFuture(SizedQuery.Answer.of(notEnded(reply))));
   }
 
@@ -152,10 +160,14 @@ final class StreamRequests {
   }
 
   private CompletableFuture<SizedQuery.Answer> askForState(
-      String streamId, ReadConsistency consistency, Duration timeout) {
+      String streamId,
+      ReadConsistency consistency,
+      Duration timeout,
+      @Nullable ActorRef<SizedQuery.Answer> previewTo) {
     return askOnce(
             streamId,
-            replyTo -> new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow())),
+            replyTo ->
+                new SizedQuery(new StreamCommand.GetInfo(consistency, replyTo.narrow()), previewTo),
             timeout)
         .thenApply(
             reply ->
@@ -182,13 +194,19 @@ final class StreamRequests {
    * creates such an actor, so this asks {@code nobody}. Returns null if the system has ended.
    */
   <T> @Nullable ActorRef<T> listener(
-      String streamId, ActorRef<Object> nobody, Duration timeout, Runnable action) {
+      String streamId,
+      ActorRef<Object> nobody,
+      Duration timeout,
+      Class<T> type,
+      Consumer<T> action) {
     CompletableFuture<ActorRef<Object>> listener = new CompletableFuture<>();
     try {
       ask(nobody, listener::complete, timeout)
           .foreach(
               message -> {
-                replies.deliver(streamId, action);
+                if (type.isInstance(message)) {
+                  replies.deliver(streamId, () -> action.accept(type.cast(message)));
+                }
                 return message;
               },
               ExecutionContext.parasitic$.MODULE$);
@@ -196,6 +214,11 @@ final class StreamRequests {
       return null;
     }
     return listener.thenApply(ActorRef::<T>narrow).getNow(null);
+  }
+
+  /** Ends a {@link #listener} before its timeout. */
+  static void dismiss(ActorRef<?> listener) {
+    listener.<Object>unsafeUpcast().tell(Dismissed.INSTANCE);
   }
 
   /** Asks an actor directly, without a ticket. It was reached on this route before. */

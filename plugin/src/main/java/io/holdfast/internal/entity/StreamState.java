@@ -94,12 +94,7 @@ public final class StreamState {
   }
 
   public StreamReply.Info info() {
-    return new StreamReply.Info(
-        version,
-        deletedTo,
-        properties.closed(),
-        properties.metadata(),
-        properties.metadataRevision());
+    return properties.info(version, deletedTo);
   }
 
   /** Whether the id belongs to a persistent actor, so that no event may be appended. */

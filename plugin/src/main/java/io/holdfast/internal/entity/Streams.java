@@ -20,7 +20,9 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access to streams in their serialized form, on which an {@link io.holdfast.eventstore.EventStore}
@@ -62,9 +64,16 @@ public interface Streams {
   /** See {@link io.holdfast.eventstore.protocol.StreamCommand.GetInfo}. */
   CompletionStage<StreamReply.ToGetInfo> info(String streamId, ReadConsistency consistency);
 
-  /** Like {@link #info}, and with the size of the stream's rows if that is known. */
+  /**
+   * Like {@link #info}, and with the size of the stream's rows if that is known.
+   *
+   * @param onPreview may get the probable answer, at most once
+   */
   default CompletionStage<SizedQuery.Answer> sizedInfo(
-      String streamId, ReadConsistency consistency, Duration timeout) {
+      String streamId,
+      ReadConsistency consistency,
+      Duration timeout,
+      @Nullable Consumer<SizedQuery.Answer> onPreview) {
     return info(streamId, consistency).thenApply(SizedQuery.Answer::of);
   }
 

@@ -68,9 +68,7 @@ record DecodedStreams(
                     .formatted(streamId, pageBytes));
           }
           TypeSelection types = new TypeSelection(typeChanges, query);
-          return infos
-              .sized(streamId, options.consistency())
-              .thenCompose(found -> readPage(streamId, found, options, pageBytes, types))
+          return readPage(streamId, options, pageBytes, types)
               .exceptionally(
                   failure -> {
                     throw readFailure(streamId, failure);
@@ -79,23 +77,31 @@ record DecodedStreams(
   }
 
   private CompletionStage<ReadStreamResult> readPage(
+      String streamId, ReadStreamOptions options, long pageBytes, TypeSelection types) {
+    int maxEvents =
+        Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
+    EarlyPage early =
+        new EarlyPage(
+            stream -> keptRange(options, types, stream),
+            range -> pages.read(streamId, range, maxEvents, pageBytes, types, codec),
+            maxEvents);
+    return early.after(
+        infos.sized(streamId, options.consistency(), early::begin),
+        () -> streams.system().executionContext(),
+        (found, page) -> decodePage(streamId, found, options, types, page));
+  }
+
+  private CompletionStage<ReadStreamResult> decodePage(
       String streamId,
       StreamInfos.Sized before,
       ReadStreamOptions options,
-      long pageBytes,
-      TypeSelection types) {
+      TypeSelection types,
+      StreamReader.Page page) {
     StreamReader.Range range = keptRange(options, types, before);
-    int maxEvents =
-        Math.min(options.limit().orElse(settings.maxReadEvents()), settings.maxReadEvents());
-    return pages
-        .read(streamId, range, maxEvents, pageBytes, types, codec)
-        .thenCompose(
-            page -> {
-              StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
-              return codec
-                  .toDecode(page.events()) // loads their keys
-                  .thenApply(withKeys -> readResult(withKeys, types, range, page, info));
-            });
+    StreamInfo info = StreamInfos.described(streamId, afterRead(before.info(), page));
+    return codec
+        .toDecode(page.events()) // loads their keys
+        .thenApply(withKeys -> readResult(withKeys, types, range, page, info));
   }
 
   /** The stream without the events that were deleted while the page was read. */

@@ -9,6 +9,7 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.KeptEvents;
+import io.holdfast.internal.entity.SizedQuery;
 import io.holdfast.internal.entity.Streams;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,30 +20,52 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Asks streams for their versions, closed flags and metadata. Thread-safe. */
 record StreamInfos(Streams streams) {
   private static final int MAX_CONCURRENT_QUERIES_PER_CALL = 64;
 
-  /** A stream's state, and what is known of its rows. */
-  record Sized(StreamReply.Info info, SizeBound sizes) {}
+  /** A stream's state, and what is known of its rows; see {@link SizedQuery.Answer}. */
+  record Sized(StreamReply.Info info, SizeBound sizes, boolean isPreviewSettled) {
+    static Sized of(String streamId, SizedQuery.Answer answer) {
+      if (answer.reply() instanceof StreamReply.Info info) {
+        return new Sized(info, answer.sizes(), answer.isPreviewSettled());
+      }
+      throw Refusals.of(streamId, answer.reply());
+    }
+  }
 
   CompletionStage<StreamReply.Info> info(String streamId, ReadConsistency consistency) {
     return sized(streamId, consistency).thenApply(Sized::info);
   }
 
   CompletionStage<Sized> sized(String streamId, ReadConsistency consistency) {
+    return ask(streamId, consistency, /* onPreview= */ null);
+  }
+
+  /** A linearizable query may first pass its probable answer to {@code onPreview}. */
+  CompletionStage<Sized> sized(
+      String streamId, ReadConsistency consistency, Consumer<Sized> onPreview) {
+    return consistency == ReadConsistency.OWNER
+        ? sized(streamId, consistency)
+        : ask(streamId, consistency, preview -> onPreview.accept(Sized.of(streamId, preview)));
+  }
+
+  private CompletionStage<Sized> ask(
+      String streamId,
+      ReadConsistency consistency,
+      @Nullable Consumer<SizedQuery.Answer> onPreview) {
     return streams
         .calls()
-        .query(timeLeft -> streams.sizedInfo(streamId, consistency, timeLeft))
+        .query(timeLeft -> streams.sizedInfo(streamId, consistency, timeLeft, onPreview))
         .handle(
             (answer, failure) -> {
               if (failure != null) {
                 throw noAnswer(streamId, Stages.unwrap(failure));
-              } else if (answer.reply() instanceof StreamReply.Info info) {
-                return new Sized(info, answer.sizes());
               }
-              throw Refusals.of(streamId, answer.reply());
+              return Sized.of(streamId, answer);
             });
   }
 

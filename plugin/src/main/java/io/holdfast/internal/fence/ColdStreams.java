@@ -61,15 +61,16 @@ final class ColdStreams {
   }
 
   /** A state that the stream had after the read of its row began; empty if it needs a claim. */
-  CompletionStage<Optional<RecoveredStream>> read(CachedStream stream, StreamOwnership row) {
+  CompletionStage<Optional<RecoveredStream>> read(
+      CachedStream stream, StreamOwnership row, Preview preview) {
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(seal -> findEnd(stream, row, seal.orElse(null)))
+        .thenCompose(seal -> findEnd(stream, row, seal.orElse(null), preview))
         .thenApply(end -> end.map(found -> found.state(stream.sizes())));
   }
 
   /** The state that the last read has found, if the stream still has it. */
-  CompletionStage<Optional<RecoveredStream>> readAgain(CachedStream stream) {
+  CompletionStage<Optional<RecoveredStream>> readAgain(CachedStream stream, Preview preview) {
     End end = stream.coldEnd();
     if (end == null) {
       return none();
@@ -81,9 +82,9 @@ final class ColdStreams {
             ? completedFuture(Tail.NONE)
             : storage.readTail(id, end.head(), end.row().deletedTo());
     return later
-        .thenCompose(tail -> tail.equals(Tail.NONE) ? storage.readOwnership(id) : none())
-        .thenApply(
-            now -> now.filter(end.row()::isUnchangedIn).map(same -> end.state(stream.sizes())));
+        .thenCompose(
+            tail -> tail.equals(Tail.NONE) ? ifRowIsUnchanged(stream, end, preview) : none())
+        .thenApply(same -> same.map(found -> found.state(stream.sizes())));
   }
 
   /** Empty unless the owner's seal covers the stream, and the stored rows agree with that seal. */
@@ -93,28 +94,43 @@ final class ColdStreams {
     }
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(seal -> seal.isPresent() ? findEnd(stream, row, seal.get()) : none())
+        .thenCompose(
+            seal -> seal.isPresent() ? findEnd(stream, row, seal.get(), Preview.unused()) : none())
         .thenApply(end -> end.filter(SealedEnd.class::isInstance).map(SealedEnd.class::cast));
   }
 
   private CompletionStage<Optional<End>> findEnd(
-      CachedStream stream, StreamOwnership row, @Nullable Seal seal) {
-    return stream.readTail(storage, row).thenCompose(tail -> confirmEnd(stream, row, tail, seal));
+      CachedStream stream, StreamOwnership row, @Nullable Seal seal, Preview preview) {
+    return stream
+        .readTail(storage, row)
+        .thenCompose(tail -> confirmEnd(stream, row, tail, seal, preview));
   }
 
   /** Checks the last batch, the last deletion, and then the row again. Remembers the result. */
   private CompletionStage<Optional<End>> confirmEnd(
-      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal) {
+      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal, Preview preview) {
     String id = stream.persistenceId;
     return isSettledIfUnchanged(id, row, tail, seal != null)
         .thenCompose(settled -> settled ? isDeletionComplete(id, row) : completedFuture(false))
-        .thenCompose(needsNoClaim -> needsNoClaim ? storage.readOwnership(id) : none())
+        .thenCompose(
+            needsNoClaim ->
+                needsNoClaim ? ifRowIsUnchanged(stream, end(row, tail, seal), preview) : none())
         .thenApply(
-            now -> {
-              Optional<End> end = now.filter(row::isUnchangedIn).map(same -> end(row, tail, seal));
+            end -> {
               stream.foundColdEnd(end.orElse(null));
               return end;
             });
+  }
+
+  private CompletionStage<Optional<End>> ifRowIsUnchanged(
+      CachedStream stream, End end, Preview preview) {
+    CompletionStage<Boolean> isUnchanged =
+        storage
+            .readOwnership(stream.persistenceId)
+            .thenApply(now -> now.filter(end.row()::isUnchangedIn).isPresent());
+    return preview
+        .showDuring(isUnchanged, end.state(stream.sizes()))
+        .thenApply(same -> same ? Optional.of(end) : Optional.empty());
   }
 
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {

@@ -76,30 +76,35 @@ final class StreamLoader {
   }
 
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
-    return isStillOwned(stream, asked)
+    if (stream.coldEnd() instanceof ColdStreams.SealedEnd sealed && !stream.isInDoubt()) {
+      // A query has read the row. If it has changed since, the bid loses, as any late bid does.
+      return claim.run(stream, sealed.row());
+    }
+    return isStillOwned(stream, asked, Preview.unused())
         .thenCompose(
             mine -> mine ? completedFuture(stream) : refresh(stream, /* isRecovery= */ true));
   }
 
-  CompletionStage<FoundStream> read(CachedStream stream, Moment asked) {
-    return isStillOwned(stream, asked)
-        .thenCompose(mine -> mine ? completedFuture(asRecovered(stream)) : readUnowned(stream));
+  CompletionStage<FoundStream> read(CachedStream stream, Moment asked, Preview preview) {
+    return isStillOwned(stream, asked, preview)
+        .thenCompose(
+            mine -> mine ? completedFuture(asRecovered(stream)) : readUnowned(stream, preview));
   }
 
-  private CompletionStage<FoundStream> readUnowned(CachedStream stream) {
-    return cold.readAgain(stream) // the previous query's result, if storage still has that state
+  private CompletionStage<FoundStream> readUnowned(CachedStream stream, Preview preview) {
+    return cold.readAgain(stream, preview) // the previous query's result, if it still holds
         .thenCompose(
             unchanged ->
                 unchanged.isPresent()
                     ? completedFuture(new FoundStream(unchanged.get(), /* isRecovered= */ false))
                     : storage
                         .readOwnership(stream.persistenceId)
-                        .thenCompose(row -> readOrRecover(stream, row)));
+                        .thenCompose(row -> readOrRecover(stream, row, preview)));
   }
 
   /** Reads another writer's stream if it can. Recovers an own one, to decide writes in doubt. */
   private CompletionStage<FoundStream> readOrRecover(
-      CachedStream stream, Optional<StreamOwnership> row) {
+      CachedStream stream, Optional<StreamOwnership> row, Preview preview) {
     if (row.isEmpty()) {
       FoundStream absent = asRecovered(stream.foundNew()); // an empty state, with epoch 0
       stream.forget(); // so that the cache drops it
@@ -108,7 +113,7 @@ final class StreamLoader {
     CompletionStage<Optional<RecoveredStream>> settled =
         isOwnWriter(row.get()::names) // as the owner, or as a bidder
             ? completedFuture(Optional.empty())
-            : cold.read(stream, row.get());
+            : cold.read(stream, row.get(), preview);
     return settled.thenCompose(
         state ->
             state.isPresent()
@@ -122,9 +127,10 @@ final class StreamLoader {
   }
 
   /** Whether a fence read confirms the memory. A new stream has epoch 0, and no owner. */
-  private CompletionStage<Boolean> isStillOwned(CachedStream stream, Moment asked) {
+  private CompletionStage<Boolean> isStillOwned(
+      CachedStream stream, Moment asked, Preview preview) {
     return stream.isKnown() && stream.epoch() > 0 && !mustBeClaimed(stream)
-        ? fence.isOwned(stream, stream.epoch(), asked)
+        ? preview.showDuring(fence.isOwned(stream, stream.epoch(), asked), stream.recovered())
         : completedFuture(false);
   }
 

@@ -135,9 +135,9 @@ public final class Writer<R> {
    * writer has the stream and its last batch is settled, this writes nothing. Otherwise it
    * {@linkplain #recover recovers} the stream.
    */
-  public CompletionStage<FoundStream> read(String persistenceId) {
+  public CompletionStage<FoundStream> read(String persistenceId, Preview preview) {
     Moment asked = fence.now();
-    return inOrder(persistenceId, stream -> loader.read(stream, asked));
+    return inOrder(persistenceId, stream -> loader.read(stream, asked, preview));
   }
 
   /**

@@ -41,7 +41,15 @@ public sealed interface OwnerRequest extends NoSerializationVerificationNeeded {
    * Asks for the stream's present state. The answer is {@link OwnerAnswer.Seen} if that needs no
    * ownership; otherwise this works like {@link Recover}.
    */
-  record Look(String persistenceId, long correlation, ActorRef replyTo) implements OwnerRequest {}
+  record Look(String persistenceId, long correlation, PreviewListener preview, ActorRef replyTo)
+      implements OwnerRequest {}
+
+  /** Gets the {@link io.holdfast.internal.fence.Preview} of a {@link Look}, on any thread. */
+  interface PreviewListener {
+    void show(OwnerAnswer.State probable);
+
+    void confirm();
+  }
 
   /**
    * Asks whether this actor system still owned the stream after the request was sent. An actor may

@@ -9,6 +9,7 @@ import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.fence.Author;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Decision;
+import io.holdfast.internal.fence.Preview;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.journal.EventWrites.EventRange;
@@ -75,8 +76,8 @@ public final class OwnerRequests {
       return current
           .use(writer -> writer.confirm(persistenceId))
           .thenApply(done -> new OwnerAnswer.Confirmed(request.correlation()));
-    } else if (request instanceof OwnerRequest.Look) {
-      return look(request);
+    } else if (request instanceof OwnerRequest.Look look) {
+      return look(look);
     } else if (request instanceof OwnerRequest.Change change) {
       return Stopwatch.start(measurements, TimedOperation.DELETION)
           .stopAfter(current.change(owner -> apply(change, owner)))
@@ -96,9 +97,12 @@ public final class OwnerRequests {
   }
 
   /** Reads the stream's state, if possible without taking the stream from its owner. */
-  private CompletionStage<OwnerAnswer> look(OwnerRequest request) {
+  private CompletionStage<OwnerAnswer> look(OwnerRequest.Look request) {
+    OwnerRequest.PreviewListener listener = request.preview();
+    Preview preview =
+        new Preview(state -> listener.show(stateOf(request, state)), listener::confirm);
     return Stopwatch.start(measurements, TimedOperation.RECOVERY)
-        .stopAfter(current.use(writer -> writer.read(request.persistenceId())))
+        .stopAfter(current.use(writer -> writer.read(request.persistenceId(), preview)))
         .thenCompose(
             found ->
                 found.isRecovered()

@@ -404,16 +404,18 @@ class StreamProtocolSerializerTest {
   }
 
   @Test
-  void writesASizedQueryAndItsAnswerAsThePlainOnesWithOneMoreField() throws IOException {
+  void writesASizedQueryAndItsAnswerAsThePlainOnesWithMoreFields() throws IOException {
     StreamCommand.GetInfo ask =
         (StreamCommand.GetInfo) Objects.requireNonNull(messages().get("get-info"));
-    ObjectNode query = (ObjectNode) fields(new SizedQuery(ask), "I1");
+    ObjectNode query = (ObjectNode) fields(new SizedQuery(ask, ask.replyTo().unsafeUpcast()), "I1");
     assertThat(query.remove("sized")).hasToString("true");
+    assertThat(query.remove("previewTo")).isEqualTo(query.get("replyTo"));
     assertThat(query).isEqualTo(fields(ask, "I1"));
 
     StreamReply.Info info = (StreamReply.Info) Objects.requireNonNull(messages().get("info"));
     ObjectNode answer =
-        (ObjectNode) fields(new SizedQuery.Answer(info, new SizeBound(1, 9, 300)), "i1");
+        (ObjectNode) fields(new SizedQuery.Answer(info, new SizeBound(1, 9, 300), true), "i1");
+    assertThat(answer.remove("previewSettled")).hasToString("true");
     assertThat(answer.remove("sizes")).hasToString("{\"from\":1,\"to\":9,\"rowBytes\":300}");
     assertThat(answer).isEqualTo(fields(info, "i1"));
   }

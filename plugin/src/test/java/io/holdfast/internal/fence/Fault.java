@@ -171,6 +171,12 @@ enum Fault {
   COLD_ROW_READ_ONCE,
   /** A read without a claim shows a last batch that a claim may clear. */
   COLD_READ_WITHOUT_REVOCATIONS,
+  /** A caller reads its page when its query begins, and not after the preview. */
+  PAGE_READ_BEFORE_TAIL,
+  /** A caller uses its early page whenever the answer has the version of the preview. */
+  PAGE_USED_UNCONFIRMED,
+  /** A bidder trusts the row that a query has read, and does not read it after its bid. */
+  BID_TRUSTS_QUERY,
   /** The second copy of a hedged write gets its write time when it arrives. */
   DUPLICATE_WITH_NEW_TIME,
   /** A conditional write that was sent again takes its own effect for another writer's. */

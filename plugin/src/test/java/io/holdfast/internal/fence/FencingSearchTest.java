@@ -380,6 +380,25 @@ class FencingSearchTest {
     return takeover(Bounds.of(writers, 1, writes).withColdReads(1));
   }
 
+  /** W1 will replace the event that W2 finds, and W0 may remove its revocation meanwhile. */
+  private static Bounds replacedDuringARead() {
+    return coldReads(3, 1)
+        .withCleanUps(1)
+        .after(
+            "a claim has missed an event",
+            "W0 recovers",
+            "W0 writes 1",
+            "W0 announce 0.0 e11",
+            "W0 owner",
+            "W1 recovers",
+            "W1 owner after owner+mark",
+            "W1 revoke 0.0 {s=11} as 1.1",
+            "W1 tail",
+            "W0 insert [w0.1] at 1 in e11",
+            "W0 fence read",
+            "W2 reads");
+  }
+
   static List<Bounds> coldReadBounds() {
     return List.of(
         coldReads(2, 2).withQuietWriter().withColdReads(2).withQuestions(1).withFailures(1),
@@ -388,6 +407,11 @@ class FencingSearchTest {
         coldReads(2, 0).withQuietWriter().withParts(1),
         coldReads(2, 1).withSeals().withColdReads(2),
         coldReads(3, 1).withQuietWriter(),
+        replacedDuringARead(),
+        takeover(Bounds.of(2, 2, 1).withColdReads(1)),
+        rivals().withColdReads(1).withDeletions(1),
+        rivals().withColdReads(1).withFailures(1),
+        twoRestarts().withColdReads(1),
         rivals().withColdReads(2));
   }
 
@@ -680,6 +704,9 @@ class FencingSearchTest {
         Arguments.of(Fault.LATE_BID_COUNTS, rivals().withFullClaimer()),
         Arguments.of(Fault.COLD_ROW_READ_ONCE, coldReads(2, 1).withQuietWriter().withDeletions(1)),
         Arguments.of(Fault.COLD_READ_WITHOUT_REVOCATIONS, coldReads(3, 1).withQuietWriter()),
+        Arguments.of(Fault.PAGE_READ_BEFORE_TAIL, coldReads(2, 1).withQuietWriter()),
+        Arguments.of(Fault.PAGE_USED_UNCONFIRMED, replacedDuringARead()),
+        Arguments.of(Fault.BID_TRUSTS_QUERY, rivals().withColdReads(1)),
         Arguments.of(Fault.DUPLICATE_WITH_NEW_TIME, takeover(once).withHedge()),
         Arguments.of(
             Fault.DUPLICATE_WITH_NEW_TIME, once.withRestart().withDeletions(1).withHedge()),

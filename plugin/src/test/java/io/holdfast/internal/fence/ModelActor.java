@@ -60,6 +60,7 @@ final class ModelActor {
   private int skips;
   private int coldReads;
   private @Nullable Writer<String> predecessor;
+  private @Nullable ModelPage earlyPage;
   private boolean asking;
   private int eventsIssued;
 
@@ -312,9 +313,15 @@ final class ModelActor {
     toRecover = world.answered();
     answers.add("read");
     Writer<String> reading = writer();
+    ModelPage page = new ModelPage(world, fault);
+    earlyPage = page;
     begin(
-        () -> reading.read(World.STREAM),
+        () -> reading.read(World.STREAM, page.preview()),
         (found, failure) -> {
+          earlyPage = null;
+          if (failure == null) {
+            page.check(found.state());
+          }
           stop();
           if (failure != null || found.isRecovered()) {
             activations--;
@@ -731,6 +738,7 @@ final class ModelActor {
         .append(checks)
         .append(skips)
         .append(coldReads)
+        .append(earlyPage)
         .append(asking)
         .append(eventsIssued)
         .append(history)

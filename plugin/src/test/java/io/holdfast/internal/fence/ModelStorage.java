@@ -1423,6 +1423,7 @@ final class ModelStorage {
             last.startsWith(OWNER) && row.filter(found -> !found.isClaimed()).isPresent();
         case DELETION_TAKEN_FOR_DAMAGE -> suspecting;
         case COLD_ROW_READ_ONCE -> last.equals(TAIL);
+        case BID_TRUSTS_QUERY -> last.endsWith("unchecked");
         case LOOK_BEFORE_BIRTH -> last.startsWith("announce");
         case EVENTS_BEFORE_LOOK -> unannounced != null;
         case OWN_BIRTHS_TAKEN_FOR_ONE -> last.startsWith("announce") && hasOnlyOwnBirths();
@@ -1466,6 +1467,10 @@ final class ModelStorage {
     @Override
     public CompletionStage<Boolean> announce(String persistenceId, Bid birth) {
       String label = "announce " + shortened(birth);
+      if (fault == Fault.BID_TRUSTS_QUERY && beginning && !birth.isBirth()) {
+        row = Optional.of(StreamOwnership.afterBids(row.orElseThrow(), List.of(birth)));
+        label += " unchecked";
+      }
       beginning = false;
       if (isOfEarlierBuild()) {
         last = label;

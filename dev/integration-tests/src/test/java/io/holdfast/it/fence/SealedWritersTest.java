@@ -31,6 +31,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Bid;
 import io.holdfast.internal.fence.Owner;
+import io.holdfast.internal.fence.Preview;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Writer;
@@ -272,6 +273,24 @@ class SealedWritersTest {
     return row();
   }
 
+  @Test
+  void aBidOnTheOutdatedRowOfAQueryLoses() {
+    long head = 0;
+    for (int laterOwners = 1; laterOwners <= 2; laterOwners++) {
+      appendAndSeal();
+      Writer<EventRow> late = writer();
+      assertThat(get(late.read(id, Preview.unused())).isRecovered()).isFalse();
+      for (int i = 0; i < laterOwners; i++) {
+        appendAndSeal();
+      }
+      head += 1 + laterOwners;
+      REQUESTS.clear();
+      assertThat(get(late.recover(id)).highestSequenceNr()).isEqualTo(head);
+      assertThat(requestsFor(id)).startsWith(BID).contains(REVOCATION);
+      seal(late);
+    }
+  }
+
   private static Bid rivalAfter(StreamOwnership ended, long head) {
     return new Bid(
         new Owner(CassandraStorage.newWriterId(), ended.epoch() + 2), ended.epoch(), head);
@@ -347,7 +366,7 @@ class SealedWritersTest {
     failure(owner.deleteTo(id, 2), StorageException.class);
     seal(owner);
 
-    assertThat(get(writer().read(id)).state())
+    assertThat(get(writer().read(id, Preview.unused())).state())
         .matches(new RecoveredStream(3, 2, null)::hasContentOf);
     assertThat(get(storage.firstUndeleted(id, 2))).isZero();
   }
