@@ -40,7 +40,9 @@ final class ProcessStreams {
 
   private static final int DEFAULT_ID_WINDOW = 100_000;
 
-  private static final int MAX_FINISHED = 50_000;
+  /** One per 16 KiB of a small heap. */
+  private static final int MAX_FINISHED =
+      (int) Math.min(50_000, Runtime.getRuntime().maxMemory() >> 14);
 
   /**
    * A process before it gets an event.

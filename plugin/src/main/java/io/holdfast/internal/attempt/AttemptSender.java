@@ -3,6 +3,7 @@ package io.holdfast.internal.attempt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamReply;
+import io.holdfast.internal.HeapShare;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class AttemptSender {
     FRESH
   }
 
-  private static final int MAX_STREAMS = 50_000;
+  private static final int MAX_STREAMS = HeapShare.of(50_000);
   private static final long BRIEF_TICKET_NANOS = Duration.ofMillis(100).toNanos();
 
   private final Map<String, StreamQueue> queues = new ConcurrentHashMap<>();

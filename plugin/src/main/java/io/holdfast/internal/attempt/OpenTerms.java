@@ -2,6 +2,7 @@
 package io.holdfast.internal.attempt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.HeapShare;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ public final class OpenTerms {
   private record Left(Term term, long nanos) {}
 
   /** Each takes some 130 bytes besides its id. */
-  private static final int MAX_STREAMS = 50_000;
+  private static final int MAX_STREAMS = HeapShare.of(50_000);
 
   /** The oldest comes first. */
   @GuardedBy("this")

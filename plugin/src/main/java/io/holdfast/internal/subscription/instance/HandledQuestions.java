@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.HeapShare;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.EventLoop;
@@ -345,7 +346,7 @@ final class HandledQuestions {
    * when it was handled or parked, or when a later event of its stream was.
    */
   private static final class PassedVersions {
-    private static final int MAX_STREAMS = 10_000;
+    private static final int MAX_STREAMS = HeapShare.of(10_000);
 
     /** All versions up to {@code to} are passed. None from {@code handledFrom} on is parked. */
     private record Range(long handledFrom, long to) {}
