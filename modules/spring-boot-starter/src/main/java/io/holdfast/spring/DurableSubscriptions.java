@@ -60,6 +60,7 @@ public final class DurableSubscriptions {
               .instances(bean.instances())
               .onFailure(defaults.policyOf(bean));
       bean.handlerTimeout().ifPresent(subscription::handlerTimeout);
+      bean.checkpointEvents().ifPresent(subscription::checkpointEvents);
       if (bean instanceof ErasureHandler callback) {
         subscription.onErased(callback);
       }

@@ -8,6 +8,7 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Handles events as a durable subscription. Each bean of this type is started with the application,
@@ -82,6 +83,14 @@ public interface EventSubscription extends FeedEventHandler {
    */
   default boolean skipsEarlierErasures() {
     return false;
+  }
+
+  /**
+   * How many events a crash may repeat; by default {@code holdfast.subscription.checkpoint-events}.
+   * See {@link io.holdfast.eventstore.subscription.DurableSubscriptionBuilder#checkpointEvents}.
+   */
+  default OptionalInt checkpointEvents() {
+    return OptionalInt.empty();
   }
 
   /** The time after which a handler call counts as failed; by default there is no limit. */

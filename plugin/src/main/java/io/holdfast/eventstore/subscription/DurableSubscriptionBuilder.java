@@ -20,6 +20,7 @@ import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.LedgerStore;
+import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class DurableSubscriptionBuilder {
   private Optional<Duration> handlerTimeout = Optional.empty();
   private Optional<ErasureHandling.Callback> onErased = Optional.empty();
   private Optional<PositionLog> positionLog = Optional.empty();
+  private Optional<Integer> checkpointEvents = Optional.empty();
   private boolean refusesSkipping;
   private boolean erasesInTransactions;
   private boolean skipsEarlierErasures;
@@ -140,6 +142,29 @@ public final class DurableSubscriptionBuilder {
               .formatted(name, timeout, MAX_TIMEOUT));
     }
     this.handlerTimeout = Optional.of(timeout);
+    return this;
+  }
+
+  /**
+   * Sets how many events an instance may be ahead of its stored offset, in place of {@code
+   * holdfast.subscription.checkpoint-events} (100). After a crash, that many events, plus one
+   * batch, may be handled again. An instance passes at most as many per conditional write, so raise
+   * the bound for batches and rebuilds. Nodes may differ, and each start may choose another value.
+   * It has no effect on a handler with transactions, which stores its own offsets.
+   *
+   * @param events 1–100,000
+   */
+  public DurableSubscriptionBuilder checkpointEvents(int events) {
+    if (events < 1 || events > SubscriptionSettings.MAX_CHECKPOINT_EVENTS) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "subscription '%s' with checkpointEvents of %,d: must be from 1 to %,d",
+              name,
+              events,
+              SubscriptionSettings.MAX_CHECKPOINT_EVENTS));
+    }
+    this.checkpointEvents = Optional.of(events);
     return this;
   }
 
@@ -390,7 +415,15 @@ public final class DurableSubscriptionBuilder {
     EventHandling configured = handling.withErasures(erasures).with(chosen, calls);
     FeedFilter named = QueryTypes.ofSubscription(name, filter, store, handling.payloadType());
     EventConsumer consumer =
-        new EventConsumer(name, instances, named, configured, store, refusesSkipping, positionLog);
+        new EventConsumer(
+            name,
+            instances,
+            named,
+            configured,
+            store,
+            refusesSkipping,
+            positionLog,
+            checkpointEvents);
     return new DurableSubscription(SubscriptionControl.start(system, consumer, from));
   }
 }

@@ -20,11 +20,15 @@ enum JobCase {
   /** A rebuild and a search for rare events, in a store of its own with one event per log row. */
   REBUILD_SLOW,
   /** The same with an empty row after each event, as a mostly idle writer leaves it. */
-  REBUILD_IDLE;
+  REBUILD_IDLE,
+  /**
+   * Durable subscriptions beside {@code readAll}, in a store like that of {@link #REBUILD_SLOW}.
+   */
+  SUBSCRIPTION;
 
   /** Whether {@link SlowStoreBenchmark} measures it. */
   boolean isSlow() {
-    return this == REBUILD_SLOW || this == REBUILD_IDLE;
+    return this == REBUILD_SLOW || this == REBUILD_IDLE || this == SUBSCRIPTION;
   }
 
   @Override

@@ -43,7 +43,7 @@ public final class JobCommand implements Callable<Integer> {
       paramLabel = "CASE",
       split = ",",
       description =
-          "Any of ${COMPLETION-CANDIDATES}. Each round begins with write (default: all but rebuild-10x, rebuild-slow and rebuild-idle; fewer for the baseline, the log's order and durable writes).")
+          "Any of ${COMPLETION-CANDIDATES}. Each round begins with write (default: all but rebuild-10x, rebuild-slow, rebuild-idle and subscription; fewer for the baseline, the log's order and durable writes).")
   private Set<JobCase> cases = EnumSet.noneOf(JobCase.class);
 
   @Option(
@@ -116,7 +116,7 @@ public final class JobCommand implements Callable<Integer> {
       names = "--jvm-option",
       paramLabel = "OPTION",
       description =
-          "One more option for the JVM of each subject; %%v stands for the subject's name. In rebuild-slow and rebuild-idle, Cassandra gets it, too.")
+          "One more option for the JVM of each subject; %%v stands for the subject's name. In rebuild-slow, rebuild-idle and subscription, Cassandra gets it, too.")
   private List<String> jvmOptions = List.of();
 
   @Option(
@@ -171,7 +171,7 @@ public final class JobCommand implements Callable<Integer> {
   private Map<JobSubject, String> slowClassPaths() throws IOException {
     if (only.contains(JobSubject.PEER_CASSANDRA)) {
       throw new IllegalArgumentException(
-          "rebuild-slow and rebuild-idle cannot measure peer-cassandra; remove it from --only");
+          "rebuild-slow, rebuild-idle and subscription cannot measure peer-cassandra; remove it from --only");
     }
     Map<JobSubject, String> classPaths = new EnumMap<>(JobSubject.class);
     for (JobSubject subject : subjects()) {

@@ -48,6 +48,11 @@ record SlowStoreBenchmark(
             Results kept = round.isWarmUp() ? new Results() : results;
             for (Map.Entry<String, SlowStoreWorker> turn : round.inTurn(workers.entrySet())) {
               turn.getValue().read().report(kept, job.toString(), turn.getKey());
+              if (job == JobCase.SUBSCRIPTION) {
+                turn.getValue()
+                    .subscribe(round.isWarmUp())
+                    .report(kept, job.toString(), turn.getKey());
+              }
             }
           });
       workers.values().forEach(SlowStoreWorker::stop);

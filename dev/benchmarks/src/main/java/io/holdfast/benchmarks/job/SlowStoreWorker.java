@@ -10,9 +10,12 @@ import io.holdfast.benchmarks.load.Workload;
 import io.holdfast.benchmarks.load.WorkloadConsumer;
 import io.holdfast.benchmarks.load.WorkloadConsumer.Delivered;
 import io.holdfast.benchmarks.report.Statistics;
+import io.holdfast.benchmarks.subject.HoldfastJobStore;
 import io.holdfast.benchmarks.subject.JdbcPeerJobStore;
 import io.holdfast.benchmarks.subject.JobStore;
+import io.holdfast.benchmarks.subject.JobSubject;
 import io.holdfast.benchmarks.subject.Site;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,9 @@ interface SlowStoreWorker {
   /** Reads all events, and then the rare ones. Fails unless each comes once. */
   Figures read() throws Exception;
 
+  /** The rates of durable subscriptions; none for a peer. */
+  Figures subscribe(boolean isWarmUp) throws Exception;
+
   /** Stops the node. In PostgreSQL, this drops its tables. */
   void stop();
 
@@ -42,11 +48,15 @@ interface SlowStoreWorker {
               ? new JdbcSlowStore((JdbcPeerJobStore) node)
               : new HoldfastSlowStore(node, /* hasMarkers= */ job == JobCase.REBUILD_IDLE);
       return new Running(
-          node, store, new Workload(EventLog.of(log), events, Workload.Order.SCATTERED));
+          site.subject(),
+          node,
+          store,
+          new Workload(EventLog.of(log), events, Workload.Order.SCATTERED));
     }
   }
 
-  record Running(JobStore node, SlowStore store, Workload workload) implements SlowStoreWorker {
+  record Running(JobSubject subject, JobStore node, SlowStore store, Workload workload)
+      implements SlowStoreWorker {
     private static final int SEARCHES = 5;
 
     @Override
@@ -65,6 +75,15 @@ interface SlowStoreWorker {
       return rebuild
           .with("rare events, ms", Statistics.median(searches))
           .with("bytes on disk/event", (double) node.database().bytesOnDisk() / workload.events());
+    }
+
+    @Override
+    public Figures subscribe(boolean isWarmUp) throws Exception {
+      return subject.isPeer()
+          ? new Figures(Map.of())
+          : new SubscriptionRates(
+                  (HoldfastJobStore) node, workload, Duration.ofSeconds(isWarmUp ? 1 : 2))
+              .measure(/* hasOwnBounds= */ subject != JobSubject.BASELINE);
     }
 
     private Figures rebuild() throws Exception {

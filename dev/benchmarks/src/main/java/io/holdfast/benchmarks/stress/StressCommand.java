@@ -28,10 +28,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "stress",
     description =
-        "A frozen replica, beside the Cassandra peer and the bare driver; an overload, a burst, and many ids in a small heap. Cassandra is durable.",
+        "A frozen replica, beside the Cassandra peer and the bare driver; an overload, a burst, and many ids in a small heap. Cassandra is durable, except for new-streams.",
     mixinStandardHelpOptions = true)
 public final class StressCommand implements Callable<Integer> {
   private static final int REPLICAS = 3;
+  private static final int HEAP_PROBES = 20;
   private static final Duration FREEZE =
       Duration.ofSeconds(StressWorker.REQUESTS / StressWorker.PER_SECOND);
 
@@ -57,7 +58,8 @@ public final class StressCommand implements Callable<Integer> {
     FROZEN_REPLICA,
     OVERLOAD,
     BURST,
-    MANY_IDS;
+    MANY_IDS,
+    NEW_STREAMS;
 
     @Override
     public String toString() {
@@ -76,7 +78,7 @@ public final class StressCommand implements Callable<Integer> {
       names = "--ids",
       paramLabel = "N",
       defaultValue = "1000000",
-      description = "Ids of the case many-ids (default: ${DEFAULT-VALUE}).")
+      description = "Ids of the cases many-ids and new-streams (default: ${DEFAULT-VALUE}).")
   private int ids;
 
   @Option(
@@ -89,12 +91,12 @@ public final class StressCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     RunOptions.require("--ids", ids, 1, 100_000_000);
     if (cases.contains(Case.FROZEN_REPLICA)) {
-      try (CassandraNodes nodes = start(REPLICAS)) {
+      try (CassandraNodes nodes = start(REPLICAS, "batch")) {
         freezeReplicas(nodes);
       }
     }
-    if (!cases.equals(Set.of(Case.FROZEN_REPLICA))) {
-      try (CassandraNodes nodes = start(1)) {
+    if (!Set.of(Case.FROZEN_REPLICA, Case.NEW_STREAMS).containsAll(cases)) {
+      try (CassandraNodes nodes = start(1, "batch")) {
         try (Workers workers = new Workers(jvmOptions)) {
           Calls worker = worker(workers, JobSubject.HOLDFAST, nodes, "loads");
           measure(Case.OVERLOAD, () -> worker.overload(Duration.ofSeconds(20)));
@@ -109,12 +111,38 @@ public final class StressCommand implements Callable<Integer> {
         }
       }
     }
+    if (cases.contains(Case.NEW_STREAMS)) {
+      createStreams();
+    }
     return 0;
   }
 
-  private CassandraNodes start(int replicas) {
+  private void createStreams() throws Exception {
+    try (CassandraNodes nodes = start(1, "periodic");
+        Workers workers = new Workers(jvmOptions)) {
+      NewStreams worker =
+          workers
+              .start(
+                  "holdfast",
+                  JobSubject.HOLDFAST.classPath(null),
+                  NewStreams.class,
+                  new NewStreams.Start(nodes.direct()),
+                  "-Xms128m",
+                  "-Xmx128m",
+                  "-XX:+ExitOnOutOfMemoryError")
+              .remote();
+      int created = 0;
+      while (created < ids) {
+        int more = Math.min(ids - created, Math.max(1, ids / HEAP_PROBES));
+        created += more;
+        System.out.printf("%s, after %s: %s%n", Case.NEW_STREAMS, created, worker.create(more));
+      }
+    }
+  }
+
+  private CassandraNodes start(int replicas, String sync) {
     return new CassandraNodes(
-        replicas, Duration.ZERO, CassandraOptions.settingsOf("batch"), null, jvmOptions);
+        replicas, Duration.ZERO, CassandraOptions.settingsOf(sync), null, jvmOptions);
   }
 
   private static Calls worker(

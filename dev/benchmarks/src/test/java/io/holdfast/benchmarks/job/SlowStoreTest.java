@@ -40,7 +40,10 @@ class SlowStoreTest {
         store.fill(SlowHistory.of(workload));
 
         // The worker fails at a missing, repeated or misplaced event.
-        assertThat(new SlowStoreWorker.Running(node, store, workload).read().values())
+        assertThat(
+                new SlowStoreWorker.Running(JobSubject.HOLDFAST, node, store, workload)
+                    .read()
+                    .values())
             .containsKey(Figures.RATE);
       }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
  * The application's configuration of a subscription on this node.
  *
  * @param instances the number at the first start
+ * @param checkpointEvents replaces the node's setting
  */
 public record EventConsumer(
     String name,
@@ -19,7 +20,8 @@ public record EventConsumer(
     EventHandling handling,
     EventStore store,
     boolean refusesSkipping,
-    Optional<PositionLog> positionLog) {
+    Optional<PositionLog> positionLog,
+    Optional<Integer> checkpointEvents) {
   public EventConsumer(
       String name, int instances, FeedFilter filter, EventHandling handling, EventStore store) {
     this(
@@ -29,7 +31,8 @@ public record EventConsumer(
         handling,
         store,
         /* refusesSkipping= */ false,
-        /* positionLog= */ Optional.empty());
+        /* positionLog= */ Optional.empty(),
+        /* checkpointEvents= */ Optional.empty());
   }
 
   /**

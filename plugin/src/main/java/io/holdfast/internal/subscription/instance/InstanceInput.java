@@ -83,7 +83,8 @@ sealed interface InstanceInput {
   record MovedOn(FeedOffset offset) implements InstanceInput {} // It has skipped such a gap.
 
   /** A report is stored. If it names a pulse, the beats of that pulse keep it fresh. */
-  record Reported(Effect.Report report, Optional<UUID> pulse) implements InstanceInput {}
+  record Reported(Effect.Report report, Optional<UUID> pulse, Duration writeTime)
+      implements InstanceInput {}
 
   record NotReported(Effect.Report report, String error) implements InstanceInput {}
 }

@@ -183,9 +183,9 @@ record InstanceMachine(
         effects.add(new Effect.Warn("store its offset", failed.error()));
         reports = reports.failed(settings, effects::add);
       } else { // All other inputs are results of the step in flight, as some signals are.
-        Effect.Step step = ((Busy) phase).step();
+        Busy busy = (Busy) phase;
         phase = new Idle();
-        completed(step, input);
+        completed(busy, input);
       }
       proceed();
       if (!(phase instanceof Ended)) {
@@ -298,7 +298,7 @@ record InstanceMachine(
 
     private void showOverdueStep() {
       if (phase instanceof Busy busy && !isLeaving() && !now.isBefore(busy.overdueAt())) {
-        phase = new Busy(busy.step(), ALREADY_OVERDUE);
+        phase = new Busy(busy.step(), busy.beganAt(), ALREADY_OVERDUE);
         String delay =
             busy.step() instanceof Effect.Offer offer
                 ? "its handler has not completed " + Backlog.describe(offer.events())
@@ -323,13 +323,13 @@ record InstanceMachine(
       }
     }
 
-    private void completed(Effect.Step step, InstanceInput result) {
+    private void completed(Busy busy, InstanceInput result) {
       if (result instanceof InstanceInput.Taken taken) {
         taken(taken);
       } else if (result instanceof InstanceInput.Opened opened) {
         opened(opened.offset());
       } else if (result instanceof InstanceInput.Passed passed) {
-        passed(passed);
+        passed(passed, Duration.between(busy.beganAt(), now));
       } else if (result instanceof InstanceInput.MustPark parking) {
         changeBacklog(backlog -> backlog.parking(parking));
       } else if (result instanceof InstanceInput.Refused refused) {
@@ -337,7 +337,7 @@ record InstanceMachine(
       } else if (result instanceof InstanceInput.MovedOn moved) {
         progress = progress.at(progress.generation(), moved.offset());
       } else {
-        stepFailed(step, ((InstanceInput.Failed) result).error());
+        stepFailed(busy.step(), ((InstanceInput.Failed) result).error());
       }
     }
 
@@ -381,9 +381,9 @@ record InstanceMachine(
       }
     }
 
-    private void passed(InstanceInput.Passed passed) {
+    private void passed(InstanceInput.Passed passed, Duration time) {
       boolean crashWouldRepeatThem = !machine.storesOffsets;
-      progress = withoutOwnFailure(progress.after(passed.events(), crashWouldRepeatThem));
+      progress = withoutOwnFailure(progress.after(passed.events(), time, crashWouldRepeatThem));
       movedAt = now;
       batchSize = Math.min(machine.maxEvents, batchSize + 1 + batchSize / GROWTH_DIVISOR);
       changeBacklog(backlog -> backlog.after(passed.events()));
@@ -458,7 +458,8 @@ record InstanceMachine(
       assert !isLeaving() || step instanceof Effect.HandOver
           : AT_MOST_ONCE.violated("only a handover follows the last report", machine.number);
       phase =
-          new Busy(step, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
+          new Busy(
+              step, now, now.plus(settings.heartbeatInterval().multipliedBy(OVERDUE_HEARTBEATS)));
       effects.add(step);
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param offset the place from which a restart could continue
  * @param events counts the events that only a report protects from being repeated. It stays 0 if
  *     the handler stores the offset in its own transactions
+ * @param handlingTime the time that the steps for these events have taken
  * @param state the state to report
  * @param attempts the consecutive failures, of any steps
  * @param error the last failure, or why the instance waits
@@ -32,17 +34,18 @@ record InstanceProgress(
     UUID generation,
     FeedOffset offset,
     long events,
+    Duration handlingTime,
     State state,
     int attempts,
     @Nullable String error) {
   /** The progress of an instance that has neither handled nor reported anything. */
   static InstanceProgress startingAt(UUID generation, FeedOffset offset) {
-    return new InstanceProgress(generation, offset, 0, State.UNKNOWN, 0, null);
+    return new InstanceProgress(generation, offset, 0, Duration.ZERO, State.UNKNOWN, 0, null);
   }
 
   /** The same progress at another offset, which is stored already. */
   InstanceProgress at(UUID generation, FeedOffset offset) {
-    return new InstanceProgress(generation, offset, events, state, attempts, error);
+    return new InstanceProgress(generation, offset, events, handlingTime, state, attempts, error);
   }
 
   /**
@@ -50,7 +53,7 @@ record InstanceProgress(
    *
    * @param isAtRisk whether a crash would repeat them until the offset is reported
    */
-  InstanceProgress after(List<Delivery> passed, boolean isAtRisk) {
+  InstanceProgress after(List<Delivery> passed, Duration time, boolean isAtRisk) {
     // The offset moves to the last delivery after which the feed can be resumed.
     int last = passed.size() - 1;
     while (last >= 0 && !passed.get(last).isResumable()) {
@@ -60,6 +63,7 @@ record InstanceProgress(
         generation,
         last < 0 ? offset : passed.get(last).offset(),
         events + (isAtRisk ? passed.size() : 0),
+        isAtRisk ? handlingTime.plus(time) : handlingTime,
         state,
         attempts,
         error);
@@ -67,14 +71,15 @@ record InstanceProgress(
 
   /** The same progress in a state without a failure. */
   InstanceProgress in(State state) {
-    return new InstanceProgress(generation, offset, events, state, 0, null);
+    return new InstanceProgress(generation, offset, events, handlingTime, state, 0, null);
   }
 
   InstanceProgress retrying(int attempts, String error) {
-    return new InstanceProgress(generation, offset, events, State.RETRYING, attempts, error);
+    return new InstanceProgress(
+        generation, offset, events, handlingTime, State.RETRYING, attempts, error);
   }
 
-  /** Whether the two differ in nothing but their offset and their count of events. */
+  /** Whether the two differ in nothing but their offset and their events. */
   boolean hasSameStatus(InstanceProgress other) {
     return generation.equals(other.generation)
         && state == other.state

@@ -389,7 +389,9 @@ public final class InstanceRunner implements InstanceControl {
         .<InstanceInput>thenApply(
             isOwner -> {
               pulseInRow = pulseId.orElse(null); // Only now is an earlier pulse gone from the row.
-              return isOwner ? new InstanceInput.Reported(report, pulseId) : Signal.SUPERSEDED;
+              return isOwner
+                  ? new InstanceInput.Reported(report, pulseId, Duration.between(now, loop.now()))
+                  : Signal.SUPERSEDED;
             });
   }
 

@@ -36,7 +36,7 @@ record InstanceState(
   record Idle() implements Phase {}
 
   /** A step is in flight. From {@code overdueAt} on, the status says that it hangs. */
-  record Busy(Effect.Step step, Instant overdueAt) implements Phase {}
+  record Busy(Effect.Step step, Instant beganAt, Instant overdueAt) implements Phase {}
 
   /** The backoff after a failure. */
   record Resting() implements Phase {}

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.holdfast.internal.subscription.node.Pulse;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -14,23 +17,30 @@ import org.jspecify.annotations.Nullable;
  * <p>It reports when its status changes, after {@code checkpoint-events} events, and after {@code
  * checkpoint-interval} if there was any event, otherwise after {@code heartbeat-interval}. The
  * report of an idle instance names the node's {@link Pulse}, which then beats in its place. There
- * is one write at a time.
+ * is one write at a time. It {@linkplain #gainsByOverlap may begin early}, beside the handler.
  *
  * <p>{@link InstanceMachine} calls {@link #next} after each input. By default, an instance that
  * handles 3 events reports them after 1 s (mode {@code EVENTS}). After 5 s more ({@code HEARTBEAT})
  * it reports that it is idle. From then on it only beats ({@code PULSE}), and writes once an hour.
  *
  * @param stored the last report that is known to be stored
+ * @param writeTime how long the write of that report took
  * @param pulse the pulse that this report names, while it may beat for the instance
  * @param count since that report: the failed writes (BACKOFF, WRITING), or else the beats
  */
 record ReportSchedule(
-    Mode mode, @Nullable InstanceProgress stored, Optional<UUID> pulse, int count) {
+    Mode mode,
+    @Nullable InstanceProgress stored,
+    Duration writeTime,
+    Optional<UUID> pulse,
+    int count) {
   /** The row is not the instance's to write: it is not taken yet, or has the final report. */
-  static final ReportSchedule OFF = new ReportSchedule(Mode.OFF, null, Optional.empty(), 0);
+  static final ReportSchedule OFF =
+      new ReportSchedule(Mode.OFF, null, Duration.ZERO, Optional.empty(), 0);
 
   /** No report counts as stored, so the next call writes one. */
-  static final ReportSchedule FIRST = new ReportSchedule(Mode.WRITTEN, null, Optional.empty(), 0);
+  static final ReportSchedule FIRST =
+      new ReportSchedule(Mode.WRITTEN, null, Duration.ZERO, Optional.empty(), 0);
 
   /** An idle instance learns after this many beats that it was replaced. */
   private static final int BEATS_PER_OWNER_CHECK = 3;
@@ -52,6 +62,24 @@ record ReportSchedule(
   }
 
   /**
+   * Whether to report half of {@code checkpoint-events} while the handler takes the other half.
+   *
+   * <p>Say the handler needs the time H for all these events, and a write takes W. Stopping for one
+   * write costs H + W. Two overlapped writes cost the greater of H and 2 W, which is less only if H
+   * exceeds W. The times affect speed only: {@link #isFull} alone bounds the redelivery.
+   */
+  private boolean gainsByOverlap(
+      InstanceProgress current, InstanceProgress reported, SubscriptionSettings settings) {
+    long unreported = current.events() - reported.events();
+    int bound = settings.checkpointEvents();
+    if (2 * unreported < bound) {
+      return false;
+    }
+    long nanos = NANOSECONDS.convert(current.handlingTime().minus(reported.handlingTime()));
+    return (double) nanos / unreported * bound > (double) NANOSECONDS.convert(writeTime);
+  }
+
+  /**
    * Writes, beats, or sets the timer, as far as that is due.
    *
    * @param isWaiting whether the instance knows its offset, and has no event to handle
@@ -65,7 +93,10 @@ record ReportSchedule(
       Consumer<Effect> effects) {
     if (mode == Mode.OFF || mode == Mode.WRITING || (mode == Mode.BACKOFF && !isTimerDue)) {
       return this;
-    } else if (stored == null || isFull(current, settings) || !current.hasSameStatus(stored)) {
+    } else if (stored == null
+        || isFull(current, settings)
+        || gainsByOverlap(current, stored, settings)
+        || !current.hasSameStatus(stored)) {
       return write(current, /* isIdle= */ false, effects);
     }
     boolean isIdle = isWaiting && current.error() == null && current.equals(stored);
@@ -81,7 +112,7 @@ record ReportSchedule(
     }
     var delay = next == Mode.EVENTS ? settings.checkpointInterval() : settings.heartbeatInterval();
     effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, delay));
-    return new ReportSchedule(next, stored, mayBeat ? pulse : Optional.empty(), count);
+    return new ReportSchedule(next, stored, writeTime, mayBeat ? pulse : Optional.empty(), count);
   }
 
   private ReportSchedule beat(SubscriptionSettings settings, Consumer<Effect> effects) {
@@ -89,21 +120,22 @@ record ReportSchedule(
     boolean checksOwner = beats % BEATS_PER_OWNER_CHECK == 0;
     effects.accept(new Effect.Beat(pulse.orElseThrow(), checksOwner));
     effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, settings.heartbeatInterval()));
-    return new ReportSchedule(Mode.PULSE, stored, pulse, beats);
+    return new ReportSchedule(Mode.PULSE, stored, writeTime, pulse, beats);
   }
 
   ReportSchedule write(InstanceProgress current, boolean isIdle, Consumer<Effect> effects) {
     effects.accept(new Effect.Report(current, isIdle));
     int failedWrites = mode == Mode.BACKOFF ? count : 0;
-    return new ReportSchedule(Mode.WRITING, stored, Optional.empty(), failedWrites);
+    return new ReportSchedule(Mode.WRITING, stored, writeTime, Optional.empty(), failedWrites);
   }
 
   static ReportSchedule written(InstanceInput.Reported done) {
-    return new ReportSchedule(Mode.WRITTEN, done.report().progress(), done.pulse(), 0);
+    return new ReportSchedule(
+        Mode.WRITTEN, done.report().progress(), done.writeTime(), done.pulse(), 0);
   }
 
   ReportSchedule failed(SubscriptionSettings settings, Consumer<Effect> effects) {
     effects.accept(new Effect.Wake(InstanceInput.Signal.REPORT_DUE, settings.backoff(count + 1)));
-    return new ReportSchedule(Mode.BACKOFF, stored, Optional.empty(), count + 1);
+    return new ReportSchedule(Mode.BACKOFF, stored, writeTime, Optional.empty(), count + 1);
   }
 }

@@ -44,6 +44,7 @@ import org.apache.pekko.Done;
  */
 public final class LocalSubscription {
   private final SubscriptionNode node;
+  private final SubscriptionSettings settings;
   private final EventConsumer consumer;
   private final FeedReader feed;
   private final Supplier<SubscriptionMeters> meters;
@@ -71,6 +72,11 @@ public final class LocalSubscription {
       Supplier<SubscriptionMeters> meters,
       Subscription firstRow) {
     this.node = node;
+    this.settings =
+        consumer
+            .checkpointEvents()
+            .map(node.settings()::withCheckpointEvents)
+            .orElse(node.settings());
     this.consumer = consumer;
     this.feed = feed;
     this.meters = meters;
@@ -109,7 +115,7 @@ public final class LocalSubscription {
   }
 
   public SubscriptionSettings settings() {
-    return node.settings();
+    return settings;
   }
 
   public SubscriptionStore store() {

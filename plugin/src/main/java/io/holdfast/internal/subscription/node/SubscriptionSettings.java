@@ -21,6 +21,8 @@ public record SubscriptionSettings(
   /** With the default interval, an hour. */
   public static final int IDLE_HEARTBEATS = 720;
 
+  public static final int MAX_CHECKPOINT_EVENTS = 100_000;
+
   public static SubscriptionSettings of(Section section) {
     Duration min = section.positiveTime("min-backoff");
     Duration max = section.positiveTime("max-backoff");
@@ -33,7 +35,7 @@ public record SubscriptionSettings(
     Duration checkpoint = section.positiveTime("checkpoint-interval");
     Duration heartbeat = section.positiveTime("heartbeat-interval");
     return new SubscriptionSettings(
-        section.integer("checkpoint-events", 1, 100_000),
+        section.integer("checkpoint-events", 1, MAX_CHECKPOINT_EVENTS),
         // A heartbeat stores the offset, too.
         checkpoint.compareTo(heartbeat) < 0 ? checkpoint : heartbeat,
         section.positiveTime("poll-interval"),
@@ -42,6 +44,18 @@ public record SubscriptionSettings(
         min,
         max,
         section.text("service"));
+  }
+
+  SubscriptionSettings withCheckpointEvents(int events) {
+    return new SubscriptionSettings(
+        events,
+        checkpointInterval,
+        pollInterval,
+        heartbeatInterval,
+        maxAttempts,
+        minBackoff,
+        maxBackoff,
+        service);
   }
 
   /** The time without events after which an instance moves its offset on. */

@@ -402,6 +402,7 @@ final class ModelDatabase {
     long limit = hasTimeout ? TIMEOUT.toMillis() : Integer.MAX_VALUE;
     FeedBatchHandler plain =
         events -> {
+          rows.redeliveries.offered(machine, events);
           // Batches fail in both ways: as a whole, or at an event that the handler names.
           CompletionStage<?> call =
               events.size() % 2 == 0

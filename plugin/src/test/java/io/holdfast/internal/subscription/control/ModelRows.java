@@ -43,6 +43,7 @@ final class ModelRows {
   private final PlantedBug bug;
   final SubscriptionStore rows;
   final SimulatedRequests requests;
+  final Redeliveries redeliveries;
 
   /** The process that owns each instance. */
   private final Map<Integer, World.Machine> owners = new HashMap<>();
@@ -64,12 +65,13 @@ final class ModelRows {
   /** When a row of a parked event was last stored or removed. */
   long parkedAt = -1;
 
-  ModelRows(World world, ModelLog log, PlantedBug bug, int instances) {
+  ModelRows(World world, ModelLog log, PlantedBug bug, int instances, int checkpointEvents) {
     this.world = world;
     this.log = log;
     this.bug = bug;
     this.rows = new MemorySubscriptions(log.store(world.outside, false));
     this.requests = new SimulatedRequests(world, this);
+    this.redeliveries = new Redeliveries(world, checkpointEvents);
     rows.register(name, instances, FeedOffset.beginning());
   }
 
@@ -116,7 +118,15 @@ final class ModelRows {
             (self, method, values) ->
                 method.isDefault()
                     ? InvocationHandler.invokeDefault(self, method, values)
-                    : machine.request(() -> carryOut(machine, method, values, firstBuild)));
+                    : plantedAnswer(
+                        method,
+                        machine.request(() -> carryOut(machine, method, values, firstBuild))));
+  }
+
+  private CompletionStage<?> plantedAnswer(Method method, CompletionStage<?> answer) {
+    return bug == PlantedBug.TRUSTS_REPORT_IN_FLIGHT && method.getName().equals("checkpoint")
+        ? CompletableFuture.completedFuture(true)
+        : answer;
   }
 
   private @Nullable Object carryOut(
@@ -213,8 +223,10 @@ final class ModelRows {
       requests.note((Integer) values[1], (SubscriptionStore.RequestRow) values[3]);
     } else if (name.equals("take")) {
       owners.put((Integer) values[1], machine);
+      redeliveries.taken(machine, (Integer) values[1], definition().instances());
       runningSince.remove((Integer) values[1]);
     } else if (name.equals("checkpoint") && Boolean.TRUE.equals(result)) {
+      redeliveries.stored((Integer) values[1], ((Progress) values[3]).offset());
       boolean isFree = HostingRule.isFree(Optional.of((Progress) values[3]));
       runningSince.merge(
           (Integer) values[1],

@@ -26,6 +26,10 @@ enum PlantedBug {
   OVERWRITES_OFFSET(Rule.COMMITS_ONCE),
   /** Instance 0 takes any report for a final one. */
   HANDS_OVER_EARLY(Rule.COMMITS_ONCE),
+  /** An instance takes a report for stored as soon as it is sent. */
+  TRUSTS_REPORT_IN_FLIGHT(Rule.BOUNDS_REDELIVERY),
+  /** An instance uses the node's bound on redelivery, although its subscription has its own. */
+  IGNORES_OWN_BOUND(Rule.BOUNDS_REDELIVERY),
   /** An instance answers from its memory, although the database may be restored. */
   TRUSTS_MEMORY(Rule.AWAITS_HANDLED),
   /** A read of the events ahead misses the last one. */

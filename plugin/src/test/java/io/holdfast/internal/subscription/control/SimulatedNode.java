@@ -34,10 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Sender {
   static final Duration MARGIN = Duration.ofSeconds(6);
+  static final int CHECKPOINT_EVENTS = 4;
 
   private static SubscriptionSettings settings(int maxAttempts) {
     return new SubscriptionSettings(
-        4,
+        CHECKPOINT_EVENTS,
         Duration.ofSeconds(1),
         Duration.ofSeconds(1),
         Duration.ofSeconds(2),
@@ -106,7 +107,10 @@ final class SimulatedNode implements Members, Hosting.Instances, WaitingCalls.Se
                         .filter(any -> history.erases))
                 .with(history.policy, threads)
                 .of(ModelLog.Wanted.class),
-            history.log.store(machine, isNewBuild));
+            history.log.store(machine, isNewBuild),
+            /* refusesSkipping= */ false,
+            /* positionLog= */ Optional.empty(),
+            history.checkpointEvents.filter(any -> history.bug != PlantedBug.IGNORES_OWN_BOUND));
     this.local =
         new LocalSubscription(
             ProgressStores::of,

@@ -62,6 +62,9 @@ final class SubscriptionHistory {
   /** With more than three attempts, {@code parkStream} sets an event aside. */
   final int maxAttempts;
 
+  /** The subscription's own bound on redelivery. */
+  final Optional<Integer> checkpointEvents;
+
   /** All nodes that were ever started. */
   final List<SimulatedNode> nodes = new ArrayList<>();
 
@@ -90,6 +93,7 @@ final class SubscriptionHistory {
     this.world = new World(seed);
     this.bug = bug;
     this.maxAttempts = seed % 2 == 0 ? 2 : 6;
+    this.checkpointEvents = seed % 19 < 6 ? Optional.of(seed % 19 < 4 ? 2 : 7) : Optional.empty();
     this.retires = seed % 7 == 1;
     this.hasRequests = seed % 17 == 2 || seed % 17 == 4;
     this.erases = seed % 11 >= 3 && seed % 11 <= 5;
@@ -110,7 +114,13 @@ final class SubscriptionHistory {
     this.hasTimeout = !world.oneIn(3);
     this.hasFilters = world.oneIn(2);
     this.log = new ModelLog(world, bug);
-    this.rows = new ModelRows(world, log, bug, 1 << world.random.nextInt(2));
+    this.rows =
+        new ModelRows(
+            world,
+            log,
+            bug,
+            1 << world.random.nextInt(2),
+            checkpointEvents.orElse(SimulatedNode.CHECKPOINT_EVENTS));
     this.database = new ModelDatabase(world, log, rows, bug, kind, policy.keepsOrder(), hasTimeout);
     database.hasPool = seed % 3 == 0;
     database.hasOffsetsInReplays = seed % 5 != 0 || erases;

@@ -147,6 +147,45 @@ class SubscriptionInstanceTest {
     assertThat(store.offset()).isEqualTo(after(20));
   }
 
+  /** The first report takes 50 ms, and the first of 20 events takes the given time. */
+  private TestInstance startWithCallOf(Duration time) {
+    CompletableFuture<Void> firstReport = store.delay(Operation.CHECKPOINT);
+    TestInstance instance = start();
+    instance.pass(Duration.ofMillis(50));
+    firstReport.complete(null);
+    instance.holdCalls();
+    feed.append(20);
+    instance.pass(time);
+    return instance;
+  }
+
+  @Test
+  void storesTheOffsetWhileHandlingGoesOnUpToTheBound() {
+    TestInstance instance = startWithCallOf(Duration.ofMillis(100));
+    CompletableFuture<Void> early = store.delay(Operation.CHECKPOINT);
+    CompletableFuture<Void> next = store.delay(Operation.CHECKPOINT);
+    instance.release();
+    assertThat(instance.calls()).hasSize(5);
+
+    early.complete(null);
+    instance.run();
+    assertThat(store.offset()).isEqualTo(after(3));
+    assertThat(instance.calls()).hasSize(3 + 5);
+
+    next.complete(null);
+    instance.run();
+    assertThat(instance.calls()).hasSize(20).isSorted().doesNotHaveDuplicates();
+  }
+
+  @Test
+  void writesOncePerBoundIfWritesAreSlowerThanTheHandler() {
+    startWithCallOf(Duration.ofMillis(10)).release();
+    assertThat(store.written())
+        .extracting(Progress::offset)
+        .endsWith(after(5), after(10), after(15), after(20))
+        .hasSize(5);
+  }
+
   @Test
   void failsAtAnEventThenParksItAndContinues() {
     TestInstance instance = start();
