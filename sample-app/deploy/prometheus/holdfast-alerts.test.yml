@@ -179,6 +179,39 @@ tests:
         eval_time: 8m
         exp_samples: []
 
+  - name: faults before the first scrape count, but only in a new process
+    interval: 1m
+    input_series:
+      - { series: 'process_uptime_seconds{job="holdfast",instance="new"}', values: 20+60x15 }
+      - { series: 'process_uptime_seconds{job="holdfast",instance="old"}', values: 9000+60x15 }
+      - { series: 'logback_events_total{job="holdfast",instance="old",level="error"}', values: 1x15 }
+      - { series: 'logback_events_total{job="holdfast",instance="new",level="error"}', values: 1x15 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="new",problem="snapshot-unreadable"}', values: 1x15 }
+      - { series: 'holdfast_journal_replays_seconds_count{job="holdfast",instance="new",outcome="unreadable"}', values: 1x15 }
+      - { series: 'holdfast_snapshots_loads_seconds_count{job="holdfast",instance="new",outcome="unreadable"}', values: 0x15 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{instance!="",alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="HoldfastErrorsLogged",instance="new"}', value: 1 }
+          - { labels: '{alertname="HoldfastSnapshotUnreadable",instance="new"}', value: 1 }
+          - { labels: '{alertname="HoldfastUnreadable",instance="new"}', value: 1 }
+      - expr: ALERTS{instance!=""}
+        eval_time: 12m
+        exp_samples: []
+
+  - name: each generation of ZGC reports the limit of the whole heap
+    interval: 1m
+    input_series:
+      - { series: 'jvm_memory_used_bytes{job="holdfast",instance="a",area="heap",id="ZGC Old Generation"}', values: 85x15 }
+      - { series: 'jvm_memory_used_bytes{job="holdfast",instance="a",area="heap",id="ZGC Young Generation"}', values: 10x15 }
+      - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="ZGC Old Generation"}', values: 100x15 }
+      - { series: 'jvm_memory_max_bytes{job="holdfast",instance="a",area="heap",id="ZGC Young Generation"}', values: 100x15 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="HoldfastHeapFull",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ labels: '{}', value: 1 }]
+
   - name: nobody is there
     interval: 1m
     input_series: []

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alerts for Prometheus. docs/operations/monitoring.md says what to do about each. They expect the nodes under job="holdfast".
+# increase() misses everything before the first scrape, so the rules for single faults also take the count of a new process.
 groups:
   - name: holdfast-cluster
     rules:
@@ -101,7 +102,10 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }}: its clock differs from that of Cassandra by more than ten seconds"
       - alert: HoldfastSnapshotUnreadable
-        expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="snapshot-unreadable"}[10m])) > 0
+        expr: |
+          sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="snapshot-unreadable"}[10m])) > 0
+          or sum by (instance) (holdfast_problems_total{job="holdfast",problem="snapshot-unreadable"}) > 0
+            and on (instance) process_uptime_seconds{job="holdfast"} < 600
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }}: actors recover from older snapshots"
@@ -159,6 +163,9 @@ groups:
         expr: |
           sum by (instance) (increase(holdfast_journal_replays_seconds_count{job="holdfast",outcome="unreadable"}[10m]))
             + sum by (instance) (increase(holdfast_snapshots_loads_seconds_count{job="holdfast",outcome="unreadable"}[10m])) > 0
+          or sum by (instance) (holdfast_journal_replays_seconds_count{job="holdfast",outcome="unreadable"})
+            + sum by (instance) (holdfast_snapshots_loads_seconds_count{job="holdfast",outcome="unreadable"}) > 0
+            and on (instance) process_uptime_seconds{job="holdfast"} < 600
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.instance }}: cannot read what is stored; another version wrote it, or a part is missing"
@@ -247,15 +254,19 @@ groups:
   - name: holdfast-process
     rules:
       - alert: HoldfastHeapFull
+        # Each generation of ZGC reports the limit of the whole heap.
         expr: |
           sum by (instance) (jvm_memory_used_bytes{job="holdfast",area="heap"})
-            > 0.9 * sum by (instance) (jvm_memory_max_bytes{job="holdfast",area="heap"} > 0)
+            > 0.9 * sum by (instance) (jvm_memory_max_bytes{job="holdfast",area="heap",id!="ZGC Young Generation"} > 0)
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }}: the heap has been more than 90% full for ten minutes"
       - alert: HoldfastErrorsLogged
-        expr: sum by (instance) (increase(logback_events_total{job="holdfast",level="error"}[10m])) > 0
+        expr: |
+          sum by (instance) (increase(logback_events_total{job="holdfast",level="error"}[10m])) > 0
+          or sum by (instance) (logback_events_total{job="holdfast",level="error"}) > 0
+            and on (instance) process_uptime_seconds{job="holdfast"} < 600
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }}: errors in the log"

@@ -6,11 +6,14 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -26,6 +29,13 @@ public final class MicrometerRecorder implements Recorder {
   private static final Duration[] APPEND_BUCKETS = {
     Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(10)
   };
+
+  /**
+   * The dashboard shows their percentiles, and those of appends. Only registries that compute
+   * percentiles from buckets get the histogram, so the others have no additional series.
+   */
+  private static final Set<TimedOperation> WITH_HISTOGRAM =
+      Set.of(TimedOperation.WRITE, TimedOperation.RECOVERY, TimedOperation.FENCE_READ);
 
   private final MeterRegistry registry;
   private final Map<Kind, Timer> timers = new ConcurrentHashMap<>();
@@ -50,14 +60,32 @@ public final class MicrometerRecorder implements Recorder {
   }
 
   private Timer register(Kind kind) {
-    Timer.Builder timer = Timer.builder(kind.operation().meter);
-    if (kind.operation() == TimedOperation.APPEND) {
-      timer.serviceLevelObjectives(APPEND_BUCKETS);
+    TimedOperation operation = kind.operation();
+    Tags tags = Tags.of("outcome", kind.outcome().tag());
+    Timer.Builder builder =
+        Timer.builder(operation.meter).description(operation.description).tags(tags);
+    if (operation == TimedOperation.APPEND) {
+      return builder
+          .serviceLevelObjectives(APPEND_BUCKETS)
+          .publishPercentileHistogram()
+          .register(registry);
     }
-    return timer
-        .description(kind.operation().description)
-        .tag("outcome", kind.outcome().tag())
-        .register(registry);
+    return WITH_HISTOGRAM.contains(operation) ? withHistogram(builder) : builder.register(registry);
+  }
+
+  /**
+   * A timer in Prometheus has either buckets or client-side percentiles. If the application has
+   * configured the latter, it keeps them. Only the registered timer shows that configuration.
+   */
+  private Timer withHistogram(Timer.Builder builder) {
+    List<Meter> before = registry.getMeters();
+    Timer timer = builder.publishPercentileHistogram().register(registry);
+    // Another actor system may be using a timer that was there before.
+    if (timer.takeSnapshot().percentileValues().length == 0 || before.contains(timer)) {
+      return timer;
+    }
+    registry.remove(timer);
+    return builder.publishPercentileHistogram(false).register(registry);
   }
 
   private LongConsumer amount(Quantity quantity) {

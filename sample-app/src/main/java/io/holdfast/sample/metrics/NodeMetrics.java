@@ -28,10 +28,7 @@ public final class NodeMetrics {
   /** The media type of {@link #scrape()}. */
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-  /**
-   * The timers whose percentiles the dashboard shows. Each of their buckets adds one time series
-   * for each node.
-   */
+  /** These timers also get buckets with round bounds, which queries can select. */
   private static final Set<String> WITH_BUCKETS =
       Set.of(
           "holdfast.eventstore.appends",
