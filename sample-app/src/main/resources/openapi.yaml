@@ -37,6 +37,7 @@ paths:
       summary: The ids of all streams, in the order of storage; deleted ones too
       parameters:
         - { name: prefix, in: query, schema: { type: string } }
+        - { name: hideWorkflows, in: query, description: Leaves out the streams of process managers and unique keys, schema: { type: boolean, default: false } }
         - { name: after, in: query, description: "`next` of the page before", schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 100 } }
       responses:
@@ -430,6 +431,18 @@ paths:
       responses:
         "200": { description: "`ended` and `messages`. `complete` is false if only the end of its stream was read." }
         default: { $ref: "#/components/responses/Problem" }
+  /api/store:
+    get:
+      tags: [streams]
+      operationId: describeStore
+      summary: The keyspace, and the name of its Cassandra cluster
+      responses:
+        "200":
+          description: The names.
+          content:
+            application/json:
+              schema: { type: object, required: [keyspace, cluster], properties: { keyspace: { type: string }, cluster: { type: string } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/recent-streams:
     get:
       tags: [streams]
@@ -438,6 +451,7 @@ paths:
       description: |
         A list in the memory of each node, from the last few thousand events of the feed or more. `GET /api/streams` has all ids.
       parameters:
+        - { name: hideWorkflows, in: query, description: Leaves out the streams of process managers and unique keys, schema: { type: boolean, default: false } }
         - { name: search, in: query, description: "A part of the id, in lower or upper case", schema: { type: string } }
         - { name: category, in: query, description: "`order` for streams like order-17; empty for ids without a category", schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 100 } }
@@ -1177,7 +1191,7 @@ components:
       name: id
       in: path
       required: true
-      description: Any text except `.` and `..`; of a new stream, without control characters
+      description: Any text; of a new stream, without control characters, and neither `.` nor `..`. Write these two as `~.` and `~..`, and add the parameter `dots=escaped`
       schema: { type: string, minLength: 1, maxLength: 500 }
     OrderId: { name: id, in: path, required: true, schema: { type: string, pattern: "^order-.+" } }
     SubscriptionName: { name: name, in: path, required: true, schema: { type: string } }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +41,11 @@ public final class ProcessReader {
   private static final long BYTES_PER_SLOT = 256 << 10;
   private static final int MAX_ENTRIES = 1_000;
   private static final int PARALLEL_READS = 8;
+
+  private static final Pattern OWN_STREAM =
+      Pattern.compile(
+          "[^|]+\\.((process|deadlines|inputs)\\|.*|progress\\|log|start\\|marks|key\\|(secret|[0-9a-f]{64}))",
+          Pattern.DOTALL);
 
   private static final Comparator<DeadlineQueued> ORDER =
       Comparator.comparingLong(DeadlineQueued::dueMillis)
@@ -118,6 +124,11 @@ public final class ProcessReader {
     return Optional.of(subscription)
         .filter(it -> it.endsWith(Routing.SUFFIX))
         .map(it -> it.substring(0, it.length() - Routing.SUFFIX.length()));
+  }
+
+  /** Whether an id has the form of the streams of process managers and {@link UniqueKeys}. */
+  public static boolean isWorkflowStream(String streamId) {
+    return OWN_STREAM.matcher(streamId).matches();
   }
 
   /** Reads the last 1,000 events of a process, and the failures of its deadlines. */

@@ -62,6 +62,7 @@ public record Tables(
     ParkedEventsTable parkedEvents,
     SettingsTable settings,
     DiskUsage diskUsage,
+    String clusterName,
     String storeId,
     SchemaVersion version) {
   /**
@@ -109,6 +110,7 @@ public record Tables(
         new ParkedEventsTable(requests, statements),
         new SettingsTable(requests, statements, version),
         new DiskUsage(requests),
+        requests.clusterName(),
         String.valueOf(stored.get(Schema.STORE_ID)),
         version);
   }

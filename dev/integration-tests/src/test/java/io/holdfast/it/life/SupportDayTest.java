@@ -3,16 +3,13 @@ package io.holdfast.it.life;
 
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.console.HoldfastConsole;
 import io.holdfast.it.fixtures.ToolConsole;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.test.KafkaBroker;
 import io.holdfast.test.Patience;
-import io.holdfast.test.Programs;
 import io.holdfast.test.browser.BrowserTab;
-import io.holdfast.test.browser.Chromium;
 import io.holdfast.test.browser.SharedBrowser;
 import io.holdfast.testkit.CassandraExtension;
 import java.net.URI;
@@ -21,11 +18,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,13 +38,8 @@ class SupportDayTest {
 
   private static BrowserTab tab;
 
-  @RegisterExtension static final BeforeAllCallback BROWSER = SupportDayTest::findBrowser;
-
-  private static void findBrowser(ExtensionContext context) {
-    Optional<Path> program = Chromium.find();
-    assumeTrue(Programs.canTest("chromium", program.isPresent()), "no Chromium on the PATH");
-    tab = SharedBrowser.get(context, program.orElseThrow()).tab();
-  }
+  @RegisterExtension
+  static final BeforeAllCallback BROWSER = context -> tab = SharedBrowser.orSkip(context).tab();
 
   @Test
   void findsAParkedEventReplaysItAndSeesTheReadModelCatchUp(@TempDir Path folder) throws Exception {

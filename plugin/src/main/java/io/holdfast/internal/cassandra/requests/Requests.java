@@ -178,6 +178,11 @@ public final class Requests {
     return session.getContext().getProtocolVersion();
   }
 
+  /** Cassandra's {@code cluster_name}. */
+  public String clusterName() {
+    return session.getMetadata().getClusterName().orElse("");
+  }
+
   /** The nodes that have the partition with this routing key; empty if they are not known. */
   Set<Node> replicas(@Nullable ByteBuffer key) {
     Optional<TokenMap> tokens = session.getMetadata().getTokenMap();

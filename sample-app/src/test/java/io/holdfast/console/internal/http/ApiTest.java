@@ -617,7 +617,12 @@ class ApiTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"streams/a%0Ab", "streams/a%0Ab/close", "orders/order-a%0Ab/place"})
+  @CsvSource({
+    "streams/a%0Ab",
+    "streams/a%0Ab/close",
+    "streams/~..?dots=escaped",
+    "orders/order-a%0Ab/place"
+  })
   void createsNoIdWithAControlCharacter(String route) {
     Answer answer = api.post(0, "/api/" + route, "{\"type\":\"A\"}");
 

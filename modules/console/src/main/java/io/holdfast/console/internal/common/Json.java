@@ -19,6 +19,8 @@ import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.holdfast.serialization.SerializationException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,6 +66,10 @@ public final class Json {
           ", from `[^`]*`|(?: \\(start marker| \\(bound as| for `|`|: enable |: maybe a ).*",
           Pattern.DOTALL);
 
+  private interface Numbers {
+    JsonNode read(JsonParser parser) throws IOException;
+  }
+
   private Json() {}
 
   /**
@@ -72,21 +78,34 @@ public final class Json {
    * @return a missing node if the text is blank
    */
   public static JsonNode read(JsonParser parser) throws IOException {
-    JsonNode json = parser.nextToken() == null ? NODES.missingNode() : value(parser);
+    return read(parser, Json::number);
+  }
+
+  /** Reads JSON for display: each number is written again exactly as the text has it. */
+  public static JsonNode readVerbatim(String text) {
+    try (JsonParser parser = FACTORY.createParser(text)) {
+      return read(parser, Json::verbatimNumber);
+    } catch (IOException e) {
+      throw new SerializationException("it cannot be read as JSON: " + e.getMessage(), e);
+    }
+  }
+
+  private static JsonNode read(JsonParser parser, Numbers numbers) throws IOException {
+    JsonNode json = parser.nextToken() == null ? NODES.missingNode() : value(parser, numbers);
     if (parser.nextToken() != null) {
       throw new JsonParseException(parser, "a second value follows the first");
     }
     return json;
   }
 
-  private static JsonNode value(JsonParser parser) throws IOException {
+  private static JsonNode value(JsonParser parser, Numbers numbers) throws IOException {
     return switch (parser.currentToken()) {
       case START_OBJECT -> {
         ObjectNode object = NODES.objectNode();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
           String name = parser.currentName();
           parser.nextToken();
-          if (object.replace(name, value(parser)) != null) {
+          if (object.replace(name, value(parser, numbers)) != null) {
             throw new JsonParseException(parser, "Duplicate field '%s'".formatted(name));
           }
         }
@@ -95,15 +114,20 @@ public final class Json {
       case START_ARRAY -> {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(value(parser));
+          array.add(value(parser, numbers));
         }
         yield array;
       }
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> numbers.read(parser);
       case VALUE_STRING -> NODES.textNode(parser.getText());
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
       default -> NODES.nullNode();
     };
+  }
+
+  private static JsonNode verbatimNumber(JsonParser parser) throws IOException {
+    JsonNode number = number(parser);
+    return number.isIntegralNumber() ? number : NODES.rawValueNode(new RawValue(parser.getText()));
   }
 
   private static JsonNode number(JsonParser parser) throws IOException {

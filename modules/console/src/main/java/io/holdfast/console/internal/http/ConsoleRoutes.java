@@ -55,6 +55,7 @@ final class ConsoleRoutes extends Responder {
             new StreamRoutes(reading, store, bodies, new AppendPlot(reading)).route(),
             new LifecycleRoutes(store, bodies).route());
     return concat(
+        new StoreRoute(reading, store.config()).route(),
         new RecentStreams(feed).route(),
         new RelatedEvents(store, feed).route(),
         new SearchRoute(store).route(),

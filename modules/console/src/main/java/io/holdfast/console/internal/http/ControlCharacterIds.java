@@ -7,8 +7,9 @@ import org.apache.pekko.http.javadsl.server.PathMatchers;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * Refuses requests that would create a stream whose id has a control character. Such a stream can
- * be read and changed if the Java API or an earlier release has stored it.
+ * Refuses requests that would create a stream whose id has a control character, or is {@code .} or
+ * {@code ..}. Such a stream can be read and changed if the Java API or an earlier release has
+ * stored it.
  */
 public final class ControlCharacterIds extends Responder {
   private final EventStore store;
@@ -27,16 +28,17 @@ public final class ControlCharacterIds extends Responder {
             onSuccess(store.getStreamVersion(id), version -> version > 0 ? reject() : refuse(id)));
   }
 
-  /** Takes the POST requests below a collection whose id has a control character. */
+  /** Takes the POST requests below a collection that have such an id. */
   public Route posts(String collection, Function<String, Route> route) {
     return pathPrefix(
         PathMatchers.segment(collection).slash(PathMatchers.segment()),
-        id -> RequestTarget.hasControlCharacter(id) ? post(() -> route.apply(id)) : reject());
+        id -> RequestTarget.isRefusedId(id) ? post(() -> route.apply(id)) : reject());
   }
 
   public Route refuse(String id) {
     Problem problem =
-        Problem.badRequest("the id of a new stream has a control character; choose another id")
+        Problem.badRequest(
+                "the id of a new stream has a control character, or is '.' or '..'; choose another id")
             .with("value", id);
     return answer(request -> bodies.refuse(request, problem));
   }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -68,19 +69,22 @@ final class RecentStreams extends Responder {
   /** The route {@code /api/recent-streams}. */
   Route route() {
     return path(
-        "recent-streams", () -> get(() -> answer(this::list, "category", "search", "limit")));
+        "recent-streams",
+        () -> get(() -> answer(this::list, "category", "search", "limit", "hideWorkflows")));
   }
 
   private CompletionStage<HttpResponse> list(HttpRequest request) {
     Parameters parameters = new Parameters(request);
     int limit = (int) parameters.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT);
     String search = parameters.text("search").toLowerCase(Locale.ROOT);
+    Predicate<String> isShown = StreamList.shownIds(parameters);
     return update()
         .thenApply(
             done -> {
               List<Change> all = changes.latestFirst();
               List<Change> found =
                   all.stream()
+                      .filter(change -> isShown.test(change.streamId()))
                       .filter(change -> change.streamId().toLowerCase(Locale.ROOT).contains(search))
                       .toList();
               List<Change> ofCategory =

@@ -14,7 +14,6 @@ import io.holdfast.internal.query.ActorBytes;
 import io.holdfast.internal.serialization.EncryptedForms;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.SerializedObject;
-import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -103,7 +102,7 @@ final class ShownPayloads implements EventSerializer {
           .orElseGet(() -> new Shown(NullNode.getInstance(), "Encrypted."));
     }
     return plain.isJson()
-        ? new Shown(StoredJson.tree(plain.bytes()), null)
+        ? new Shown(Json.readVerbatim(plain.bytes().utf8String()), null)
         : ofBytes(plain.bytes());
   }
 

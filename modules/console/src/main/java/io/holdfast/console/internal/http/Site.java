@@ -27,7 +27,8 @@ public final class Site extends Responder {
    */
   public Route route(Route api, Route files) {
     // Unknown paths must end here, and not be looked up among the files of the page.
-    Route sealed = handleRejections(RejectionHandler.defaultHandler(), () -> api);
+    Route sealed =
+        handleRejections(RejectionHandler.defaultHandler(), () -> DotSegments.unescaped(api));
     Route all =
         concat(pathPrefix("api", () -> sameSite(checked(tokens::check, sealed))), headAsGet(files));
     return checked(hosts::checkHost, checked(RequestTarget::check, all));

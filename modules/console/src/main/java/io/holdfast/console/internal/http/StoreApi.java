@@ -57,6 +57,7 @@ public final class StoreApi extends Responder {
         concat(
             newIds.route(),
             new LiveRoutes(store, eventStreams).route(),
+            new StoreRoute(system, store.config()).route(),
             new RecentStreams(feed).route(),
             new LatestEvents(feed).route(),
             new RelatedEvents(store, feed).route(),

@@ -10,6 +10,7 @@ import io.holdfast.internal.query.PersistenceIdListings;
 import io.holdfast.internal.query.QuerySettings;
 import io.holdfast.internal.query.SettledEvents;
 import io.holdfast.internal.settings.Section;
+import io.holdfast.workflows.ProcessReader;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,7 @@ final class StreamList extends Responder {
   /** The routes of lists below {@code /api/streams}. */
   Route route() {
     return concat(
-        pathEnd(() -> get(() -> answer(this::page, "prefix", "after", "limit"))),
+        pathEnd(() -> get(() -> answer(this::page, "prefix", "after", "limit", "hideWorkflows"))),
         path(
             PathMatchers.segment().slash("last-change"),
             id -> get(() -> answer(request -> lastChange(id)))));
@@ -118,24 +119,32 @@ final class StreamList extends Responder {
     Parameters parameters = new Parameters(request);
     int limit = (int) parameters.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT);
     String after = parameters.text("after");
+    String prefix = parameters.text("prefix");
     // The source calls the page's methods one after the other.
-    Page page = new Page(parameters.text("prefix"), limit);
+    Page page = new Page(shownIds(parameters).and(id -> id.startsWith(prefix)), limit);
     return ids.current(after.isEmpty() ? Optional.empty() : Optional.of(checked(after)))
         .takeWhile(page::add)
         .runWith(Sink.ignore(), system)
         .thenApply(done -> Answers.ok(page.json()));
   }
 
+  /** The ids that the parameter {@code hideWorkflows} leaves in a list. */
+  static Predicate<String> shownIds(Parameters parameters) {
+    return parameters.flag("hideWorkflows")
+        ? id -> !ProcessReader.isWorkflowStream(id)
+        : id -> true;
+  }
+
   private static final class Page {
-    private final String prefix;
+    private final Predicate<String> isWanted;
     private final int limit;
     private final List<String> found = new ArrayList<>();
     private int scanned;
     private String last = "";
     private boolean more;
 
-    Page(String prefix, int limit) {
-      this.prefix = prefix;
+    Page(Predicate<String> isWanted, int limit) {
+      this.isWanted = isWanted;
       this.limit = limit;
     }
 
@@ -147,7 +156,7 @@ final class StreamList extends Responder {
       }
       scanned++;
       last = id;
-      if (id.startsWith(prefix)) {
+      if (isWanted.test(id)) {
         found.add(id);
       }
       return true;

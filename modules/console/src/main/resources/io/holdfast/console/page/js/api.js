@@ -16,6 +16,11 @@ export class ApiError extends Error {
     this.problem = problem;
     this.title = TITLES.get(problem.type) ?? problem.title ?? title;
   }
+
+  /** Whether the same request would be refused again. */
+  get isFinal() {
+    return this.problem.outcome === "rejected" || (this.status >= 400 && this.status < 500 && this.status !== 429);
+  }
 }
 
 const SLOW_MILLIS = 2000;
@@ -34,13 +39,20 @@ export function headers(more) {
   return token ? { ...more, Authorization: `Bearer ${token}` } : { ...more };
 }
 
+/** A browser would take the ids "." and ".." for steps between folders. The server's `DotSegments` undoes this. */
+function escapeDots(target) {
+  const [path, query] = target.split("?");
+  if (!/\/\.\.?(\/|$)/.test(path)) return target;
+  return `${path.replace(/\/(?=~*\.\.?(\/|$))/g, "/~")}?${query ? `${query}&` : ""}dots=escaped`;
+}
+
 /** The response, whatever its body; an `ApiError` unless it is one of success. */
 export async function open(path, { method = "GET", headers: more, body, signal } = {}) {
   const sent = token;
   let response;
   const slow = setTimeout(noAnswer, SLOW_MILLIS);
   try {
-    response = await fetch(path, { method, headers: headers(more), body, signal, cache: "no-store" });
+    response = await fetch(escapeDots(path), { method, headers: headers(more), body, signal, cache: "no-store" });
   } catch (error) {
     if (error.name === "AbortError") throw error;
     // A request that changes something may have arrived before the connection broke.

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { busy, failure, h, show } from "./dom.js";
+import { storeName } from "./store-name.js";
 
 /**
  * A modal form. `submit` may be asynchronous: the dialog closes when it has ended, unless it answers false, and shows its
- * error if it fails.
+ * error if it fails. A dialog with an action names the store, unless `changesStore` is false.
  */
-export function dialog({ title, content, action, submit, className }) {
+export function dialog({ title, content, action, submit, className, changesStore = Boolean(action) }) {
   const answer = h("div", {});
   const main = action && h("button", { class: className ?? "main", type: "submit" }, action);
   const form = h(
@@ -24,6 +25,7 @@ export function dialog({ title, content, action, submit, className }) {
       },
     },
     h("h2", {}, title),
+    changesStore && storeName(),
     content,
     answer,
     h("div", { class: "actions" }, h("button", { type: "button", onclick: () => element.close() }, action ? "Cancel" : "Close"), main),

@@ -71,6 +71,11 @@ export function failure(error, retry) {
   return element;
 }
 
+/** A row of a table. Its error follows across all columns, because one column of a phone is too narrow for it. */
+export function tableRow(cells, error) {
+  return [h("tr", {}, cells), error ? h("tr", { class: "error-row" }, h("td", { colspan: cells.length }, h("p", { class: "hint bad error" }, error))) : null];
+}
+
 const TOASTS = 3;
 
 /** Says what was done, for some seconds; the oldest gives way. */

@@ -9,6 +9,7 @@ import * as extension from "./extension.js";
 import { features } from "./features.js";
 import { PLACES } from "./places.js";
 import { listenToKeys, showKeys } from "./keys.js";
+import { loadStoreName } from "./store-name.js";
 import { allStreamsView } from "./views/all-streams.js";
 import { eventView } from "./views/event.js";
 import { findView } from "./views/find.js";
@@ -53,6 +54,7 @@ function route() {
   const [path, query = ""] = location.hash.slice(1).split("?");
   const found = ROUTES.find(({ pattern }) => pattern.test(path));
   if (!found) return location.replace("#/streams");
+  loadStoreName();
   const [, first, version] = found.pattern.exec(path);
   const id = decode(first);
   document.title = `${found.title(id, version)} · Holdfast`;
@@ -86,6 +88,7 @@ function askForToken({ refused = false } = {}) {
       input,
     ],
     action: "Use token",
+    changesStore: false,
     submit: () => {
       setToken(input.value.trim());
       showToken();

@@ -12,8 +12,8 @@ import { number, plural, time } from "./format.js";
 export function parkedEvents(name, { signal, onChange }) {
   const path = `${subscriptionPath(name)}/parked`;
   const all = h("input", { type: "checkbox", onchange: chooseAll });
-  const replay = h("button", { onclick: askToReplay }, "Replay …");
-  const drop = h("button", { class: "danger", onclick: askToDrop }, "Drop …");
+  const replay = h("button", { disabled: true, onclick: askToReplay }, "Replay …");
+  const drop = h("button", { class: "danger", disabled: true, onclick: askToDrop }, "Drop …");
   const heading = h("h3", {});
   const answer = h("div", { "aria-live": "polite" });
   const list = h("ul", { class: "parked", onchange: showChosen });

@@ -69,7 +69,7 @@ export async function follow(path, { signal, onEvent, onState, lastId }) {
       }
     } catch (error) {
       if (signal.aborted) return;
-      if (error.problem?.outcome === "rejected" || (error.status >= 400 && error.status < 500 && error.status !== 429)) return onState("refused", error);
+      if (error.isFinal) return onState("refused", error);
       reason = attempt.signal.aborted ? `no sign of life for ${SILENCE_MILLIS / 1000} s` : error.message;
     } finally {
       clearTimeout(watchdog);

@@ -2,7 +2,7 @@
 import { features } from "./features.js";
 import { post, subscriptionPath } from "./api.js";
 import { dialog } from "./dialog.js";
-import { h, show } from "./dom.js";
+import { h, show, tableRow } from "./dom.js";
 import { duration, number, plural } from "./format.js";
 import { lagPlots } from "./lag-plots.js";
 import { parkedEvents } from "./parked-events.js";
@@ -122,12 +122,16 @@ function stateOf({ retired, paused, instances }) {
 }
 
 function row({ instance, slices, state, attempts, error, parkedEvents: parked, lag }, parkedAtLeast) {
-  return h(
-    "tr",
-    {},
+  const cells = [
     h("td", { title: slices && `Slices ${slices}` }, number(instance)),
-    h("td", {}, h("span", { class: `tag ${TONES[state] ?? ""}` }, state.toLowerCase()), error && h("p", { class: "hint bad error" }, attempts ? `${plural(attempts, "attempt")}: ${error}` : error)),
-    h("td", { class: "number" }, lag.events === 0 ? (lag.atLeast ? "?" : "0") : `${lag.atLeast ? "≥ " : ""}${number(lag.events)}${lag.millis > 0 ? `, ${duration(lag.millis)}` : ""}`),
+    h("td", {}, h("span", { class: `tag ${TONES[state] ?? ""}` }, state.toLowerCase())),
+    h("td", {}, lagOf(lag)),
     h("td", { class: "number" }, parked === null ? "?" : `${parkedAtLeast ? "≥ " : ""}${number(parked)}`),
-  );
+  ];
+  return tableRow(cells, error && (attempts ? `${plural(attempts, "attempt")}: ${error}` : error));
+}
+
+function lagOf({ events, atLeast, millis }) {
+  if (events === 0 && atLeast) return "unknown";
+  return [atLeast && "≥ ", plural(events, "event"), events > 0 && millis > 0 && h("p", { class: "hint" }, `oldest: ${duration(millis)} ago`)];
 }

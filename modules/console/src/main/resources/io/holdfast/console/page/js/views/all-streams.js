@@ -5,7 +5,7 @@ import { empty, h, show } from "../dom.js";
 import { streamHref } from "../event-row.js";
 import { number, time } from "../format.js";
 import { sortedList } from "../sorted-list.js";
-import { appendToNew, streamTabs } from "./streams.js";
+import { appendToNew, streamTabs, workflowsChoice } from "./streams.js";
 
 const PAGE = 1000;
 
@@ -13,9 +13,10 @@ const PAGE = 1000;
 export function allStreamsView(root, { query, signal }) {
   let prefix = query.get("prefix") ?? "";
   const search = h("input", { type: "search", value: prefix, placeholder: "Begins with …  ( / )", "aria-label": "Streams whose id begins with", spellcheck: "false", autocapitalize: "off", oninput: typed });
+  const workflows = workflowsChoice(query, typed);
   const { state, list, more, load } = sortedList({
     path: "/api/streams",
-    query: () => ({ prefix, limit: PAGE }),
+    query: () => ({ prefix, limit: PAGE, hideWorkflows: !workflows.box.checked }),
     what: "stream",
     idOf: ({ streamId }) => streamId,
     className: "ids",
@@ -33,7 +34,7 @@ export function allStreamsView(root, { query, signal }) {
       h("div", { class: "row" }, appendToNew()),
     ),
     streamTabs("#/ids"),
-    h("form", { class: "controls", onsubmit: open }, h("div", { class: "grow" }, search), h("button", { type: "submit" }, "Open by id")),
+    h("form", { class: "controls", onsubmit: open }, h("div", { class: "grow" }, search), h("button", { type: "submit" }, "Open by id"), workflows.label),
     list,
     more,
     h("button", { class: "hidden", tabindex: "-1", "data-key": "r", onclick: load }, "Reload"),
@@ -46,7 +47,7 @@ export function allStreamsView(root, { query, signal }) {
     clearTimeout(timer);
     timer = setTimeout(() => {
       prefix = search.value;
-      history.replaceState(null, "", withQuery("#/ids", { prefix }));
+      history.replaceState(null, "", withQuery("#/ids", { prefix, workflows: workflows.box.checked }));
       load();
     }, 180);
   }
@@ -75,7 +76,7 @@ export function allStreamsView(root, { query, signal }) {
   }
 
   function nothing() {
-    if (prefix) return empty("No stream id begins with this", "The search is case-sensitive.");
-    return empty("No streams yet", firstSteps());
+    if (prefix) return empty("No stream id begins with this", "The search is case-sensitive.", workflows.hint());
+    return empty("No streams yet", firstSteps(), workflows.hint());
   }
 }

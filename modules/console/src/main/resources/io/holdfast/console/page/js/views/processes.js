@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { get, getExactly, withQuery } from "../api.js";
-import { empty, failure, h, loading, show } from "../dom.js";
+import { empty, failure, h, loading, show, tableRow } from "../dom.js";
 import { eventHref, streamHref } from "../event-row.js";
 import { duration, number, plural, time } from "../format.js";
 import { pretty } from "../json.js";
@@ -34,7 +34,7 @@ function managerCard(manager, signal) {
   return h(
     "section",
     { class: "card", "aria-label": manager },
-    h("div", { class: "head" }, h("h2", { class: "mono clamp" }, manager), h("form", { class: "row", onsubmit: open }, h("div", {}, id), h("button", { type: "submit" }, "Open"), h("a", { class: "button", href: withQuery("#/ids", { prefix: manager + INFIX }) }, "All processes"))),
+    h("div", { class: "head" }, h("h2", { class: "mono clamp" }, manager), h("form", { class: "row", onsubmit: open }, h("div", {}, id), h("button", { type: "submit" }, "Open"), h("a", { class: "button", href: withQuery("#/ids", { prefix: manager + INFIX, workflows: true }) }, "All processes"))),
     place,
   );
 
@@ -42,7 +42,7 @@ function managerCard(manager, signal) {
     try {
       const { deadlines, next, complete, waitsFor } = await get(withQuery(managerPath(manager), { after }), { signal });
       if (deadlines.length === 0 && next !== null) return load(next);
-      for (const one of deadlines) rows.set(`${one.version} ${one.processId}`, [h("a", { class: "mono clamp", "data-row": true, href: processHref(manager, one.processId) }, one.processId), ...cells(manager + INFIX + one.processId, one)]);
+      for (const one of deadlines) rows.set(`${one.version} ${one.processId}`, row(manager + INFIX + one.processId, one, h("a", { class: "mono clamp", "data-row": true, href: processHref(manager, one.processId) }, one.processId)));
       show(
         place,
         waitsFor && h("p", { class: "note warn" }, `Overdue deadlines wait for: ${waitsFor}`),
@@ -73,7 +73,7 @@ export function processView(root, { id: streamId, signal }) {
       show(
         place,
         !complete && h("p", { class: "note warn" }, "Deadlines and commands may be missing: the stream is too long, or is not stored as plain JSON."),
-        card("Deadlines and commands", messages.length > 0 ? table(HEADS, messages.map((message) => cells(streamId, message))) : h("p", { class: "hint" }, "None is open or refused.")),
+        card("Deadlines and commands", messages.length > 0 ? table(HEADS, messages.map((message) => row(streamId, message))) : h("p", { class: "hint" }, "None is open or refused.")),
         state !== undefined && card("State", pretty(state)),
         stateError && card("State", h("p", { class: "hint bad" }, stateError)),
       );
@@ -85,20 +85,21 @@ export function processView(root, { id: streamId, signal }) {
 
 const HEADS = ["Message", "To", "Due", "Status"];
 
-function cells(streamId, message) {
-  const { version, type, target, due } = message;
-  return [h("a", { href: eventHref({ streamId, version }) }, type || `event ${version}`), target ? h("span", { class: "mono clamp" }, target) : type && "the process", due ? time(due) : "at once", status(message)];
+function row(streamId, message, ...first) {
+  const { version, type, target, due, refusal, error } = message;
+  const cells = [...first, h("a", { href: eventHref({ streamId, version }) }, type || `event ${version}`), target ? h("span", { class: "mono clamp" }, target) : type && "the process", due ? time(due) : "at once", status(message)];
+  return tableRow(cells.map((cell) => h("td", {}, cell)), refusal ?? error);
 }
 
-function status({ due, failures, error, refusal }) {
+function status({ due, failures, refusal }) {
   const tag = (tone, text) => h("span", { class: `tag ${tone}` }, text);
-  if (refusal) return [tag("bad", "refused"), h("p", { class: "hint clamp" }, refusal)];
-  if (failures > 0) return [tag("bad", `failed ${plural(failures, "time")}`), error && h("p", { class: "hint clamp" }, error)];
+  if (refusal) return tag("bad", "refused");
+  if (failures > 0) return tag("bad", `failed ${plural(failures, "time")}`);
   if (!due) return tag("warn", "no answer yet");
   const left = Date.parse(due) - Date.now();
   return left > 0 ? `in ${duration(left)}` : tag("warn", `${duration(-left)} overdue`);
 }
 
 function table(heads, rows) {
-  return h("div", { class: "scroll" }, h("table", {}, h("thead", {}, h("tr", {}, heads.map((head) => h("th", { scope: "col" }, head)))), h("tbody", {}, rows.map((row) => h("tr", {}, row.map((cell) => h("td", {}, cell)))))));
+  return h("div", { class: "scroll" }, h("table", {}, h("thead", {}, h("tr", {}, heads.map((head) => h("th", { scope: "col" }, head)))), h("tbody", {}, rows)));
 }

@@ -8,7 +8,7 @@ import { copyButton } from "../copy.js";
 import { empty, failure, h, loading, show } from "../dom.js";
 import { eventHref, eventRow, streamHref } from "../event-row.js";
 import { DAY_MILLIS, number, plural } from "../format.js";
-import { follow } from "../sse.js";
+import { followStream } from "../follow-stream.js";
 import { streamFilter } from "../stream-filter.js";
 import { parseTags, tagsInput } from "../tags.js";
 
@@ -54,7 +54,8 @@ export function streamView(root, { id, query, signal }) {
         { class: "row" },
         order,
         h("button", { "data-key": "e", onclick: toggleAll }, "Expand all"),
-        features.storeApi && [live, changing, appending],
+        live,
+        features.storeApi && [changing, appending],
         id.includes(".process|") && h("a", { class: "button", href: `#/processes/${encodeURIComponent(id)}` }, "Deadlines and commands"),
         h("button", { class: "hidden", "data-key": "r", tabindex: "-1", onclick: restart }, "Reload"),
       ),
@@ -239,9 +240,8 @@ export function streamView(root, { id, query, signal }) {
     }
     following = new AbortController();
     showLive("waiting");
-    follow(`${streamPath(id)}/events`, {
+    followStream(id, version, {
       signal: following.signal,
-      lastId: String(version),
       onEvent: arrived,
       onState: (now, error) => {
         showLive(now);

@@ -23,6 +23,12 @@ export function appendToNew() {
   return features.storeApi && h("button", { class: "main", "data-key": "n", onclick: () => appendDialog({ onAppended: (id) => (location.hash = streamHref(id)) }) }, "Append to a new stream");
 }
 
+/** The checkbox that adds the streams of process managers and unique keys to a list, and a `hint()` for an empty list. */
+export function workflowsChoice(query, onchange) {
+  const box = h("input", { type: "checkbox", name: "workflows", checked: query.get("workflows") === "true", onchange });
+  return { box, label: h("label", { class: "check" }, box, "Show workflow streams"), hint: () => !box.checked && " Workflow streams are hidden." };
+}
+
 /** The streams that changed most recently, by category and by any part of their ids. */
 export function streamsView(root, { query, signal }) {
   let category = query.get("category");
@@ -30,6 +36,7 @@ export function streamsView(root, { query, signal }) {
   let asked = 0;
   let timer;
   const search = h("input", { type: "search", value: query.get("search") ?? "", placeholder: "Part of an id  ( / )", "aria-label": "Streams whose id contains", spellcheck: "false", autocapitalize: "off", oninput: typed });
+  const workflows = workflowsChoice(query, begin);
   const state = h("p", { role: "status" }, "…");
   const categories = h("div", { class: "chips", role: "group", "aria-label": "Categories" });
   const list = h("div", {}, loading());
@@ -38,7 +45,7 @@ export function streamsView(root, { query, signal }) {
     root,
     h("div", { class: "head" }, h("div", {}, h("h1", {}, "Streams"), state), h("div", { class: "row" }, appendToNew())),
     streamTabs("#/streams"),
-    h("form", { class: "controls", onsubmit: open }, h("div", { class: "grow" }, search), h("button", { type: "submit" }, "Open")),
+    h("form", { class: "controls", onsubmit: open }, h("div", { class: "grow" }, search), h("button", { type: "submit" }, "Open"), workflows.label),
     categories,
     list,
     more,
@@ -58,7 +65,7 @@ export function streamsView(root, { query, signal }) {
 
   function begin() {
     limit = PAGE;
-    history.replaceState(null, "", ofCategory(withQuery("#/streams", { search: search.value })));
+    history.replaceState(null, "", ofCategory(withQuery("#/streams", { search: search.value, workflows: workflows.box.checked })));
     load();
   }
 
@@ -71,7 +78,7 @@ export function streamsView(root, { query, signal }) {
     const request = ++asked;
     clearTimeout(timer);
     try {
-      const answer = await get(ofCategory(withQuery("/api/recent-streams", { search: search.value, limit })), { signal });
+      const answer = await get(ofCategory(withQuery("/api/recent-streams", { search: search.value, limit, hideWorkflows: !workflows.box.checked })), { signal });
       if (request === asked) showStreams(answer);
     } catch (error) {
       if (signal.aborted || request !== asked) return;
@@ -139,11 +146,12 @@ export function streamsView(root, { query, signal }) {
 
   function nothing(isPart) {
     const wanted = search.value;
-    if (!wanted && category === null && isPart) return empty("No recent events", "See ", h("a", { href: "#/ids" }, "all ids"), " for older streams.");
-    if (!wanted && category === null) return empty("No streams yet", firstSteps());
+    if (!wanted && category === null && isPart) return empty("No recent events", "See ", h("a", { href: "#/ids" }, "all ids"), " for older streams.", workflows.hint());
+    if (!wanted && category === null) return empty("No streams yet", firstSteps(), workflows.hint());
     return empty(
       isPart ? "No recently changed stream matches" : "No stream matches",
       wanted && [h("a", { href: withQuery("#/ids", { prefix: wanted }) }, `All ids that begin with “${wanted}”`), ", or ", h("a", { href: streamHref(wanted) }, "open the stream with this id"), ", or ", h("a", { href: withQuery("#/find", { id: wanted }) }, "find an event with this id"), "."],
+      workflows.hint(),
     );
   }
 }

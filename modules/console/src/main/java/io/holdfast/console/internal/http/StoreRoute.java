@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.console.internal.http;
+
+import io.holdfast.internal.cassandra.CassandraStorage;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Names the keyspace and the Cassandra cluster of a store. */
+final class StoreRoute extends Responder {
+  private final CassandraStorage storage;
+
+  StoreRoute(ActorSystem<?> system, String store) {
+    this.storage = CassandraStorage.of(system, store);
+  }
+
+  /** The route {@code /api/store}. */
+  Route route() {
+    return path("store", () -> get(() -> answer(request -> names())));
+  }
+
+  private CompletionStage<HttpResponse> names() {
+    return storage
+        .connect()
+        .thenApply(
+            tables ->
+                Answers.ok(
+                    ApiJson.MAPPER
+                        .createObjectNode()
+                        .put("keyspace", storage.keyspace())
+                        .put("cluster", tables.clusterName())));
+  }
+}
