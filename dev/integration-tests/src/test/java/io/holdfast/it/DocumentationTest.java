@@ -49,7 +49,17 @@ import org.xml.sax.InputSource;
 class DocumentationTest {
   private static final Set<String> LANGUAGES =
       Set.of(
-          "java", "kotlin", "hocon", "properties", "xml", "json", "sql", "sh", "mermaid", "text");
+          "java",
+          "kotlin",
+          "hocon",
+          "properties",
+          "xml",
+          "json",
+          "yaml",
+          "sql",
+          "sh",
+          "mermaid",
+          "text");
   private static final Path KOTLIN_PROJECT = Path.of("../publishing/scratch-gradle");
 
   private static Stream<Page> pages() {
