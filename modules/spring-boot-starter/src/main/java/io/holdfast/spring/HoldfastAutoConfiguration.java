@@ -155,14 +155,20 @@ public final class HoldfastAutoConfiguration {
   }
 
   private static void warnOfUnusedDriverSettings(Config given) {
-    if (given.hasPath(DRIVER)) {
+    if (!given.hasPath(DRIVER)) {
+      return;
+    }
+    // Holdfast reads the rack itself.
+    var ignored =
+        given.getConfig(DRIVER).withoutPath("basic.load-balancing-policy.local-rack").entrySet();
+    if (!ignored.isEmpty()) {
       LOG.warn(
           "{} has no effect on the application's session, which the event store uses. Set"
               + " spring.cassandra.* instead, or {}.basic.contact-points for a session of its"
               + " own. Ignored: {}",
           DRIVER,
           DRIVER,
-          given.getConfig(DRIVER).entrySet().stream().map(Map.Entry::getKey).sorted().toList());
+          ignored.stream().map(Map.Entry::getKey).sorted().toList());
     }
   }
 

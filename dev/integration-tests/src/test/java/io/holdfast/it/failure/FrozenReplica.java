@@ -33,26 +33,28 @@ final class FrozenReplica {
   private FrozenReplica() {}
 
   /**
+   * @param category of the streams; it has none yet
    * @param start starts a node with further settings, which reaches all replicas
    */
-  static void check(EmbeddedCassandra replica, Function<String, TestCluster> start) {
+  static void check(
+      EmbeddedCassandra replica, String category, Function<String, TestCluster> start) {
     try (TestCluster former = start.apply("")) {
-      append(former.store(0), "cold");
+      append(former.store(0), category, "cold");
     }
     try (TestCluster cluster = start.apply(NO_TIMEOUTS)) {
       EventStore store = cluster.store(0);
       FeedOffset now = get(store.findOffset(FeedOffset.now()));
       CompletionStage<Done> delivered =
           store
-              .subscribeAll(FeedFilter.all().category("Frozen"), now)
+              .subscribeAll(FeedFilter.all().category(category), now)
               .take(4L * EACH)
               .run(cluster.node(0).system());
-      append(store, "warm");
+      append(store, category, "warm");
 
       replica.pause();
       try {
-        append(store, "warm", "new", "cold");
-        assertThat(ids("warm", "cold"))
+        append(store, category, "warm", "new", "cold");
+        assertThat(ids(category, "warm", "cold"))
             .allSatisfy(id -> assertThat(get(store.readStream(id)).events()).hasSize(2));
         get(delivered);
       } finally {
@@ -61,14 +63,15 @@ final class FrozenReplica {
     }
   }
 
-  private static List<String> ids(String... kinds) {
+  private static List<String> ids(String category, String... kinds) {
     return Stream.of(kinds)
-        .flatMap(kind -> IntStream.range(0, EACH).mapToObj(number -> "Frozen|" + kind + number))
+        .flatMap(
+            kind -> IntStream.range(0, EACH).mapToObj(number -> category + "|" + kind + number))
         .toList();
   }
 
-  private static void append(EventStore store, String... kinds) {
-    ids(kinds).stream()
+  private static void append(EventStore store, String category, String... kinds) {
+    ids(category, kinds).stream()
         .map(id -> store.append(AppendEventInput.of(id, "Noted", "text")))
         .toList()
         .forEach(appended -> get(appended));

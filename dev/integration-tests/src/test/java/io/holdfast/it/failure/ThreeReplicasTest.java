@@ -27,6 +27,7 @@ import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
 import io.holdfast.it.fixtures.JournalSystem;
+import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.SingleTries;
 import io.holdfast.it.fixtures.Stages;
 import io.holdfast.it.fixtures.StateWriter;
@@ -171,6 +172,7 @@ class ThreeReplicasTest {
     cassandra =
         EmbeddedCassandraCluster.builder()
             .nodes(3)
+            .rackPerNode()
             .baseAddress("127.0.0.21")
             .heap("400m")
             .startTimeout(Duration.ofMinutes(8))
@@ -648,13 +650,37 @@ class ThreeReplicasTest {
   }
 
   @Test
-  void appendsReadsAndDeliveriesDoNotWaitForAFrozenReplica() throws Exception {
-    owner.store("before the frozen replica", 1, "1");
+  void requestsGoToTheLocalRackAndAnUnknownRackIsAWarning() {
+    LocalRacks.check(
+        more ->
+            TestConfig.journal(
+                CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
+    try (LoggedWarnings warnings = new LoggedWarnings();
+        Application misplaced =
+            new Application(
+                keyspace, EveryNode.settings(cassandra) + LocalRacks.setting("Rack3"))) {
+      misplaced.store("in an unknown rack", 1, "1");
+
+      assertThat(warnings.containing("local-rack is 'Rack3'"))
+          .singleElement()
+          .asString()
+          .contains("[rack1, rack2, rack3]");
+    }
+  }
+
+  /** The frozen replica is in rack3. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "rack3"})
+  void appendsReadsAndDeliveriesDoNotWaitForAFrozenReplica(String localRack) throws Exception {
+    owner.store("before the frozen replica" + localRack, 1, "1");
     FrozenReplica.check(
         c,
+        "Frozen" + localRack,
         more ->
             TestCluster.start(
-                CASSANDRA, keyspace, EveryNode.settings(cassandra) + SETTINGS + more));
+                CASSANDRA,
+                keyspace,
+                EveryNode.settings(cassandra) + SETTINGS + LocalRacks.setting(localRack) + more));
   }
 
   @Test
