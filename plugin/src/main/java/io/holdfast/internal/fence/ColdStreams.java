@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +64,14 @@ final class ColdStreams {
   /** A state that the stream had after the read of its row began; empty if it needs a claim. */
   CompletionStage<Optional<RecoveredStream>> read(
       CachedStream stream, StreamOwnership row, Preview preview) {
+    BiFunction<Tail, End, CompletionStage<Boolean>> check =
+        (tail, end) ->
+            end instanceof SealedEnd sealed
+                ? checkSideBySide(stream, tail, sealed, preview)
+                : checkInOrder(stream, tail, end, preview);
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(seal -> findEnd(stream, row, seal.orElse(null), preview))
+        .thenCompose(seal -> findEnd(stream, row, seal.orElse(null), check))
         .thenApply(end -> end.map(found -> found.state(stream.sizes())));
   }
 
@@ -83,8 +89,9 @@ final class ColdStreams {
             : storage.readTail(id, end.head(), end.row().deletedTo());
     return later
         .thenCompose(
-            tail -> tail.equals(Tail.NONE) ? ifRowIsUnchanged(stream, end, preview) : none())
-        .thenApply(same -> same.map(found -> found.state(stream.sizes())));
+            tail ->
+                tail.equals(Tail.NONE) ? checkRow(stream, end, preview) : completedFuture(false))
+        .thenApply(same -> same ? Optional.of(end.state(stream.sizes())) : Optional.empty());
   }
 
   /** Empty unless the owner's seal covers the stream, and the stored rows agree with that seal. */
@@ -92,29 +99,29 @@ final class ColdStreams {
     if (stream.coldEnd() instanceof SealedEnd known && known.row().equals(row)) {
       return completedFuture(Optional.of(known));
     }
+    BiFunction<Tail, End, CompletionStage<Boolean>> check =
+        (tail, end) -> checkInOrder(stream, tail, end, Preview.unused());
     return seals
         .covering(stream.persistenceId, row)
-        .thenCompose(
-            seal -> seal.isPresent() ? findEnd(stream, row, seal.get(), Preview.unused()) : none())
+        .thenCompose(seal -> seal.isPresent() ? findEnd(stream, row, seal.get(), check) : none())
         .thenApply(end -> end.filter(SealedEnd.class::isInstance).map(SealedEnd.class::cast));
   }
 
+  /** Reads the tail, and checks the end that it shows. Remembers the result. */
   private CompletionStage<Optional<End>> findEnd(
-      CachedStream stream, StreamOwnership row, @Nullable Seal seal, Preview preview) {
+      CachedStream stream,
+      StreamOwnership row,
+      @Nullable Seal seal,
+      BiFunction<Tail, End, CompletionStage<Boolean>> check) {
     return stream
         .readTail(storage, row)
-        .thenCompose(tail -> confirmEnd(stream, row, tail, seal, preview));
-  }
-
-  /** Checks the last batch, the last deletion, and then the row again. Remembers the result. */
-  private CompletionStage<Optional<End>> confirmEnd(
-      CachedStream stream, StreamOwnership row, Tail tail, @Nullable Seal seal, Preview preview) {
-    String id = stream.persistenceId;
-    return isSettledIfUnchanged(id, row, tail, seal != null)
-        .thenCompose(settled -> settled ? isDeletionComplete(id, row) : completedFuture(false))
         .thenCompose(
-            needsNoClaim ->
-                needsNoClaim ? ifRowIsUnchanged(stream, end(row, tail, seal), preview) : none())
+            tail -> {
+              End end = end(row, tail, seal);
+              return check
+                  .apply(tail, end)
+                  .thenApply(holds -> holds ? Optional.of(end) : Optional.<End>empty());
+            })
         .thenApply(
             end -> {
               stream.foundColdEnd(end.orElse(null));
@@ -122,15 +129,38 @@ final class ColdStreams {
             });
   }
 
-  private CompletionStage<Optional<End>> ifRowIsUnchanged(
-      CachedStream stream, End end, Preview preview) {
-    CompletionStage<Boolean> isUnchanged =
-        storage
-            .readOwnership(stream.persistenceId)
-            .thenApply(now -> now.filter(end.row()::isUnchangedIn).isPresent());
-    return preview
-        .showDuring(isUnchanged, end.state(stream.sizes()))
-        .thenApply(same -> same ? Optional.of(end) : Optional.empty());
+  /** Checks the last batch, the last deletion, and then the row again. */
+  private CompletionStage<Boolean> checkInOrder(
+      CachedStream stream, Tail tail, End end, Preview preview) {
+    return needsNoClaim(stream.persistenceId, tail, end)
+        .thenCompose(passed -> passed ? checkRow(stream, end, preview) : completedFuture(false));
+  }
+
+  /**
+   * A sealed owner's batches were acknowledged before the tail was read. No revocation matters, so
+   * the row needs to follow only the tail.
+   */
+  private CompletionStage<Boolean> checkSideBySide(
+      CachedStream stream, Tail tail, SealedEnd end, Preview preview) {
+    String id = stream.persistenceId;
+    return preview.showDuring(
+        needsNoClaim(id, tail, end).thenCombine(isUnchanged(id, end.row()), Boolean::logicalAnd),
+        end.state(stream.sizes()));
+  }
+
+  private CompletionStage<Boolean> checkRow(CachedStream stream, End end, Preview preview) {
+    return preview.showDuring(
+        isUnchanged(stream.persistenceId, end.row()), end.state(stream.sizes()));
+  }
+
+  private CompletionStage<Boolean> needsNoClaim(String id, Tail tail, End end) {
+    return isSettledIfUnchanged(id, end.row(), tail, end instanceof SealedEnd)
+        .thenCompose(
+            settled -> settled ? isDeletionComplete(id, end.row()) : completedFuture(false));
+  }
+
+  private CompletionStage<Boolean> isUnchanged(String id, StreamOwnership row) {
+    return storage.readOwnership(id).thenApply(now -> now.filter(row::isUnchangedIn).isPresent());
   }
 
   private static End end(StreamOwnership row, Tail tail, @Nullable Seal seal) {

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Shows the probable result of one {@link Writer#read} while its last request is in flight, so that
+ * Shows the probable result of one {@link Writer#read} while its last check is in flight, so that
  * the caller can read the events meanwhile. Only the stream's running operation uses it.
  *
- * <p>The caller may use those events only if that same request <em>confirms</em> the preview: they
+ * <p>The caller may use those events only if that same check <em>confirms</em> the preview: they
  * were then settled when it was shown. An equal result is not enough. A claim may have cleared the
  * last batch, and the new owner may have stored another one in its place.
  */

@@ -169,6 +169,8 @@ enum Fault {
   LATE_BID_COUNTS,
   /** The row of a cold stream is not read again after its tail. */
   COLD_ROW_READ_ONCE,
+  /** A query reads the row beside the last batch, although the owner has no seal. */
+  COLD_ROW_READ_BESIDE_BATCH,
   /** A read without a claim shows a last batch that a claim may clear. */
   COLD_READ_WITHOUT_REVOCATIONS,
   /** A caller reads its page when its query begins, and not after the preview. */

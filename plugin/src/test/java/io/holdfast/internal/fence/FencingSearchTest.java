@@ -412,6 +412,9 @@ class FencingSearchTest {
         rivals().withColdReads(1).withDeletions(1),
         rivals().withColdReads(1).withFailures(1),
         twoRestarts().withColdReads(1),
+        coldReads(2, 2).withQuietWriter().withSeals().withReplicas().withFailures(1),
+        coldReads(2, 0).withQuietWriter().withSeals().withParts(1),
+        coldReads(3, 1).withQuietWriter().withSeals(),
         rivals().withColdReads(2));
   }
 
@@ -704,6 +707,7 @@ class FencingSearchTest {
         Arguments.of(Fault.LATE_BID_COUNTS, rivals().withFullClaimer()),
         Arguments.of(Fault.COLD_ROW_READ_ONCE, coldReads(2, 1).withQuietWriter().withDeletions(1)),
         Arguments.of(Fault.COLD_READ_WITHOUT_REVOCATIONS, coldReads(3, 1).withQuietWriter()),
+        Arguments.of(Fault.COLD_ROW_READ_BESIDE_BATCH, replacedDuringARead()),
         Arguments.of(Fault.PAGE_READ_BEFORE_TAIL, coldReads(2, 1).withQuietWriter()),
         Arguments.of(Fault.PAGE_USED_UNCONFIRMED, replacedDuringARead()),
         Arguments.of(Fault.BID_TRUSTS_QUERY, rivals().withColdReads(1)),

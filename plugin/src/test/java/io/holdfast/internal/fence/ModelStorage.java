@@ -1619,6 +1619,13 @@ final class ModelStorage {
     @Override
     public CompletionStage<Optional<StoredBatch>> readWholeTail(
         String persistenceId, Tail tail, long deletedTo) {
+      if (fault == Fault.COLD_ROW_READ_BESIDE_BATCH
+          && answers.contains("read")
+          && answers.stream().noneMatch(answer -> answer.startsWith("revoke"))) {
+        row = Optional.ofNullable(ownership());
+        answers.add(OWNER + "=" + row);
+        repeatsRow = true;
+      }
       if (fault == Fault.LATE_BATCH_TAKEN_FOR_DAMAGED && suspecting) {
         return completedFuture(Optional.empty());
       }

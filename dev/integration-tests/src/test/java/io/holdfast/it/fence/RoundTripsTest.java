@@ -6,6 +6,7 @@ import static io.holdfast.it.fixtures.CqlRequest.BIRTH;
 import static io.holdfast.it.fixtures.CqlRequest.DECISION;
 import static io.holdfast.it.fixtures.CqlRequest.EVENT_WRITE;
 import static io.holdfast.it.fixtures.CqlRequest.FENCE_READ;
+import static io.holdfast.it.fixtures.CqlRequest.LAST_BATCH_READ;
 import static io.holdfast.it.fixtures.CqlRequest.LOG_WRITE;
 import static io.holdfast.it.fixtures.CqlRequest.OWNERSHIP_READ;
 import static io.holdfast.it.fixtures.CqlRequest.PAGE_READ;
@@ -14,7 +15,9 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.it.fixtures.Account;
 import io.holdfast.it.fixtures.CqlGate;
@@ -57,7 +60,11 @@ class RoundTripsTest {
     String keyspace = KEYSPACES.empty();
     try (TestCluster earlier = startNode(keyspace, TestConfig.ORDERLY_END)) {
       get(accountsOf(earlier).handle("first", DEPOSIT));
-      get(accountsOf(earlier).handle("sealed", DEPOSIT));
+      NewEvent<?> deposited = NewEvent.of(new Account.Deposited(1));
+      get(
+          earlier
+              .store(0)
+              .appendBatch(AppendBatchInput.of("sealed", List.of(deposited, deposited))));
     }
     gate = CqlGate.start(CASSANDRA.contactPoint());
     cluster = startNode(keyspace, gate.settings() + WriterLogs.NO_VOIDING);
@@ -149,11 +156,11 @@ class RoundTripsTest {
     var command = accounts.handle("sealed", DEPOSIT);
     step(OWNERSHIP_READ);
     step(TAIL_READ);
-    step(OWNERSHIP_READ, PAGE_READ);
+    step(LAST_BATCH_READ, OWNERSHIP_READ, PAGE_READ);
     step(BID);
     step(OWNERSHIP_READ);
     stepsOfAnAppend();
-    assertThat(get(command).state()).isEqualTo(2);
+    assertThat(get(command).state()).isEqualTo(3);
   }
 
   @Test
