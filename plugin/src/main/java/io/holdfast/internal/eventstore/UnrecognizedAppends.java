@@ -8,6 +8,7 @@ import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The appends that reach any store of this JVM during a command's call to a wrapper, and that
@@ -34,7 +36,8 @@ import java.util.function.Predicate;
  *
  * <p>The wrapper's refusal counts only if none of them has put an event into the command's streams.
  * A read through the same wrapper shows that, whatever it calls the streams. An append is left out
- * as a rival's if another one to its stream has more of the command's objects.
+ * as a rival's if another one to its stream has more of the command's objects, and may have caused
+ * the refusal. If the read cannot tell, an append counts if it resembles the command's.
  */
 final class UnrecognizedAppends {
   /** Bounds the memory and the work for a wrapper that never answers. */
@@ -47,6 +50,7 @@ final class UnrecognizedAppends {
   /** The objects that an append shares with the command. Rivals may share a constant payload. */
   private enum Shared {
     NOTHING,
+    METADATA,
     PAYLOAD,
     EVENT
   }
@@ -78,7 +82,18 @@ final class UnrecognizedAppends {
     }
   }
 
-  private record Arrival(String streamId, Shared shared, CompletionStage<Written> written) {}
+  /**
+   * One batch of an append.
+   *
+   * @param ownRefusal the store's answer, if the append has the command's condition
+   */
+  private record Arrival(
+      String streamId,
+      long decidedAt,
+      Shared shared,
+      List<String> streamsOfAppend,
+      CompletionStage<Written> written,
+      @Nullable EventStoreException ownRefusal) {}
 
   private final EventStore wrapper;
   private final List<AppendBatchInput> batches;
@@ -94,11 +109,14 @@ final class UnrecognizedAppends {
   @GuardedBy("this")
   private boolean hasEnded;
 
+  /** No other append may use the batches' event or metadata objects. */
   UnrecognizedAppends(EventStore wrapper, List<AppendBatchInput> batches) {
     this.wrapper = wrapper;
-    this.batches = batches.stream().filter(batch -> !batch.events().isEmpty()).toList();
+    this.batches = batches;
     for (AppendBatchInput batch : batches) {
-      batch.events().forEach(event -> Collections.addAll(ownObjects, event, event.payload()));
+      for (NewEvent<?> event : batch.events()) {
+        Collections.addAll(ownObjects, event, event.payload(), event.metadata());
+      }
     }
   }
 
@@ -123,70 +141,123 @@ final class UnrecognizedAppends {
   static void arrived(AppendToStreams input, CompletionStage<AppendAllOutcome> outcome) {
     if (!WATCHING.isEmpty()) {
       var written = outcome.handle((done, e) -> e == null ? Written.by(done) : Written.UNKNOWN);
-      WATCHING.forEach(watcher -> watcher.add(input, written));
+      WATCHING.forEach(watcher -> watcher.add(input, written, /* ownRefusal= */ null));
     }
   }
 
   /** Resumes the watch after the recognized append, which the wrapper may send again. */
   void refused(AppendToStreams input, AppendAllOutcome refusal) {
-    add(input, completedFuture(Written.by(refusal)));
+    add(input, completedFuture(Written.by(refusal)), refusal.failure().orElseThrow());
     watch();
   }
 
-  private synchronized void add(AppendToStreams input, CompletionStage<Written> written) {
+  private synchronized void add(
+      AppendToStreams input,
+      CompletionStage<Written> written,
+      @Nullable EventStoreException ownRefusal) {
+    List<String> streamIds = streamIds(input.batches());
     for (AppendBatchInput batch : input.batches()) {
       batch.events().stream()
           .map(this::sharedWith)
           .max(Comparator.naturalOrder())
-          .ifPresent(shared -> arrivals.add(new Arrival(batch.streamId(), shared, written)));
+          .ifPresent(
+              shared ->
+                  arrivals.add(
+                      new Arrival(
+                          batch.streamId(),
+                          decidedAt(batch),
+                          shared,
+                          streamIds,
+                          written,
+                          ownRefusal)));
     }
     if (arrivals.size() >= MAX_ARRIVALS) {
       end();
     }
   }
 
+  private static List<String> streamIds(List<AppendBatchInput> batches) {
+    return batches.stream().map(AppendBatchInput::streamId).toList();
+  }
+
   private Shared sharedWith(NewEvent<?> event) {
     if (ownObjects.contains(event)) {
       return Shared.EVENT;
+    } else if (ownObjects.contains(event.payload())) {
+      return Shared.PAYLOAD;
     }
-    return ownObjects.contains(event.payload()) ? Shared.PAYLOAD : Shared.NOTHING;
+    return ownObjects.contains(event.metadata()) ? Shared.METADATA : Shared.NOTHING;
   }
 
   /** Whether the command may be stored, although the wrapper has refused it. Never fails. */
-  CompletionStage<Boolean> mayHaveStoredCommand() {
-    return Stages.results(suspects(), written -> written)
-        .thenApply(Written::union)
-        .thenCompose(written -> written.isEmpty() ? completedFuture(false) : isInStreams(written))
-        .exceptionally(unreadable -> true);
+  CompletionStage<Boolean> mayHaveStoredCommand(RuntimeException refusal) {
+    List<Arrival> suspects = suspects(refusal);
+    return writtenBy(suspects.stream().filter(this::resemblesCommand).toList())
+        .thenCompose(
+            alike ->
+                alike.isUnknown() // It may be stored after a read.
+                    ? completedFuture(true)
+                    : writtenBy(suspects)
+                        .thenCompose(
+                            all -> isInStreams(hasMissedArrivals() ? Written.UNKNOWN : all))
+                        .exceptionally(unreadable -> !alike.isEmpty() || hasMissedArrivals()));
   }
 
-  private synchronized List<CompletionStage<Written>> suspects() {
-    Map<String, Shared> most = new HashMap<>();
+  private static CompletionStage<Written> writtenBy(List<Arrival> arrivals) {
+    return Stages.results(arrivals, Arrival::written).thenApply(Written::union);
+  }
+
+  private synchronized boolean hasMissedArrivals() {
+    return !isRecognized && arrivals.size() >= MAX_ARRIVALS;
+  }
+
+  private synchronized List<Arrival> suspects(RuntimeException refusal) {
+    boolean isAboutCommand = isAbout(refusal, streamIds(batches));
+    boolean isPassedOn = arrivals.stream().anyMatch(one -> refusal.equals(one.ownRefusal()));
+    Shared least = isRecognized && (isAboutCommand || isPassedOn) ? Shared.PAYLOAD : Shared.NOTHING;
     BinaryOperator<Shared> more = BinaryOperator.maxBy(Comparator.<Shared>naturalOrder());
-    arrivals.forEach(one -> most.merge(one.streamId(), one.shared(), more));
-    List<CompletionStage<Written>> suspects = new ArrayList<>();
+    Map<String, Shared> most = new HashMap<>();
     for (Arrival one : arrivals) {
-      if (one.shared() == most.get(one.streamId())
-          && !(isRecognized && one.shared() == Shared.NOTHING)) {
-        suspects.add(one.written());
+      if (refusal.equals(one.ownRefusal())) {
+        most.put(one.streamId(), Shared.EVENT);
+      } else if (isAboutCommand || isAbout(refusal, one.streamsOfAppend())) {
+        most.merge(one.streamId(), more.apply(least, one.shared()), more);
       }
     }
-    if (!isRecognized && arrivals.size() >= MAX_ARRIVALS) {
-      suspects.add(completedFuture(Written.UNKNOWN));
-    }
-    return suspects;
+    return arrivals.stream()
+        .filter(one -> one.shared().compareTo(most.getOrDefault(one.streamId(), least)) >= 0)
+        .toList();
+  }
+
+  private static boolean isAbout(RuntimeException refusal, List<String> streamIds) {
+    return !(refusal instanceof EventStoreException named) || streamIds.contains(named.streamId());
+  }
+
+  private boolean resemblesCommand(Arrival one) {
+    return one.shared() != Shared.NOTHING
+        || batches.stream()
+            .anyMatch(
+                own -> own.streamId().equals(one.streamId()) || decidedAt(own) == one.decidedAt());
   }
 
   private CompletionStage<Boolean> isInStreams(Written written) {
+    if (written.isEmpty()) {
+      return completedFuture(false);
+    }
     return Stages.results(
-            batches, batch -> find(batch.streamId(), decidedAt(batch) + 1, written::mayHave))
+            batches.stream().filter(batch -> !batch.events().isEmpty()).toList(),
+            batch -> find(batch.streamId(), decidedAt(batch) + 1, written::mayHave))
         .thenApply(found -> found.contains(true));
   }
 
+  /** The version in the condition, or -1. A command's condition always has one. */
   private static long decidedAt(AppendBatchInput batch) {
-    return batch.expectedVersion() instanceof ExpectedVersion.NoneMatching condition
-        ? condition.afterVersion()
-        : ((ExpectedVersion.Exactly) batch.expectedVersion()).version();
+    if (batch.expectedVersion() instanceof ExpectedVersion.NoneMatching condition) {
+      return condition.afterVersion();
+    } else if (batch.expectedVersion() instanceof ExpectedVersion.Exactly exactly) {
+      return exactly.version();
+    }
+    return batch.expectedVersion() instanceof ExpectedVersion.NoStream ? 0 : -1;
   }
 
   private CompletionStage<Boolean> find(String streamId, long from, Predicate<String> eventId) {

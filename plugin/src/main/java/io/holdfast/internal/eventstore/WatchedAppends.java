@@ -6,12 +6,15 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +69,7 @@ public final class WatchedAppends {
           answer,
           refusal ->
               others
-                  .mayHaveStoredCommand()
+                  .mayHaveStoredCommand(refusal)
                   .thenCompose(mayBeStored -> mayBeStored ? unknown(streamId, refusal) : answer));
     }
   }
@@ -85,10 +88,11 @@ public final class WatchedAppends {
 
   /** Appends batches whose condition objects no other append uses. */
   public static CompletionStage<Map<String, AppendBatchResult>> send(
-      EventStore store, List<AppendBatchInput> batches) {
+      EventStore store, List<AppendBatchInput> decided) {
     if (store instanceof StreamEventStore) {
-      return append(store, batches);
+      return append(store, decided);
     }
+    List<AppendBatchInput> batches = decided.stream().map(WatchedAppends::withOwnMetadata).toList();
     AppendToStreams input = new AppendToStreams(batches, Map.of());
     Attempt attempt = new Attempt(new SentAppends(input), new UnrecognizedAppends(store, batches));
     for (AppendBatchInput batch : batches) {
@@ -105,6 +109,19 @@ public final class WatchedAppends {
             .whenComplete(
                 (done, failure) ->
                     batches.forEach(one -> IN_FLIGHT.remove(new Identity(one.expectedVersion())))));
+  }
+
+  /** A wrapper that converts payloads usually keeps the metadata, so a copy marks the events. */
+  private static AppendBatchInput withOwnMetadata(AppendBatchInput batch) {
+    List<NewEvent<?>> events = new ArrayList<>();
+    for (NewEvent<?> event : batch.events()) {
+      EventMetadata given = event.metadata();
+      events.add(
+          event.withMetadata(
+              new EventMetadata(
+                  given.causationId(), given.correlationId(), given.userId(), given.entries())));
+    }
+    return new AppendBatchInput(batch.streamId(), events, batch.expectedVersion());
   }
 
   /** Makes a transaction only for several batches. */

@@ -13,6 +13,7 @@ import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,7 @@ class RebuiltAppendsTest extends OnBothStores {
   enum Keeps {
     EVENT,
     PAYLOAD,
+    METADATA,
     NOTHING
   }
 
@@ -42,6 +45,7 @@ class RebuiltAppendsTest extends OnBothStores {
   private final String renamed = stream + "-of-tenant";
   private final String audit = stream + "-audit";
   private EventStore store;
+  private volatile boolean refusesReads;
 
   @BeforeEach
   void startStore() {
@@ -56,6 +60,8 @@ class RebuiltAppendsTest extends OnBothStores {
               if (method.getName().equals("appendBatch")) {
                 return completedFuture((AppendBatchInput) arguments[0])
                     .thenComposeAsync(append::apply);
+              } else if (refusesReads && method.getName().equals("readStream")) {
+                return refusal();
               } else if (arguments != null && stream.equals(arguments[0])) {
                 arguments[0] = renamed;
               }
@@ -68,6 +74,8 @@ class RebuiltAppendsTest extends OnBothStores {
         switch (keeps) {
           case EVENT -> given.events().get(0);
           case PAYLOAD -> NewEvent.of(given.events().get(0).payload());
+          case METADATA ->
+              NewEvent.of(new Marked(1)).withMetadata(given.events().get(0).metadata());
           case NOTHING -> NewEvent.of(new Marked(1));
         };
     long version = ((ExpectedVersion.Exactly) given.expectedVersion()).version();
@@ -117,22 +125,23 @@ class RebuiltAppendsTest extends OnBothStores {
         1);
   }
 
-  @Test
-  void isStoredOnceIfTheProxyForcesItAfterAConflict() {
+  @ParameterizedTest
+  @EnumSource
+  void isStoredOnceIfTheProxyForcesItAfterAConflict(Keeps keeps) {
     assertUnknown(
         through(
             given -> {
               var first = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
               return append(renamed)
                   .thenCompose(rival -> store.tryAppend(first))
-                  .thenCompose(lost -> store.appendBatch(first.withExpectedVersion(1)))
+                  .thenCompose(lost -> send(first.withExpectedVersion(1), keeps))
                   .thenCompose(done -> conflict(audit));
             }),
         2);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EVENT", "PAYLOAD"})
+  @EnumSource(names = {"EVENT", "PAYLOAD", "METADATA"})
   void isDecidedAgainAfterTheEqualEventOfARival(Keeps keeps) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     Tally tally =
@@ -164,15 +173,66 @@ class RebuiltAppendsTest extends OnBothStores {
     failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
   }
 
-  @Test
-  void aRefusalOfOnAppendCountsWhileARivalWrites() {
-    EventStore guard =
+  private Tally intercepted(
+      BiFunction<AppendBatchInput, Append, CompletionStage<AppendAllOutcome>> around) {
+    return new Tally(
         new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
           @Override
           public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams given, Append next) {
-            return RebuiltAppendsTest.this.append(stream).thenCompose(rival -> refusal());
+            return around.apply(given.batches().get(0), next);
           }
-        };
-    failure(new Tally(guard).service.handle(stream, new Marked(1)), RejectedException.class);
+        });
+  }
+
+  @Test
+  void aRefusalOfOnAppendCountsWhileARivalWrites() {
+    Tally tally = intercepted((given, next) -> append(stream).thenCompose(rival -> refusal()));
+    failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void isStoredOnceIfOnAppendBypassesNext(Keeps keeps) {
+    Tally tally =
+        intercepted(
+            (given, next) ->
+                send(given, keeps)
+                    .thenCompose(done -> conflict(audit))
+                    .thenCompose(never -> refusal()));
+    failure(tally.service.handle(renamed, new Marked(1)), UnknownOutcomeException.class);
+    assertThat(get(store.getStreamVersion(renamed))).isEqualTo(1);
+  }
+
+  @Test
+  void isDecidedAgainAfterARivalWithTheSameConstant() {
+    Marked constant = new Marked(1);
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    Tally tally =
+        intercepted(
+            (given, next) -> {
+              List<NewEvent<?>> tagged = List.of(given.events().get(0).withTags("tenant"));
+              var changed = new AppendBatchInput(stream, tagged, given.expectedVersion());
+              return store
+                  .append(AppendEventInput.of(isFirst.getAndSet(false) ? stream : audit, constant))
+                  .thenCompose(rival -> next.send(AppendToStreams.of(changed)));
+            });
+    assertThat(get(tally.service.handle(stream, constant)).version()).isEqualTo(2);
+  }
+
+  private CompletionStage<?> refuseAllCalls() {
+    refusesReads = true;
+    return refusal();
+  }
+
+  @Test
+  void theRefusalOfARateLimiterCountsWhileOtherStreamsAreWritten() {
+    Tally tally = through(given -> append(audit).thenCompose(other -> refuseAllCalls()));
+    failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void isNotCalledRejectedIfItsStreamCannotBeRead(Keeps keeps) {
+    assertUnknown(through(given -> send(given, keeps).thenCompose(done -> refuseAllCalls())), 1);
   }
 }
