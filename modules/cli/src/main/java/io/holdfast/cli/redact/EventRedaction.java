@@ -11,6 +11,7 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.WritingNode;
 import io.holdfast.cli.keyspace.RawRows;
 import io.holdfast.internal.DamageException;
+import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.events.EventRewrite;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -25,6 +26,8 @@ import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectPayloads;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +42,8 @@ final class EventRedaction {
   private final Secret secret;
   private final @Nullable Replacement replacement;
   private final Plan plan;
+  private final Map<String, Boolean> erased =
+      Collections.synchronizedMap(new RecentEntries<>(10_000));
   private final Set<String> streams = ConcurrentHashMap.newKeySet();
 
   EventRedaction(Reads reads, Secret secret, @Nullable Replacement replacement, Plan plan) {
@@ -77,22 +82,24 @@ final class EventRedaction {
   /** Checks a row of {@link EventsTable#SCAN_RANGE}. */
   void check(Row row) {
     String id = requireNonNull(row.getString("persistence_id"));
+    Optional<EventRow> stored;
     try {
-      Optional<EventRow> stored = EventRows.read(id, row);
-      stored
-          .flatMap(EventRedaction::payload)
-          .filter(EventRedaction::isEncrypted)
-          .ifPresent(payload -> plan.countEncrypted());
-      stored
-          .filter(event -> hasSecret(event) || EventRewrite.isUnfinished(row))
-          .ifPresent(event -> planFor(row, event));
+      stored = EventRows.read(id, row);
     } catch (StorageException damaged) {
       if (secret.isIn(row)) { // New checksums would hide the damage.
         plan.leave(
             "event %s of '%s'".formatted(EventRows.sequenceNr(row), id),
             "it is damaged; run `nodetool repair -full`, and then `holdfast verify`");
       }
+      return;
     }
+    stored
+        .flatMap(EventRedaction::payload)
+        .filter(payload -> secret.isGiven() && isEncrypted(payload) && !isErased(payload))
+        .ifPresent(payload -> plan.countEncrypted());
+    stored
+        .filter(event -> hasSecret(event) || EventRewrite.isUnfinished(row))
+        .ifPresent(event -> planFor(row, event));
   }
 
   private void planFor(Row row, EventRow event) {
@@ -135,15 +142,24 @@ final class EventRedaction {
    * the form would only hide the secret from this command.
    */
   private boolean hasSecretInCiphertext(SerializedPayload payload) {
-    if (!isEncrypted(payload) || !secret.isIn(payload.bytes())) {
+    return isEncrypted(payload) && secret.isIn(payload.bytes()) && !isErased(payload);
+  }
+
+  private boolean isErased(SerializedPayload payload) {
+    String subject = SubjectPayloads.subjectOf(payload);
+    if (subject == null) {
       return false;
     }
-    String subject = SubjectPayloads.subjectOf(payload);
-    return subject == null
-        || reads
-            .get(keyspace -> keyspace.readSubjectKey(subject))
-            .filter(StoredKey::isErased)
-            .isEmpty();
+    Boolean isErased = erased.get(subject);
+    if (isErased == null) {
+      isErased =
+          reads
+              .get(keyspace -> keyspace.readSubjectKey(subject))
+              .filter(StoredKey::isErased)
+              .isPresent();
+      erased.put(subject, isErased);
+    }
+    return isErased;
   }
 
   private boolean isInNames(EventRow event) {

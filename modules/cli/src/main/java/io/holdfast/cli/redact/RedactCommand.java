@@ -29,12 +29,18 @@ import picocli.CommandLine.Option;
     description =
         "Removes a secret that was stored by mistake from events, their copies, snapshots and"
             + " error texts. Events keep their ids and versions. Without --apply, it only says what"
-            + " it would do. The exit code is 1 if the secret remains somewhere.")
+            + " it would do. The exit code is 1 if the secret remains somewhere, or may be in an"
+            + " encrypted payload.")
 public final class RedactCommand extends KeyspaceCommand {
   @Mixin private RedactOptions options = new RedactOptions();
 
   @Option(names = "--apply", description = "Makes the changes. Stop all nodes before.")
   private boolean apply;
+
+  @Option(
+      names = "--skip-encrypted",
+      description = "Allows the exit code 0 although encrypted payloads were not searched.")
+  private boolean skipEncrypted;
 
   @Mixin private ScanOptions scan = new ScanOptions();
   @Mixin private Confirmation confirmation = new Confirmation();
@@ -71,7 +77,8 @@ public final class RedactCommand extends KeyspaceCommand {
     }
     print(report, report::print);
     boolean isGone = report.remaining().isEmpty() && (apply || report.changes().isEmpty());
-    return isGone ? ExitCode.FINE : ExitCode.NEGATIVE;
+    boolean isCertain = skipEncrypted || report.encryptedPayloads() == 0;
+    return isGone && isCertain ? ExitCode.FINE : ExitCode.NEGATIVE;
   }
 
   private RedactionReport apply(

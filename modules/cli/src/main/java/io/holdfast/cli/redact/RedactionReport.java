@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param applied whether the changes were made
  * @param remaining the places that keep the secret
- * @param encryptedPayloads the number of payloads that could not be searched
+ * @param encryptedPayloads the number of payloads that the service can decrypt, and the tool cannot
  */
 record RedactionReport(
     boolean applied, List<Changed> changes, List<Remaining> remaining, long encryptedPayloads) {
@@ -47,7 +47,7 @@ record RedactionReport(
     table.print(out);
     if (encryptedPayloads > 0) {
       out.printf(
-          "%s not searched, and may have the secret.%n",
+          "%s not searched, and may have the secret. Search these events with your application. Replace each one that has the secret with --stream and --at, or erase its subject. Then pass --skip-encrypted.%n",
           Plural.of(encryptedPayloads, "encrypted payload was", "encrypted payloads were"));
     }
     if (changes.isEmpty()) {

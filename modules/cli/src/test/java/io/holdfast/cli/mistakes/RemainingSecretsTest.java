@@ -47,8 +47,9 @@ class RemainingSecretsTest {
     assertThat(scene.run(1, redact).out()).containsPattern("REMAINS in +event 1 .*encrypted");
 
     Path hidden = Files.writeString(folder.resolve("hidden"), "Ann Lee");
-    assertThat(scene.run(0, "redact --secret-file=" + hidden).out())
-        .contains("1 encrypted payload was not searched");
+    assertThat(scene.run(1, "redact --secret-file=" + hidden).out())
+        .contains("1 encrypted payload was not searched", "--skip-encrypted");
+    scene.run(0, "redact --skip-encrypted --secret-file=" + hidden);
 
     scene.run(0, "erase ann -y");
     assertThat(scene.run(0, redact).out()).contains("rewrite the event");
