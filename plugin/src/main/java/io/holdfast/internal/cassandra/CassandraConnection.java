@@ -26,6 +26,8 @@ import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.retries.Reconnection;
 import io.holdfast.internal.cassandra.schema.KeyspaceWatch;
+import io.holdfast.internal.cassandra.schema.KnownCommit;
+import io.holdfast.internal.cassandra.schema.LossRecord;
 import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -47,6 +49,7 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.fitness.Contact;
 import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.internal.fitness.KnownWrites;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
@@ -57,7 +60,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -111,7 +113,7 @@ final class CassandraConnection {
   private final CommitLogSyncCheck commitLogSync;
   private final Fitness fitness;
   private final Agreement agreement;
-  private final OwnWrites ownWrites;
+  private final KnownWrites knownWrites = new KnownWrites();
   private final Contact contact = new Contact();
 
   /** The result that callers get now or wait for; null before the first call. */
@@ -149,6 +151,11 @@ final class CassandraConnection {
   /** Null until this node is connected. */
   private volatile @Nullable Presence presence;
 
+  private record Checks(Reconnection reconnection, LossCheck losses, KnownCommit commit) {}
+
+  /** Null until this node is connected. */
+  private volatile @Nullable Checks checks;
+
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
     this.system = system;
     this.settings = settings;
@@ -165,8 +172,8 @@ final class CassandraConnection {
     this.commitLogSync = new CommitLogSyncCheck(system, settings);
     this.fitness = new Fitness(measurements);
     this.agreement =
-        new Agreement((ExtendedActorSystem) system, settings.store(), fitness, this::tables);
-    this.ownWrites = new OwnWrites(settings.keyspace(), fitness);
+        new Agreement(
+            (ExtendedActorSystem) system, settings.store(), fitness, knownWrites, this::tables);
   }
 
   /** The connection of the store whose sections have this path. */
@@ -207,8 +214,30 @@ final class CassandraConnection {
     return agreement;
   }
 
-  OwnWrites ownWrites() {
-    return ownWrites;
+  KnownWrites knownWrites() {
+    return knownWrites;
+  }
+
+  /** Adds rows to a stream, see {@link LossCheck#guard}. */
+  CompletionStage<Void> extend(
+      String persistenceId, Function<Tables, CompletionStage<Void>> write) {
+    return tables()
+        .thenCompose(
+            ready -> {
+              Checks running = requireNonNull(checks);
+              return running
+                  .reconnection()
+                  .admission()
+                  .thenCompose(
+                      same -> running.losses().guard(persistenceId, () -> write.apply(ready)));
+            });
+  }
+
+  /** A repair, which holds the lock, must not replace the record of a commit that is still lost. */
+  void committed(UUID transaction) {
+    if (heldLock() == null) {
+      requireNonNull(checks).commit().record(transaction);
+    }
   }
 
   Contact contact() {
@@ -523,6 +552,7 @@ final class CassandraConnection {
         .thenCompose(
             found ->
                 Statements.prepare(opened, settings, Schema.TABLES)
+                    .thenCombine(setup.recordUse(found), (statements, recorded) -> statements)
                     .thenCompose(statements -> enter(opened, setup, statements, found, ended)))
         .whenComplete(
             (ready, failure) -> {
@@ -539,7 +569,7 @@ final class CassandraConnection {
   }
 
   private CompletionStage<Reconnection> reconnection(
-      CqlSession opened, Supplier<Tables> unchecked, CompletionStage<Void> ended) {
+      CqlSession opened, LossCheck losses, CompletionStage<Void> ended) {
     SetupRequests requests = new SetupRequests(opened, settings);
     return StoreIdentity.read(requests, settings.keyspace())
         .thenApply(
@@ -552,7 +582,13 @@ final class CassandraConnection {
                       () ->
                           store
                               .verify(requests)
-                              .thenCompose(same -> ownWrites.verify(unchecked.get())));
+                              .thenCompose(
+                                  same ->
+                                      !ReadOnlyUse.isOf(system)
+                                          ? agreement
+                                              .learnWrites()
+                                              .thenCompose(learned -> losses.verify())
+                                          : CompletableFuture.completedFuture(null)));
               ended.thenRun(reconnection.watch());
               return reconnection;
             });
@@ -581,12 +617,26 @@ final class CassandraConnection {
             () -> {},
             /* isShared= */ false,
             measurements::report);
-    return reconnection(opened, () -> tablesOf.apply(unchecked), ended)
+    LossRecord record =
+        new LossRecord(
+            new SetupRequests(opened, settings),
+            settings.keyspace(),
+            String.valueOf(stored.get(Schema.STORE_ID)),
+            found.lock());
+    LossCheck losses = new LossCheck(tablesOf.apply(unchecked), knownWrites, record, fitness);
+    Agreement.Store store =
+        new Agreement.Store(
+            comparedValues(stored),
+            () -> NodesTable.readAddresses(unchecked, statements),
+            record.history(),
+            losses::verify);
+    return reconnection(opened, losses, ended)
         .thenCompose(
             reconnection -> {
               Requests requests = checkedRequests(opened, setup.inLimits(), reconnection);
               makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
               Tables ready = tablesOf.apply(requests);
+              checks = new Checks(reconnection, losses, setup.knownCommit());
               settingsTable = ready.settings();
               CompletionStage<Void> entered = CompletableFuture.completedFuture(null);
               if (!ReadOnlyUse.isOf(system)) {
@@ -602,7 +652,14 @@ final class CassandraConnection {
                 presence = entering;
                 ended.thenRun(entering::leave);
                 KeyspaceWatch keyspace =
-                    new KeyspaceWatch(opened, settings, setup, stored, fitness);
+                    new KeyspaceWatch(
+                        opened,
+                        settings,
+                        setup,
+                        stored,
+                        fitness,
+                        knownWrites::count,
+                        heldLock() == null ? losses::poll : () -> {});
                 entered =
                     keyspace
                         .noteTables()
@@ -610,12 +667,7 @@ final class CassandraConnection {
                             entering.enter(),
                             () -> ended.thenRun(keyspace.watch(system, reconnection::admission)));
               }
-              return entered
-                  .thenRun(
-                      () ->
-                          compareAndReport(
-                              stored, () -> NodesTable.readAddresses(unchecked, statements), ended))
-                  .thenApply(done -> ready);
+              return entered.thenRun(() -> compareAndReport(store, ended)).thenApply(done -> ready);
             });
   }
 
@@ -636,22 +688,23 @@ final class CassandraConnection {
         contact::answered);
   }
 
-  /**
-   * Compares the store with that of the other members, and keeps reporting this node's problems.
-   */
-  private void compareAndReport(
-      Map<String, String> stored,
-      Supplier<CompletionStage<Set<String>>> listed,
-      CompletionStage<Void> ended) {
+  private Map<String, String> comparedValues(Map<String, String> stored) {
     Map<String, String> values = new HashMap<>(stored);
     values.keySet().retainAll(StoredSettings.CONFIGURED);
     values.put(settings.store() + ".cassandra.keyspace", settings.keyspace());
     values.put(Agreement.STORE_ID, String.valueOf(stored.get(Schema.STORE_ID)));
-    agreement.connected(new Agreement.Store(values, listed));
+    return values;
+  }
+
+  /**
+   * Compares the store with that of the other members, and keeps reporting this node's problems.
+   */
+  private void compareAndReport(Agreement.Store store, CompletionStage<Void> ended) {
+    agreement.connected(store);
     Runnable report =
         () -> {
           fitness.report();
-          agreement.compareJournals();
+          agreement.compareMembers();
         };
     Cancellable reports =
         system

@@ -37,6 +37,7 @@ import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -308,7 +309,34 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public CompletionStage<Decision> decide(UUID transaction, Decision wanted) {
-    return connection.guarded(tables -> tables.transactions().decide(transaction, wanted));
+    return connection
+        .guarded(tables -> tables.transactions().decide(transaction, wanted))
+        .thenApply(
+            decision -> {
+              if (decision == Decision.COMMIT) {
+                connection.committed(transaction);
+              }
+              return decision;
+            });
+  }
+
+  /**
+   * A part is logged only after its commit, so an entry proves a commit that a restore has lost.
+   */
+  @Override
+  public CompletionStage<Decision> decidePart(UUID transaction, StoredBatch part) {
+    return readDecision(transaction)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found.get())
+                    : new LogSearch(this)
+                        .find(part)
+                        .thenCompose(
+                            entry ->
+                                decide(
+                                    transaction,
+                                    entry.isPresent() ? Decision.COMMIT : Decision.ABORT)));
   }
 
   @Override
@@ -334,7 +362,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public void reportStored(String persistenceId, long epoch, long sequenceNr) {
-    connection.ownWrites().add(persistenceId, epoch, sequenceNr);
+    connection.knownWrites().add(persistenceId, epoch, sequenceNr);
   }
 
   @Override
@@ -350,14 +378,18 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
-    return with(tables -> tables.events().insert(batch, batchFirst, epoch, writer, logPosition))
+    return connection
+        .extend(
+            batch.persistenceId(),
+            tables -> tables.events().insert(batch, batchFirst, epoch, writer, logPosition))
         .thenAccept(stored -> connection.writeSignals().written(batch.persistenceId()));
   }
 
   @Override
   public CompletionStage<Void> fill(
       String persistenceId, long first, long last, long epoch, UUID writer, long logPosition) {
-    return with(
+    return connection.extend(
+        persistenceId,
         tables -> tables.events().fill(persistenceId, first, last, epoch, writer, logPosition));
   }
 

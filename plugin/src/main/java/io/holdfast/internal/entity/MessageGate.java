@@ -5,12 +5,15 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.fitness.Agreement;
+import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.PluginActors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -113,26 +116,50 @@ final class MessageGate {
     }
   }
 
-  private static void refuse(Object message, String reason) {
-    StreamReply.Unavailable reply = new StreamReply.Unavailable(reason);
-    if (message instanceof StreamCommand.Append command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.AppendBatch command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.Prepare command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.EndTransaction command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.Change command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.Read command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.GetVersion command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.Exists command) {
-      command.replyTo().tell(reply);
-    } else if (message instanceof StreamCommand.GetInfo command) {
-      command.replyTo().tell(reply);
+  /**
+   * The gate for {@link Outsiders}, which have none. Returns whether it has refused the message.
+   */
+  static boolean refuseIfFrom(Set<String> outsiders, Object message) {
+    if (outsiders.isEmpty() || message instanceof StreamCommand.EndTransaction) {
+      return false;
     }
+    Object command =
+        message instanceof Attempt attempt
+            ? attempt.command()
+            : message instanceof SizedQuery query ? query.command() : message;
+    Optional<String> caller =
+        callerOf(command)
+            .map(actor -> actor.path().address().toString())
+            .filter(outsiders::contains);
+    caller.ifPresent(address -> refuse(command, Outsiders.reason(address)));
+    return caller.isPresent();
+  }
+
+  private static void refuse(Object message, String reason) {
+    callerOf(message).ifPresent(caller -> caller.tell(new StreamReply.Unavailable(reason)));
+  }
+
+  private static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
+      Object message) {
+    if (message instanceof StreamCommand.Append command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.AppendBatch command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.Prepare command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.EndTransaction command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.Change command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.Read command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.GetVersion command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.Exists command) {
+      return Optional.of(command.replyTo().narrow());
+    } else if (message instanceof StreamCommand.GetInfo command) {
+      return Optional.of(command.replyTo().narrow());
+    }
+    return Optional.empty();
   }
 }

@@ -444,7 +444,8 @@ public final class ShardedStreams implements Streams {
         system.classicSystem(),
         settings.failover(),
         () -> mayHost(system, settings),
-        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number));
+        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number),
+        storage.agreement().outsiders());
   }
 
   @Override

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -91,6 +92,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
    *     it may stand still
    * @param turns limits the requests of all streams to the journal
    * @param mayHost completes if this node may serve streams
+   * @param outsiders the addresses of the members whose calls are refused
    */
   record Environment(
       EventStoreSettings settings,
@@ -101,7 +103,8 @@ final class StreamEntity extends AbstractBehavior<Object> {
       OpenTerms terms,
       CallQueue turns,
       Supplier<CompletionStage<Void>> mayHost,
-      Contact contact) {}
+      Contact contact,
+      Supplier<Set<String>> outsiders) {}
 
   private static final StreamReply.Unavailable CUT_OFF =
       new StreamReply.Unavailable(
@@ -196,7 +199,9 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return new Receive<>() {
       @Override
       public Behavior<Object> receiveMessage(Object message) {
-        return onMessage(message);
+        return MessageGate.refuseIfFrom(environment.outsiders().get(), message)
+            ? Behaviors.same()
+            : onMessage(message);
       }
 
       @Override

@@ -129,7 +129,8 @@ public final class StreamHost {
         region,
         streamId -> StreamEntity.create(streamId, environment, /* shard= */ null), // a stand-in
         DISPATCHER_PATH,
-        () -> ShardedStreams.mayHost(system, settings));
+        () -> ShardedStreams.mayHost(system, settings),
+        agreement.outsiders());
     this.requests =
         new StreamRequests(
             handoffs,
@@ -156,7 +157,8 @@ public final class StreamHost {
         termsOfEvictedActors,
         journalRequests,
         agreement::toHost,
-        ShardedStreams.contact(system, settings));
+        ShardedStreams.contact(system, settings),
+        agreement.outsiders()::addresses);
   }
 
   private ActorRef startRegion(StreamEntity.Environment environment) {

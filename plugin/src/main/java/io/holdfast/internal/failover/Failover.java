@@ -4,6 +4,7 @@ package io.holdfast.internal.failover;
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.fitness.Agreement;
+import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +65,8 @@ public final class Failover {
       ActorRef region,
       Function<String, Behavior<StreamCommand>> entity,
       String dispatcherPath,
-      Supplier<CompletionStage<Void>> connect) {
+      Supplier<CompletionStage<Void>> connect,
+      Outsiders outsiders) {
     if (settings.isOn()) {
       standIns =
           system.systemActorOf(
@@ -75,7 +77,8 @@ public final class Failover {
       failoverActor =
           system.systemActorOf(
               PortableCalls.props(
-                      FailoverActor.class, () -> new FailoverActor(this, region, connect))
+                      FailoverActor.class,
+                      () -> new FailoverActor(this, region, connect, outsiders))
                   // Callbacks of the application must not delay the reports.
                   .withDispatcher("pekko.actor.internal-dispatcher"),
               settings.actorName());

@@ -9,6 +9,7 @@ import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.RoutingRule.All;
 import io.holdfast.internal.failover.RoutingRule.Divert;
 import io.holdfast.internal.failover.RoutingRule.View;
+import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.MessageCases;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final LocalStreams localStreams;
   private final ActorRef region;
   private final Supplier<CompletionStage<Void>> connect;
+  private final Outsiders outsiders;
   private final RoutingRule rule;
   private final ShardProbes probes;
 
@@ -84,7 +86,12 @@ final class FailoverActor extends AbstractActorWithTimers {
   private boolean hasSeenLoss; // Whether this node has ever made its shards unconfirmed.
   private long ticks;
 
-  FailoverActor(Failover failover, ActorRef region, Supplier<CompletionStage<Void>> connect) {
+  FailoverActor(
+      Failover failover,
+      ActorRef region,
+      Supplier<CompletionStage<Void>> connect,
+      Outsiders outsiders) {
+    this.outsiders = outsiders;
     this.failover = failover;
     this.settings = failover.settings;
     this.localStreams = failover.local();
@@ -143,7 +150,9 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   private View view() {
-    return new View(membership.members(), membership.suspects(), peers.ids(), reports);
+    Set<String> ofThisStore = new HashSet<>(peers.ids());
+    ofThisStore.removeIf(id -> outsiders.addresses().contains(Node.addressOf(id)));
+    return new View(membership.members(), membership.suspects(), ofThisStore, reports);
   }
 
   private void updateMembership(long now) {

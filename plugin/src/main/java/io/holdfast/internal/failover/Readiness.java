@@ -8,6 +8,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
 import io.holdfast.internal.fitness.Agreement;
+import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.MessageCases;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.net.URLEncoder;
@@ -46,7 +47,9 @@ public final class Readiness {
     READY,
     UNKNOWN,
     STOPPING,
-    UNREADY
+    UNREADY,
+    /** See {@link Outsiders}. It would acknowledge appends in another store. */
+    OUTSIDER
   }
 
   /** The schema version of the builds that have a failover, but not the actor of this class. */
@@ -59,11 +62,14 @@ public final class Readiness {
   private final String formerFailover;
   private final Duration timeout;
   private final Supplier<CompletionStage<Integer>> schemaVersion;
+  private final Outsiders outsiders;
 
   private Readiness(
       ExtendedActorSystem system,
       FailoverSettings settings,
-      Supplier<CompletionStage<Integer>> schemaVersion) {
+      Supplier<CompletionStage<Integer>> schemaVersion,
+      Outsiders outsiders) {
+    this.outsiders = outsiders;
     this.system = system;
     this.name = settings.readinessName();
     this.formerFailover = "holdfast-failover-" + URLEncoder.encode(settings.entityType(), UTF_8);
@@ -81,8 +87,10 @@ public final class Readiness {
       ActorSystem system,
       FailoverSettings settings,
       Supplier<CompletionStage<?>> connect,
-      Supplier<CompletionStage<Integer>> schemaVersion) {
-    Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
+      Supplier<CompletionStage<Integer>> schemaVersion,
+      Outsiders outsiders) {
+    Readiness readiness =
+        new Readiness((ExtendedActorSystem) system, settings, schemaVersion, outsiders);
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     Map<String, String> probeIds = settings.probeIds();
     ActorRef nobody = readiness.system.provider().ignoreRef();
@@ -111,9 +119,21 @@ public final class Readiness {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
+                    ? ask(found.get(), QUESTION)
+                        .thenCompose(answer -> confirm(region, (Boolean) answer))
                     : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
-        .exceptionally(failure -> State.UNKNOWN);
+        .exceptionally(failure -> State.UNKNOWN)
+        .thenApply(
+            state ->
+                outsiders.addresses().contains(region.path().address().toString())
+                    ? State.OUTSIDER
+                    : state);
+  }
+
+  private CompletionStage<State> confirm(ActorRef region, boolean isReady) {
+    return isReady
+        ? outsiders.mayHost(region.path().address()).thenApply(Readiness::state)
+        : completedFuture(State.UNREADY);
   }
 
   private CompletionStage<State> ofEarlierBuild(ActorRef region, int version) {

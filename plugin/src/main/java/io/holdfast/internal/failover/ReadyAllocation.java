@@ -247,7 +247,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     List<String> stranded = new ArrayList<>();
     for (ActorRef region : regions.keySet()) {
       List<String> shards = shardsOf(regions, region::equals);
-      if (stateOf(region) != State.UNREADY || !states.containsValue(State.READY)) {
+      if (stateOf(region).compareTo(State.UNREADY) < 0 || !states.containsValue(State.READY)) {
         strandedPolls.remove(region);
       } else if (strandedPolls.merge(region, 1, Integer::sum) >= POLLS_BEFORE_RESCUE
           && !shards.isEmpty()) {
@@ -285,7 +285,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
   }
 
   private Map<ActorRef, IndexedSeq<String>> mostReady(Map<ActorRef, IndexedSeq<String>> regions) {
-    // The states are ordered from the best host to the worst: ready, unknown, stopping, unready.
+    // The states are ordered from the best host to the worst.
     State wanted = Collections.min(regions.keySet().stream().map(this::stateOf).toList());
     Map<ActorRef, IndexedSeq<String>> candidates = new HashMap<>(regions);
     candidates.keySet().removeIf(region -> stateOf(region) != wanted);

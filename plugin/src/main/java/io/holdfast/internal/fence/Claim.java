@@ -234,7 +234,7 @@ final class Claim {
     return transaction == null
         ? completedFuture(batch)
         : storage
-            .decide(transaction, Decision.ABORT)
+            .decidePart(transaction, batch.orElseThrow())
             .thenApply(decision -> decision == Decision.COMMIT ? batch : Optional.empty());
   }
 

@@ -121,6 +121,11 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    */
   CompletionStage<Decision> decide(UUID transaction, Decision wanted);
 
+  /** Aborts the transaction of a stored part, unless it was decided. Returns the decision. */
+  default CompletionStage<Decision> decidePart(UUID transaction, StoredBatch part) {
+    return decide(transaction, Decision.ABORT);
+  }
+
   /**
    * The epoch of the event after {@code head}, which tells the owner's row from a former owner's; 0
    * if there is none. The rest of that row's batch need not be readable.

@@ -56,8 +56,14 @@ public final class Agreement {
    * The store to which this node has connected.
    *
    * @param listed reads the ids of the members in the table {@code nodes}
+   * @param history is equal on the nodes that must find each other's writes
+   * @param findWrites fails if the store lacks one of the {@link KnownWrites}
    */
-  public record Store(Map<String, String> values, Supplier<CompletionStage<Set<String>>> listed) {}
+  public record Store(
+      Map<String, String> values,
+      Supplier<CompletionStage<Set<String>>> listed,
+      String history,
+      Supplier<CompletionStage<Void>> findWrites) {}
 
   /**
    * The event store of this node.
@@ -67,6 +73,7 @@ public final class Agreement {
    */
   public record Placement(Map<String, String> values, String readinessActor, Duration timeout) {}
 
+  private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(1);
   private static final String VALUES = "values";
   private static final String VALUES_AND_LISTING = "values and listing";
   private static final CompletionStage<Void> ALLOWED = completedFuture(null);
@@ -76,6 +83,8 @@ public final class Agreement {
   private final Fitness fitness;
   private final Supplier<CompletionStage<?>> connect;
   private final OtherMembers members;
+  private final KnownWrites writes;
+  private final Outsiders outsiders;
 
   private volatile @Nullable Store store;
   private volatile @Nullable Placement placement;
@@ -91,12 +100,19 @@ public final class Agreement {
       ExtendedActorSystem system,
       String store,
       Fitness fitness,
+      KnownWrites writes,
       Supplier<CompletionStage<?>> connect) {
     this.system = system;
     this.name = "holdfast-agreement-" + URLEncoder.encode(store, UTF_8);
     this.fitness = fitness;
     this.connect = connect;
     this.members = new OtherMembers(system);
+    this.writes = writes;
+    this.outsiders = new Outsiders(members, fitness);
+  }
+
+  public Outsiders outsiders() {
+    return outsiders;
   }
 
   public synchronized void connected(Store found) {
@@ -174,6 +190,9 @@ public final class Agreement {
                   }
                   if (stage != Stage.ADMITTED) {
                     stage = Stage.IDLE;
+                    if (fitness.refusal().isPresent()) {
+                      wakeCallers();
+                    }
                     if (!fitness.isShutOut() && !system.whenTerminated().isCompleted()) {
                       Stages.after(backoff()).thenRun(() -> askUntilDecided(found, wanted));
                     }
@@ -191,7 +210,7 @@ public final class Agreement {
     boolean isKnown = members.knowThisNode();
     List<Member> asked = members.all();
     return members
-        .askEach(asked, member -> standingOf(member, wanted))
+        .askEach(asked, member -> standingOf(member, wanted, VALUES_AND_LISTING))
         .thenCompose(
             answers -> {
               boolean isComplete = isKnown && answers.size() == asked.size();
@@ -200,16 +219,69 @@ public final class Agreement {
                           || answers.values().stream().anyMatch(Standing::mayBeListed)
                       ? found.listed().get()
                       : completedFuture(Set.of());
-              return listed.thenApply(
-                  ids ->
-                      AgreementRule.decide(
-                          own(Listing.ABSENT), answers, isComplete, ids, suspension));
+              return listed
+                  .thenApply(
+                      ids ->
+                          AgreementRule.decide(
+                              own(Listing.ABSENT), answers, isComplete, ids, suspension))
+                  .thenCompose(
+                      verdict ->
+                          verdict.kind() == AgreementRule.Kind.ADMIT
+                              ? beforeAdmission(found, wanted, answers).thenApply(done -> verdict)
+                              : completedFuture(verdict));
             });
   }
 
-  private CompletionStage<Standing> standingOf(Member member, Placement wanted) {
+  /** The members may not have noticed a loss yet, and this node would take their streams. */
+  private CompletionStage<Void> beforeAdmission(
+      Store found, Placement wanted, Map<String, Standing> answers) {
+    answers.forEach((member, answer) -> learn(found, member, answer));
+    var sources =
+        new Outsiders.Sources(
+            member -> standingOf(member, wanted, VALUES),
+            found.listed(),
+            wanted.values().getOrDefault(ROLE, ""));
+    return (answers.isEmpty() ? ALLOWED : found.findWrites().get())
+        .thenCompose(intact -> outsiders.watch(sources));
+  }
+
+  private void learn(Store found, String member, Standing answer) {
+    Standing.Writes told = answer.writes();
+    if (told != null
+        && told.history().equals(found.history())
+        && own(Listing.ABSENT).concerns(answer)) {
+      writes.learn(member, told.latest());
+    }
+  }
+
+  /** Updates the {@link KnownWrites}. For a silent member, its last answer stays. Never fails. */
+  public CompletionStage<?> learnWrites() {
+    return stage != Stage.ADMITTED
+        ? ALLOWED
+        : Stages.limited(WRITES_TIMEOUT, Stages.unwrapped(askMembers()), SharedThreads.workers())
+            .exceptionally(late -> Map.of());
+  }
+
+  private CompletionStage<Map<String, Standing>> askMembers() {
+    return members.askEach(
+        members.all(),
+        member ->
+            members
+                .ask(member, name, VALUES)
+                .thenApply(
+                    answer -> {
+                      Standing standing = (Standing) answer.orElse(Standing.NONE);
+                      Store found = store;
+                      if (found != null && stage == Stage.ADMITTED) {
+                        learn(found, OtherMembers.idOf(member), standing);
+                      }
+                      return standing;
+                    }));
+  }
+
+  private CompletionStage<Standing> standingOf(Member member, Placement wanted, String question) {
     return members
-        .ask(member, name, VALUES_AND_LISTING)
+        .ask(member, name, question)
         .thenCompose(
             answer ->
                 answer.isPresent()
@@ -234,25 +306,25 @@ public final class Agreement {
     } else {
       fitness.shutOut(reason);
     }
+    wakeCallers();
+  }
+
+  private void wakeCallers() {
     CompletableFuture<Void> awaited = nextVerdict;
     nextVerdict = new CompletableFuture<>();
     awaited.completeAsync(() -> null, SharedThreads.workers());
   }
 
   /**
-   * Reports a member with another store, unless both have event stores. Call it a few times a
-   * minute.
+   * Reports a member that has another store and is not shut out, and updates the {@link
+   * KnownWrites}. Call it a few times a minute.
    */
-  public void compareJournals() {
+  public void compareMembers() {
     if (store != null && system.hasExtension(Cluster$.MODULE$)) {
-      members
-          .askEach(
-              members.all(),
-              member ->
-                  members
-                      .ask(member, name, VALUES)
-                      .thenApply(answer -> (Standing) answer.orElse(Standing.NONE)))
-          .thenAccept(answers -> fitness.warn(Problem.STORES_DIFFER, otherStore(answers)));
+      askMembers()
+          .thenAccept(
+              answers ->
+                  fitness.warn(Problem.STORES_DIFFER, otherStore(answers).or(outsiders::problem)));
     }
   }
 
@@ -277,7 +349,13 @@ public final class Agreement {
     return found == null || fitness.isShutOut()
         ? Standing.NONE
         : new Standing(
-            reached, found.values(), wanted == null ? Map.of() : wanted.values(), listing);
+            reached,
+            found.values(),
+            wanted == null ? Map.of() : wanted.values(),
+            listing,
+            reached == Stage.ADMITTED
+                ? new Standing.Writes(found.history(), writes.toShare())
+                : null);
   }
 
   /** Never fails, and completes while the asking member still waits. */

@@ -20,10 +20,12 @@ import org.slf4j.LoggerFactory;
  * its shards, and fails its health check. Thread-safe.
  */
 public final class Fitness {
-  /** The checks whose findings can end without a restart. */
+  /** The checks that can suspend a node. The first one's reason is reported. */
   public enum Check {
+    LOSS,
     SCHEMA,
-    AGREEMENT
+    AGREEMENT,
+    OUTSIDERS
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Fitness.class);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
@@ -51,22 +52,35 @@ record OtherMembers(ActorSystem system) {
                     && Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(member.status()));
   }
 
+  /** The member that runs the shard coordinator of a role; empty if that is this node. */
+  Optional<Member> coordinator(String role) {
+    Member self = Cluster.get(system).selfMember();
+    return Stream.concat(all().stream(), Stream.of(self))
+        .filter(member -> role.isEmpty() || member.hasRole(role))
+        .min(Member.ageOrdering())
+        .filter(oldest -> !oldest.equals(self));
+  }
+
   String ownId() {
     return idOf(Cluster.get(system).selfMember());
   }
 
   /** As in the table {@code nodes}. */
-  private static String idOf(Member member) {
+  static String idOf(Member member) {
     return member.address() + "#" + member.uniqueAddress().longUid();
+  }
+
+  List<Member> reachable(List<Member> members) {
+    Set<Member> unreachable = Cluster.get(system).state().getUnreachable();
+    return members.stream().filter(member -> !unreachable.contains(member)).toList();
   }
 
   /** The answers that come in time, by the ids of their members. Never fails. */
   CompletionStage<Map<String, Standing>> askEach(
       List<Member> members, Function<Member, CompletionStage<Standing>> question) {
-    Set<Member> unreachable = Cluster.get(system).state().getUnreachable();
     Map<String, Standing> answers = new ConcurrentHashMap<>();
     return Stages.all(
-            members.stream().filter(member -> !unreachable.contains(member)).toList(),
+            reachable(members),
             member ->
                 question.apply(member).thenAccept(answer -> answers.put(idOf(member), answer)))
         .handle((done, silence) -> answers);

@@ -4,6 +4,7 @@ package io.holdfast.internal.fitness;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's answer in an {@link Agreement}. Its format may only grow.
@@ -13,9 +14,21 @@ import java.util.TreeMap;
  * @param placement by name, the settings that decide where its streams live; empty without an event
  *     store
  * @param listing whether it has just found its own row in the table {@code nodes}
+ * @param writes null unless it is admitted, and its release tells them
  */
 record Standing(
-    Stage stage, Map<String, String> store, Map<String, String> placement, Listing listing) {
+    Stage stage,
+    Map<String, String> store,
+    Map<String, String> placement,
+    Listing listing,
+    @Nullable Writes writes) {
+  /** Only a node with the same {@link Agreement.Store#history} must find these writes. */
+  record Writes(String history, KnownWrites.Latest latest) {}
+
+  Standing(Stage stage, Map<String, String> store, Map<String, String> placement, Listing listing) {
+    this(stage, store, placement, listing, /* writes= */ null);
+  }
+
   enum Listing {
     FOUND,
     /** It has not looked, or has no row, as when a disk is full. */

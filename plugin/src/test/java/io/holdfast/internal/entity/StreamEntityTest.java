@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +92,8 @@ class StreamEntityTest {
                 terms,
                 CallQueue.unlimited(),
                 () -> CompletableFuture.completedFuture(null),
-                new Contact()),
+                new Contact(),
+                Set::of),
             system.ignoreRef()),
         name,
         Props.empty());

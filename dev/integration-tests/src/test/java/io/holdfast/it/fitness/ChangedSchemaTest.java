@@ -13,9 +13,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.ResultSet;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.testkit.CassandraExtension;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -103,5 +107,50 @@ class ChangedSchemaTest {
       awaitProblem(node, "node-unfit", "events");
       assertUnfit(node, "events", "backup");
     }
+  }
+
+  /** No request of an append reads {@code events}, so only a separate check finds a truncation. */
+  @Test
+  void aWritingNodeLooksForATruncationMoreOftenThanAnIdleOne() {
+    try (CqlGate toWriter = CqlGate.start(CASSANDRA.contactPoint());
+        CqlGate toIdle = CqlGate.start(CASSANDRA.contactPoint());
+        TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, toWriter.contactPoint())) {
+      Node writer = cluster.node(0);
+      appendToAll(writer, 1);
+      try (TestCluster idle = TestCluster.start(CASSANDRA, keyspace, 1, toIdle.contactPoint())) {
+        get(idle.store(0).ready());
+        AtomicInteger ofWriter = countTruncationChecks(toWriter);
+        AtomicInteger ofIdle = countTruncationChecks(toIdle);
+        await()
+            .until(
+                () ->
+                    append(writer, STREAMS.get(0)).failure().isEmpty()
+                        && ofWriter.get() > 5 * (ofIdle.get() + 1));
+      }
+
+      execute("TRUNCATE shop.events");
+      long truncated = System.nanoTime();
+      AtomicLong acknowledged = new AtomicLong(truncated);
+      await()
+          .until(
+              () -> {
+                var unused =
+                    writer
+                        .store()
+                        .appendBatch(Nodes.batch(STREAMS.get(0)))
+                        .thenRun(() -> acknowledged.set(System.nanoTime()));
+                return health(writer).recentProblems().containsKey("node-unfit");
+              });
+      System.out.println(
+          "The last acknowledgement came after "
+              + Duration.ofNanos(acknowledged.get() - truncated));
+      assertUnfit(writer, "truncated");
+    }
+  }
+
+  private static AtomicInteger countTruncationChecks(CqlGate gate) {
+    AtomicInteger checks = new AtomicInteger();
+    gate.watch(request -> checks.addAndGet(request.cql().contains("truncated_at") ? 1 : 0));
+    return checks;
   }
 }

@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.it.fixtures.TestConfig;
@@ -59,6 +60,53 @@ class RevertedVolumeTest {
     get(node.store().ready());
   }
 
+  private void revert(EmbeddedCassandra cassandra) throws IOException {
+    cassandra.kill();
+    Files.move(folder.resolve("volume"), folder.resolve("lost"));
+    Files.move(folder.resolve("snapshot"), folder.resolve("volume"));
+    cassandra.restart();
+  }
+
+  private static void assertNoticesLoss(Node node) {
+    await()
+        .until(
+            () ->
+                append(node, STREAMS.get(0))
+                    .failure()
+                    .orElseThrow(
+                        () -> new AssertionError("an append was acknowledged after the loss"))
+                    .toString()
+                    .contains("has lost writes"));
+  }
+
+  @Test
+  void aNodeThatHasWrittenNothingStopsEvenIfTheWriterNeverReconnects() throws IOException {
+    try (EmbeddedCassandra cassandra = startOn("volume");
+        CqlGate gate = CqlGate.start(cassandra.contactPoint());
+        TestCluster cluster =
+            TestCluster.start(
+                CASSANDRA, "shop", 0, "pekko.cluster.sharding.rebalance-interval = 1 h")) {
+      Node writer = cluster.addNode(gate.contactPoint());
+      appendToAll(writer, 1);
+      Node idle = cluster.addNode(settingsFor(cassandra));
+      get(idle.store().ready());
+      snapshot(cassandra, writer);
+      get(idle.store().ready());
+      appendToAll(writer, 2);
+      assertThat(hosted(idle)).isEmpty();
+      assertNoAlarm(idle);
+
+      gate.kill();
+      revert(cassandra);
+      await()
+          .until(
+              () ->
+                  hosted(writer).isEmpty()
+                      || Nodes.health(idle).recentProblems().containsKey("node-unfit"));
+      assertNoticesLoss(idle);
+    }
+  }
+
   @Test
   void aNodeAcknowledgesNothingAfterItsWritesAreGone() throws IOException {
     try (EmbeddedCassandra cassandra = startOn("volume");
@@ -71,19 +119,8 @@ class RevertedVolumeTest {
       appendToAll(node, 2);
       assertNoAlarm(node);
 
-      cassandra.kill();
-      Files.move(folder.resolve("volume"), folder.resolve("lost"));
-      Files.move(folder.resolve("snapshot"), folder.resolve("volume"));
-      cassandra.restart();
-
-      await()
-          .until(
-              () ->
-                  append(node, STREAMS.get(0))
-                      .failure()
-                      .orElseThrow(() -> new AssertionError("version 3 follows a missing 2"))
-                      .toString()
-                      .contains("has lost writes"));
+      revert(cassandra);
+      assertNoticesLoss(node);
       assertUnfit(node, "had version 2, and now has 1", "recovery.md");
     }
   }

@@ -5,6 +5,8 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.cassandra.schema.KnownCommit;
+import io.holdfast.internal.cassandra.schema.LossRecord;
 import io.holdfast.internal.cassandra.schema.LostDatacenters;
 import io.holdfast.internal.cassandra.schema.StoreOrigin;
 import java.util.List;
@@ -30,12 +32,16 @@ final class SettingsShowCommand extends KeyspaceCommand {
           "whether nodes log what they write, for the feed and for subscriptions",
           "store-id",
           "the name of the keyspace in offsets of the feed",
+          KnownCommit.NAME,
+          "a transaction that each start looks up, to notice a lost table",
           "fencing",
           "only for nodes of earlier builds, which could turn the fence off");
 
   private static String meaning(String name) {
     if (name.startsWith(StoreOrigin.ORIGIN)) {
       return "the partition size and the table with which this id was first used";
+    } else if (name.startsWith(LossRecord.LOST)) {
+      return "a loss that a node has found; no node starts while the store has this id";
     }
     return name.startsWith(LostDatacenters.LOST)
         ? "when this data centre was given up; its nodes must not return"

@@ -42,8 +42,7 @@ class CarelessRestoreTest {
         .contains("table events", "--force");
   }
 
-  @Test
-  void withoutTheTransactions() throws Exception {
+  private void loseACommit() throws Exception {
     List<NewEvent<?>> event = List.of(NewEvent.of("Counted", "one"));
     try (Application node = scene.start()) {
       get(
@@ -54,6 +53,22 @@ class CarelessRestoreTest {
     }
     scene.run(0, "verify");
     scene.replace("transactions");
+  }
+
+  @Test
+  void withoutTheTransactionsOfAnEarlierRelease() throws Exception {
+    loseACommit();
+    scene.execute("DELETE FROM KS.settings WHERE name = 'known-commit'");
+    try (Application node = scene.start()) {
+      assertThat(node.append("a", 1)).isEqualTo(2);
+      node.assertWhole(List.of("a", "b"));
+    }
+  }
+
+  @Test
+  void withoutTheTransactions() throws Exception {
+    loseACommit();
+    Scene.assertRefused(scene.start(), "table transactions", "repair --restored");
     assertThat(scene.run(1, "verify").out()).contains("missing-commit");
     scene.run(0, "repair --restored --apply -y");
     try (Application node = scene.start()) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import io.holdfast.internal.cassandra.requests.GroupedReads;
 import io.holdfast.internal.cassandra.requests.GroupedWrites;
 import io.holdfast.internal.cassandra.requests.Requests;
@@ -363,5 +364,10 @@ public final class StreamsTable {
   /** The query for some whole rows, before statements are prepared. */
   public static String selectSome(String keyspace, int limit) {
     return (ROWS + " LIMIT %s").formatted(keyspace, limit);
+  }
+
+  /** The same for one stream. */
+  public static String selectOne(String keyspace, String id) {
+    return (ROWS + " WHERE persistence_id = %s").formatted(keyspace, TypeCodecs.TEXT.format(id));
   }
 }

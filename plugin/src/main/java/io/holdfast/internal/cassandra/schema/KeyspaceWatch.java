@@ -27,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
@@ -49,8 +50,13 @@ public final class KeyspaceWatch {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int TICKS_PER_CHECK = 60;
 
-  /** Cassandra does not announce a truncation. */
-  private static final int TICKS_PER_TRUNCATION_CHECK = 5;
+  /** Cassandra announces neither a truncation nor a {@link LossRecord}. */
+  private static final int TICKS_PER_POLL = 5;
+
+  /**
+   * While the node writes. An append reads no table of events, so it cannot notice a truncation.
+   */
+  private static final Duration TRUNCATION_INTERVAL = Duration.ofMillis(200);
 
   private static final Set<String> EXPENDABLE = Set.of("event_copies", "stream_snapshots", "nodes");
   private static final List<String> NEVER_TRUNCATED =
@@ -60,6 +66,8 @@ public final class KeyspaceWatch {
   private final CassandraSettings settings;
   private final SchemaSetup setup;
   private final Fitness fitness;
+  private final LongSupplier writes;
+  private final Runnable pollLosses;
   private final SetupRequests requests;
   private final Optional<String> datacenter;
   private final Map<String, UUID> idsAtStart = new ConcurrentHashMap<>();
@@ -74,14 +82,22 @@ public final class KeyspaceWatch {
   private final AtomicBoolean isDue = new AtomicBoolean();
   private final AtomicBoolean isChecking = new AtomicBoolean();
   private final AtomicLong ticks = new AtomicLong();
+  private final AtomicLong checkedWrites = new AtomicLong();
 
-  /** {@code stored} has the rows of the table {@code settings}, as the start has found them. */
+  /**
+   * @param stored the rows of the table {@code settings}, as the start has found them
+   * @param writes counts the writes of this node
+   */
   public KeyspaceWatch(
       CqlSession session,
       CassandraSettings settings,
       SchemaSetup setup,
       Map<String, String> stored,
-      Fitness fitness) {
+      Fitness fitness,
+      LongSupplier writes,
+      Runnable pollLosses) {
+    this.writes = writes;
+    this.pollLosses = pollLosses;
     this.session = session;
     this.settings = settings;
     this.setup = setup;
@@ -121,7 +137,16 @@ public final class KeyspaceWatch {
         system
             .scheduler()
             .scheduleWithFixedDelay(TICK, TICK, () -> tick(sameStore), system.dispatcher());
+    Cancellable afterWrites =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                TRUNCATION_INTERVAL,
+                TRUNCATION_INTERVAL,
+                () -> checkIfWritten(sameStore),
+                system.dispatcher());
     return () -> {
+      afterWrites.cancel();
       timer.cancel();
       events.unregister(keyspaces, KeyspaceChangeEvent.class);
       events.unregister(tables, TableChangeEvent.class);
@@ -133,10 +158,17 @@ public final class KeyspaceWatch {
     if (tick % TICKS_PER_CHECK == 0 || fitness.refusal().isPresent()) {
       isDue.set(true);
     }
-    if (tick % TICKS_PER_TRUNCATION_CHECK == 0 && !fitness.isShutOut()) {
-      sameStore.get().thenCompose(same -> checkTruncations());
+    if (tick % TICKS_PER_POLL == 0 && !fitness.isShutOut()) {
+      sameStore.get().thenRun(pollLosses).thenCompose(same -> checkTruncations());
     }
     checkIfDue(sameStore);
+  }
+
+  private void checkIfWritten(Supplier<CompletionStage<Void>> sameStore) {
+    long now = writes.getAsLong();
+    if (checkedWrites.getAndSet(now) != now) {
+      sameStore.get().thenCompose(same -> checkTruncations());
+    }
   }
 
   private void checkIfDue(Supplier<CompletionStage<Void>> sameStore) {

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,7 @@ public final class SchemaSetup {
   private final Schema schema;
   private final SetupRequests requests;
   private final StoredSettings storedSettings;
+  private final KnownCommit knownCommit;
   private volatile InLimits inLimits = InLimits.USUAL;
   private volatile boolean isReadOnly;
 
@@ -81,6 +83,7 @@ public final class SchemaSetup {
     this.schema = new Schema(settings);
     this.requests = new SetupRequests(session, settings);
     this.storedSettings = new StoredSettings(requests, settings);
+    this.knownCommit = new KnownCommit(new SetupRequests(session, settings), settings.keyspace());
   }
 
   /**
@@ -125,8 +128,7 @@ public final class SchemaSetup {
         holdsLock ? completedFuture(null) : checkUse(findings, datacenter);
     return checked
         .thenRun(() -> logOrRefuse(findings))
-        .thenCompose(done -> storedSettings.agree(datacenter, /* storesMissing= */ !isReadOnly))
-        .thenCompose(stored -> checkOrigin(stored).thenApply(done -> stored));
+        .thenCompose(done -> storedSettings.agree(datacenter, /* storesMissing= */ !isReadOnly));
   }
 
   /** Checks the stored rows, and the risks of the replication. All tables must be complete. */
@@ -138,16 +140,37 @@ public final class SchemaSetup {
             sample -> {
               sample.lostWriteTimes().ifPresent(findings::refuse);
               sample.missingEvents().ifPresent(findings::warn);
-              return sample.missingStreams();
+              return checkLosses(findings, sample).thenCompose(done -> sample.missingStreams());
             })
         .thenAccept(missing -> missing.ifPresent(findings::refuse));
   }
 
-  private CompletionStage<Void> checkOrigin(Map<String, String> stored) {
-    return isReadOnly
-        ? completedFuture(null)
-        : StoreOrigin.recordOrCompare(requests, settings, stored)
-            .thenAccept(kept -> kept.ifPresent(LOG::warn));
+  /** A tool that only reads may look at the remaining data. */
+  private CompletionStage<Void> checkLosses(SchemaCheck findings, StreamSample sample) {
+    Consumer<String> report = isReadOnly ? findings::warn : findings::refuse;
+    return storedSettings
+        .read()
+        .thenCompose(
+            stored -> {
+              LossRecord.refusal(settings.keyspace(), stored).ifPresent(report);
+              return knownCommit.refusal(stored);
+            })
+        .thenAccept(lost -> lost.filter(reason -> sample.hasStreams()).ifPresent(report));
+  }
+
+  public KnownCommit knownCommit() {
+    return knownCommit;
+  }
+
+  /** Stores the rows by which later starts notice a restore. Follows {@link #run}; never fails. */
+  public CompletionStage<Void> recordUse(Found found) {
+    if (isReadOnly) {
+      return completedFuture(null);
+    }
+    CompletionStage<Void> commit =
+        found.lock().holder() == null ? knownCommit.update(found.stored()) : completedFuture(null);
+    return StoreOrigin.recordOrCompare(requests, settings, found.stored())
+        .thenAcceptBoth(commit, (kept, updated) -> kept.ifPresent(LOG::warn));
   }
 
   /** Fails with an {@link IllegalStateException} if the store's lock keeps this node out. */

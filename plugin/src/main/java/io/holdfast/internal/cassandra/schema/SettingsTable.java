@@ -142,6 +142,21 @@ public final class SettingsTable {
         .formatted(keyspace, name, quoted(value));
   }
 
+  /** The query for one value. */
+  static String select(String keyspace, String name) {
+    return "SELECT value FROM %s.settings WHERE name = '%s'".formatted(keyspace, name);
+  }
+
+  /** The statement that stores a row for which any node's value is as good as another's. */
+  static String put(String keyspace, String name, String value) {
+    return "INSERT INTO %s.settings (name, value) VALUES ('%s', '%s') USING TTL 0"
+        .formatted(keyspace, name, quoted(value));
+  }
+
+  static String delete(String keyspace, String name) {
+    return "DELETE FROM %s.settings WHERE name = '%s' IF EXISTS".formatted(keyspace, name);
+  }
+
   /** The statement with which people change a setting on purpose. */
   public static String change(String keyspace, String name, String from, String to) {
     return "UPDATE %s.settings SET value = '%s' WHERE name = '%s' IF value = '%s'"

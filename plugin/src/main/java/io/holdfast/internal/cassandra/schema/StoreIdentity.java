@@ -20,8 +20,7 @@ public record StoreIdentity(String keyspace, String storeId, String tableId) {
     String table =
         "SELECT id FROM system_schema.tables WHERE keyspace_name = '%s' AND table_name = 'settings'"
             .formatted(keyspace);
-    String store =
-        "SELECT value FROM %s.settings WHERE name = '%s'".formatted(keyspace, Schema.STORE_ID);
+    String store = SettingsTable.select(keyspace, Schema.STORE_ID);
     return value(requests, table)
         .thenCompose(
             tableId ->

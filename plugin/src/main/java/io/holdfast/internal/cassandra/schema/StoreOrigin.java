@@ -65,7 +65,7 @@ public final class StoreOrigin {
         .formatted(
             store.keyspace(),
             store.storeId(),
-            deletion(store.keyspace(), ORIGIN + store.storeId()));
+            SettingsTable.delete(store.keyspace(), ORIGIN + store.storeId()));
   }
 
   /** Throws if the keyspace was used with another partition size than it has now. */
@@ -86,12 +86,8 @@ public final class StoreOrigin {
                         size,
                         settings.path("cassandra.partition-size"),
                         SettingsTable.change(keyspace, Schema.PARTITION_SIZE, size, used),
-                        deletion(keyspace, name)));
+                        SettingsTable.delete(keyspace, name)));
           }
         });
-  }
-
-  private static String deletion(String keyspace, String name) {
-    return "DELETE FROM %s.settings WHERE name = '%s' IF EXISTS".formatted(keyspace, name);
   }
 }

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * write time was written by another program. The keyspace is refused only if most of the sample is
  * like that. A single such stream fails by itself, in {@code LostBatches}.
  *
- * <p>All reads select whole rows, because a read repairs only the columns that it selects.
+ * <p>Only a refusal needs a quorum, which confirms it. All reads select whole rows, because a read
+ * repairs only the columns that it selects.
  */
 public final class StreamSample {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSample.class);
@@ -76,7 +77,7 @@ public final class StreamSample {
 
   private CompletionStage<List<StoredStream>> readStreams() {
     return requests
-        .rows(StreamsTable.selectSome(keyspace, MAX_STREAMS))
+        .rowsOfAnyReplica(StreamsTable.selectSome(keyspace, MAX_STREAMS))
         .thenApply(rows -> rows.stream().map(StoredStream::of).toList());
   }
 
@@ -88,7 +89,7 @@ public final class StreamSample {
     String id = stream.persistenceId();
     StreamOwnership row = stream.owner().get();
     return requests
-        .rows(EventsTable.selectNext(keyspace, id, partitions, row.deletedTo()))
+        .rowsOfAnyReplica(EventsTable.selectNext(keyspace, id, partitions, row.deletedTo()))
         .thenAccept(events -> count(id, row, events))
         .exceptionally(
             failure -> {
@@ -133,15 +134,19 @@ public final class StreamSample {
         || row.owners().stream().anyMatch(owner -> owner.writer().equals(writer));
   }
 
-  /** A running node may have begun an epoch between the two reads. */
+  /** A running node may have begun an epoch between the two reads, or a replica may lag. */
   private CompletionStage<Void> ruleOutTakeovers() {
-    if (lateWriteTimes.isEmpty()) {
-      return completedFuture(null);
-    }
-    return readStreams()
-        .thenApply(
-            now -> now.stream().filter(this::isStillLate).map(StoredStream::persistenceId).toList())
-        .thenAccept(lateWriteTimes.keySet()::retainAll);
+    return Stages.oneByOne(
+        List.copyOf(lateWriteTimes.keySet()),
+        id ->
+            requests
+                .rows(StreamsTable.selectOne(keyspace, id))
+                .thenAccept(
+                    rows -> {
+                      if (rows.stream().map(StoredStream::of).noneMatch(this::isStillLate)) {
+                        lateWriteTimes.remove(id);
+                      }
+                    }));
   }
 
   private boolean isStillLate(StoredStream stream) {
@@ -166,6 +171,10 @@ public final class StreamSample {
                 Collections.min(lateWriteTimes.keySet())));
   }
 
+  boolean hasStreams() {
+    return hasStreams;
+  }
+
   /** Only a warning, because the first writes of all these streams may have failed. */
   Optional<String> missingEvents() {
     if (withEvents > 0 || withoutEvents < ENOUGH) {
@@ -186,11 +195,13 @@ public final class StreamSample {
         "the table streams is empty, but the table events is not, so appends would overwrite events. Load streams from"
             + " the same backup, or rebuild it with `holdfast repair --restored --apply`";
     return requests
-        .rows("SELECT * FROM %s.events LIMIT 1".formatted(keyspace))
+        .rowsOfAnyReplica("SELECT * FROM %s.events LIMIT 1".formatted(keyspace))
         // A stream's row is stored before its events, so it is read after them.
         .thenCompose(
             events ->
-                events.isEmpty() ? completedFuture(false) : readStreams().thenApply(List::isEmpty))
+                events.isEmpty()
+                    ? completedFuture(false)
+                    : requests.rows(StreamsTable.selectSome(keyspace, 1)).thenApply(List::isEmpty))
         .thenApply(areMissing -> areMissing ? Optional.of(refusal) : Optional.empty());
   }
 }

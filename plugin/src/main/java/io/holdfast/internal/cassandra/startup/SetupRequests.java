@@ -4,6 +4,7 @@ package io.holdfast.internal.cassandra.startup;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -170,13 +171,18 @@ public final class SetupRequests {
 
   private CompletionStage<AsyncResultSet> send(
       String cql, @Nullable Node node, Predicate<Throwable> isFinal) {
+    return send(cql, node, isFinal, settings.consistency().level);
+  }
+
+  private CompletionStage<AsyncResultSet> send(
+      String cql, @Nullable Node node, Predicate<Throwable> isFinal, ConsistencyLevel level) {
     awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]); // its first line
     return session
         .executeAsync(
             SimpleStatement.newInstance(cql)
                 .setNode(node)
                 .setExecutionProfileName(settings.driverProfile())
-                .setConsistencyLevel(settings.consistency().level)
+                .setConsistencyLevel(level)
                 .setSerialConsistencyLevel(settings.consistency().serial)
                 .setTimeout(TIMEOUT))
         .whenComplete((answer, failure) -> awaited = null)
@@ -198,6 +204,15 @@ public final class SetupRequests {
 
   public CompletionStage<List<Row>> rows(String cql) {
     return execute(cql).thenCompose(page -> rows(new ArrayList<>(), page));
+  }
+
+  /** Like {@link #rows(String)}, but one replica is enough if no quorum answers. It may lag. */
+  public CompletionStage<List<Row>> rowsOfAnyReplica(String cql) {
+    return execute(cql)
+        .exceptionallyCompose(
+            failure ->
+                send(cql, /* node= */ null, SetupRequests::isMalformed, ConsistencyLevel.LOCAL_ONE))
+        .thenCompose(page -> rows(new ArrayList<>(), page));
   }
 
   static CompletionStage<List<Row>> rows(List<Row> before, AsyncResultSet page) {

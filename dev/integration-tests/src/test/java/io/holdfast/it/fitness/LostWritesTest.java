@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.it.fitness;
+
+import static io.holdfast.it.fitness.Nodes.STREAMS;
+import static io.holdfast.it.fitness.Nodes.append;
+import static io.holdfast.it.fitness.Nodes.appendToAll;
+import static io.holdfast.it.fitness.Nodes.assertNoAlarm;
+import static io.holdfast.it.fitness.Nodes.awaitProblem;
+import static io.holdfast.it.fitness.Nodes.batch;
+import static io.holdfast.it.fixtures.Stages.failure;
+import static io.holdfast.it.fixtures.Stages.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.StoreLockTable;
+import io.holdfast.it.fixtures.CqlGate;
+import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.it.fixtures.TestCluster.Node;
+import io.holdfast.test.TcpRelay;
+import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node reconnects, and looks for its last writes. */
+@Tag("slow")
+@Tag("store")
+class LostWritesTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+  @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
+
+  private static final String LOST = STREAMS.get(9);
+
+  private final String keyspace = KEYSPACES.empty();
+
+  private static TcpRelay relayTo(InetSocketAddress target) {
+    return TcpRelay.start(target, TcpRelay.Connection::plain);
+  }
+
+  private TestCluster startBehind(TcpRelay relay) {
+    return TestCluster.start(
+        CASSANDRA,
+        keyspace,
+        1,
+        "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]".formatted(relay.port()));
+  }
+
+  private void execute(String cql) {
+    CASSANDRA.session().execute(cql.replace("shop", keyspace));
+  }
+
+  private void loseEvents() {
+    execute(
+        "DELETE FROM shop.events WHERE persistence_id = '%s' AND partition_nr = 0".formatted(LOST));
+  }
+
+  @Test
+  void aLossStopsAllNodesUntilTheStoreHasANewId() {
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        TestCluster writing = startBehind(relay)) {
+      appendToAll(writing.node(0), 1);
+      try (TestCluster other = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+        get(other.store(0).ready());
+        loseEvents();
+        relay.cut();
+        awaitProblem(writing.node(0), "node-unfit", "has lost writes", LOST);
+        awaitProblem(other.node(0), "node-unfit", "has lost writes", LOST);
+      }
+    }
+    try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      assertThat(failure(restarted.store(0).ready(), UnavailableException.class))
+          .hasMessageContainingAll("has lost writes", "Returning to service");
+    }
+    execute("DELETE FROM shop.settings WHERE name = 'store-id' IF EXISTS");
+    try (TestCluster returned = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      append(returned.node(0), STREAMS.get(0)).orThrow();
+      assertNoAlarm(returned.node(0));
+    }
+  }
+
+  @Test
+  void aNodeThatHasSleptThroughARepairStopsOnlyItself() {
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        TestCluster sleeping = startBehind(relay)) {
+      appendToAll(sleeping.node(0), 1);
+      execute(
+          "UPDATE shop.store_lock SET generation = uuid() WHERE node_id = %1$s AND writer_id = %1$s"
+              .formatted(StoreLockTable.STATE));
+      loseEvents();
+      relay.cut();
+      awaitProblem(sleeping.node(0), "node-unfit", "started again");
+      await()
+          .until(CassandraStorage.of(sleeping.node(0).system(), "holdfast").fitness()::isShutOut);
+    }
+    try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      append(restarted.node(0), STREAMS.get(0)).orThrow();
+    }
+  }
+
+  @Test
+  void anUnreadableStreamBlocksOnlyItself() throws IOException {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TcpRelay relay = relayTo(gate.address());
+        TestCluster cluster = startBehind(relay)) {
+      Node node = cluster.node(0);
+      appendToAll(node, 1);
+      loseEvents();
+      gate.holdRequests(CqlRequest.TAIL_READ.of(LOST));
+      relay.cut();
+      await().until(() -> gate.heldAnswers() > 0);
+      append(node, STREAMS.get(0)).orThrow();
+      assertNoAlarm(node);
+
+      int held = gate.heldAnswers();
+      var overAGap = node.store().tryAppend(batch(LOST));
+      await().until(() -> gate.heldAnswers() > held);
+      gate.releaseAnswers();
+      assertThat(get(overAGap).failure()).isPresent();
+      awaitProblem(node, "node-unfit", "has lost writes", LOST);
+    }
+  }
+}

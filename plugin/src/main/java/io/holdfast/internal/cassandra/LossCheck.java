@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.holdfast.internal.FailureKind;
+import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.cassandra.retries.Failures;
+import io.holdfast.internal.cassandra.schema.LossRecord;
+import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.internal.fitness.KnownWrites;
+import io.holdfast.internal.fitness.KnownWrites.Latest;
+import io.holdfast.internal.fitness.KnownWrites.Written;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Notices that Cassandra has gone back in time, as when its volumes are reverted to a snapshot. The
+ * node would go on from the versions in its memory, and leave gaps.
+ *
+ * <p>Neither the version nor the epoch of a stream ever falls. So a node reads the {@link
+ * KnownWrites} again when it has lost all connections, before any other request. A loss goes into
+ * the {@link LossRecord}, which stops all nodes.
+ *
+ * <p>A snapshot that has one of a node's writes has all earlier ones, too. So once one of its
+ * latest streams is found, only the rest of these can lack a write. If one of them cannot be read,
+ * it is <em>unchecked</em>: it takes no write, and the node goes on. Thread-safe.
+ */
+final class LossCheck {
+  /** The wait for the remaining streams, once enough are found. No guarantee depends on it. */
+  private static final Duration GRACE = Duration.ofMillis(500);
+
+  private final Tables tables;
+  private final KnownWrites known;
+  private final LossRecord record;
+  private final Fitness fitness;
+  private final Set<Written> unchecked = ConcurrentHashMap.newKeySet();
+  private volatile boolean hasFoundLoss;
+
+  /** The requests of {@code tables} must not wait for this check. */
+  LossCheck(Tables tables, KnownWrites known, LossRecord record, Fitness fitness) {
+    this.tables = tables;
+    this.known = known;
+    this.record = record;
+    this.fitness = fitness;
+  }
+
+  /** Completes if this node may go on. After a loss, it makes the node unfit, and fails. */
+  CompletionStage<Void> verify() {
+    return obeyRecord()
+        .thenCompose(none -> Stages.all(known.all(), this::verifyLatest))
+        .thenRun(this::requireNoLoss);
+  }
+
+  /** Learns of a loss that another node has found, and reads the unchecked streams again. */
+  CompletionStage<Void> poll() {
+    return obeyRecord().thenCompose(none -> checkAgain(List.copyOf(unchecked)));
+  }
+
+  /** Adds rows to a stream, unless it is unchecked. They would hide a loss, and leave a gap. */
+  CompletionStage<Void> guard(String persistenceId, Supplier<CompletionStage<Void>> write) {
+    CompletionStage<Void> written =
+        unchecked.isEmpty()
+            ? write.get()
+            : StorageException.withoutEffect(checkAgain(uncheckedOf(persistenceId)))
+                .thenCompose(found -> write.get());
+    return written.thenRun(
+        () -> {
+          if (!unchecked.isEmpty() && !uncheckedOf(persistenceId).isEmpty()) {
+            throw new StorageException(
+                "this node has reconnected during a write to stream '%s', and cannot read its earlier events yet; try again"
+                    .formatted(persistenceId),
+                Effect.UNKNOWN);
+          }
+        });
+  }
+
+  private List<Written> uncheckedOf(String persistenceId) {
+    return unchecked.stream().filter(one -> one.persistenceId().equals(persistenceId)).toList();
+  }
+
+  private CompletionStage<Void> checkAgain(List<Written> streams) {
+    return Stages.all(streams, one -> check(one).thenRun(() -> unchecked.remove(one)));
+  }
+
+  private CompletionStage<Void> obeyRecord() {
+    return record
+        .read()
+        .thenAccept(
+            finding -> {
+              if (finding.isPresent()) {
+                fitness.shutOut(LossRecord.reason(record.keyspace(), finding.get()));
+                fitness.check();
+              }
+            });
+  }
+
+  private void requireNoLoss() {
+    if (hasFoundLoss) {
+      fitness.check();
+    }
+  }
+
+  private CompletionStage<Void> verifyLatest(Latest latest) {
+    CompletableFuture<Void> enough =
+        latest.whole() ? completedFuture(null) : new CompletableFuture<>();
+    Map<Written, CompletionStage<Void>> checks = new HashMap<>();
+    latest
+        .streams()
+        .forEach(one -> checks.put(one, check(one).thenRun(() -> enough.complete(null))));
+    CompletableFuture<Boolean> ended =
+        Stages.all(checks.values())
+            .handle((done, failure) -> failure != null && enough.completeExceptionally(failure));
+    return enough
+        .thenCompose(
+            found ->
+                Stages.limited(GRACE, ended.copy(), SharedThreads.workers())
+                    .exceptionally(late -> false))
+        .thenRun(() -> checks.forEach(this::blockUntil));
+  }
+
+  private void blockUntil(Written written, CompletionStage<Void> check) {
+    CompletableFuture<Void> result = check.toCompletableFuture();
+    if (!result.isDone() || result.isCompletedExceptionally()) {
+      unchecked.add(written);
+    }
+    check.thenRun(() -> unchecked.remove(written));
+  }
+
+  private CompletionStage<Void> check(Written written) {
+    return find(written)
+        .exceptionallyCompose(
+            failure -> isOfOneStream(failure) ? completedFuture(null) : failedFuture(failure));
+  }
+
+  /** Whether the stream's own rows fail the read, so that the node would wait for ever. */
+  static boolean isOfOneStream(Throwable failure) {
+    return FailureKind.of(failure) == FailureKind.DAMAGE || Failures.isAboveReadLimit(failure);
+  }
+
+  private CompletionStage<Void> find(Written written) {
+    return tables
+        .streams()
+        .read(written.persistenceId())
+        .thenCompose(
+            row ->
+                row.isEmpty() || row.get().epoch() < written.epoch()
+                    ? lost(written, "has no record that a node created it or took it over")
+                    : verifyEnd(written, row.get()));
+  }
+
+  private CompletionStage<Void> verifyEnd(Written written, StreamOwnership row) {
+    String id = written.persistenceId();
+    return tables
+        .events()
+        .batches()
+        .readTail(id, row.head(), row.deletedTo())
+        .thenCompose(
+            tail -> {
+              long end = Math.max(row.settledTo(), tail.sequenceNr());
+              if (end >= written.sequenceNr()) {
+                return completedFuture(null);
+              }
+              // Another node may have deleted the events meanwhile. It changes the row first.
+              return tables
+                  .streams()
+                  .read(id)
+                  .thenCompose(
+                      again ->
+                          again.equals(Optional.of(row))
+                              ? lost(
+                                  written,
+                                  "had version %s, and now has %s"
+                                      .formatted(written.sequenceNr(), end))
+                              : find(written));
+            });
+  }
+
+  private CompletionStage<Void> lost(Written written, String finding) {
+    String loss = "stream '%s' %s".formatted(written.persistenceId(), finding);
+    String reason = LossRecord.reason(record.keyspace(), loss);
+    if (!hasFoundLoss) {
+      // A suspended node still tells the members its writes. They need that until the record is
+      // stored.
+      fitness.suspend(Fitness.Check.LOSS, Optional.of(reason));
+      hasFoundLoss = true;
+      record.write(loss).thenRun(() -> fitness.shutOut(reason));
+    }
+    return failedFuture(new StorageException(reason, Effect.NONE));
+  }
+}

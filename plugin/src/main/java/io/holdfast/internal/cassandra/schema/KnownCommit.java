@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.cassandra.schema;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.internal.cassandra.startup.SetupRequests;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices a restore without the table {@code transactions}. Each stream whose last batch is a part
+ * of a transaction would seem undecided, so readers would skip that batch, and a claim would clear
+ * it.
+ *
+ * <p>A row of {@code settings} names one committed transaction, and a start looks it up. Decisions
+ * are never deleted, and a backup takes them after the settings. Thread-safe.
+ */
+public final class KnownCommit {
+  public static final String NAME = "known-commit";
+
+  private static final Logger LOG = LoggerFactory.getLogger(KnownCommit.class);
+
+  private final SetupRequests requests;
+  private final String keyspace;
+  private final AtomicBoolean isRecorded = new AtomicBoolean();
+
+  KnownCommit(SetupRequests requests, String keyspace) {
+    this.requests = requests;
+    this.keyspace = keyspace;
+  }
+
+  /** The reason to refuse the keyspace, if the commit is gone. */
+  CompletionStage<Optional<String>> refusal(Map<String, String> stored) {
+    String transaction = stored.get(NAME);
+    if (transaction == null) {
+      return completedFuture(Optional.empty());
+    }
+    String refusal =
+        ("the table transactions lacks the commit of transaction %s, so nodes would delete acknowledged events."
+                + " Load the table from the same backup. If it is lost, run `holdfast repair --restored --apply`, which recovers the commits"
+                + " that the writer logs still show. Then give the others up with: %s")
+            .formatted(transaction, SettingsTable.delete(keyspace, NAME));
+    return findCommit("WHERE transaction_id = " + UUID.fromString(transaction))
+        .thenApply(
+            found -> {
+              isRecorded.set(found.isPresent());
+              return found.isPresent() ? Optional.empty() : Optional.of(refusal);
+            });
+  }
+
+  /**
+   * Follows a start that was not refused. Records a commit of an earlier release, or forgets that
+   * of a store whose streams were all removed. Never fails.
+   */
+  CompletionStage<Void> update(Map<String, String> stored) {
+    if (isRecorded.get()) {
+      return completedFuture(null);
+    }
+    return findCommit("LIMIT 100")
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? record(found.get())
+                    : requests.runAll(
+                        stored.containsKey(NAME)
+                            ? List.of(SettingsTable.delete(keyspace, NAME))
+                            : List.of()))
+        .exceptionallyCompose(this::postpone);
+  }
+
+  private CompletionStage<Optional<UUID>> findCommit(String selection) {
+    return requests
+        .rows("SELECT * FROM %s.transactions %s".formatted(keyspace, selection))
+        .thenApply(
+            rows ->
+                rows.stream()
+                    .filter(row -> row.getBoolean("committed"))
+                    .findFirst()
+                    .map(row -> row.getUuid("transaction_id")));
+  }
+
+  /** Makes a request only until this node knows of a record. Never fails. */
+  public CompletionStage<Void> record(UUID committed) {
+    return isRecorded.getAndSet(true)
+        ? completedFuture(null)
+        : requests
+            .rows(SettingsTable.put(keyspace, NAME, committed.toString()))
+            .thenAccept(none -> {})
+            .exceptionallyCompose(this::postpone);
+  }
+
+  private CompletionStage<Void> postpone(Throwable failure) {
+    LOG.debug("Could not record a commit; the next one is recorded instead", failure);
+    isRecorded.set(false);
+    return completedFuture(null);
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.fitness;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.RecentEntries;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The latest writes of this node and of the other members, which the store must still have. A
+ * member's writes stay known after it has left. Thread-safe.
+ */
+public final class KnownWrites {
+  /** More than one, because concurrent writes have no order, and may be on different replicas. */
+  private static final int OWN_STREAMS = 32;
+
+  private static final int SHARED_STREAMS = 8;
+  private static final int MEMBERS = 32;
+
+  /** Keeps a message far below the size of a frame. */
+  private static final int MAX_SHARED_ID_LENGTH = 1_000;
+
+  /** A stream as a node has left it. Members exchange it, so its format may only grow. */
+  public record Written(String persistenceId, long epoch, long sequenceNr) {}
+
+  /**
+   * The streams that one node wrote or took last. Its format may only grow.
+   *
+   * @param whole whether the node has written no others
+   */
+  public record Latest(List<Written> streams, boolean whole) {}
+
+  @GuardedBy("this")
+  private final Map<String, Written> own = new RecentEntries<>(OWN_STREAMS);
+
+  @GuardedBy("this")
+  private final Map<String, Latest> ofMembers = new RecentEntries<>(MEMBERS);
+
+  @GuardedBy("this")
+  private long count;
+
+  public synchronized void add(String persistenceId, long epoch, long sequenceNr) {
+    own.put(persistenceId, new Written(persistenceId, epoch, sequenceNr));
+    count++;
+  }
+
+  /** The number of this node's writes so far. */
+  public synchronized long count() {
+    return count;
+  }
+
+  synchronized Latest toShare() {
+    List<Written> last =
+        own.values().stream()
+            .skip(Math.max(0, own.size() - SHARED_STREAMS))
+            .filter(one -> one.persistenceId().length() <= MAX_SHARED_ID_LENGTH)
+            .toList();
+    return new Latest(last, last.size() == own.size());
+  }
+
+  synchronized void learn(String member, Latest latest) {
+    if (!latest.streams().isEmpty()) {
+      ofMembers.put(member, latest);
+    }
+  }
+
+  /** One element for each node that has written. */
+  public synchronized List<Latest> all() {
+    List<Latest> all = new ArrayList<>(ofMembers.values());
+    if (!own.isEmpty()) {
+      all.add(new Latest(List.copyOf(own.values()), own.size() < OWN_STREAMS));
+    }
+    return all;
+  }
+}
