@@ -72,7 +72,7 @@ public record Tool(InetSocketAddress cassandra, String keyspace) {
   }
 
   /** Runs a command, does something while it waits for the answer, and then confirms. */
-  Result confirmingAfter(Runnable meanwhile, String... arguments) {
+  public Result confirmingAfter(Runnable meanwhile, String... arguments) {
     InputStream slow =
         new ByteArrayInputStream("y\n".getBytes(StandardCharsets.UTF_8)) {
           @Override

@@ -6,8 +6,8 @@ import picocli.CommandLine.Command;
 /** The commands about all streams. */
 @Command(
     name = "streams",
-    description = "Finds streams.",
+    description = "Finds streams, and deletes those that have ended.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = TopCommand.class)
+    subcommands = {TopCommand.class, ExpireCommand.class})
 public final class StreamsCommands {}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.stream;
+
+import io.holdfast.cli.common.AtLeastOne;
+import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.common.Printable;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
+import io.holdfast.workflows.expiry.ExpiryProgress;
+import io.holdfast.workflows.expiry.StreamExpiry;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+    name = "expire",
+    description =
+        "Permanently deletes the events beyond maxAge and maxCount in all streams, and on request the idle streams of one entity type. Lists them first, and skips each stream that changes afterwards.")
+final class ExpireCommand extends KeyspaceCommand {
+  @Option(
+      names = "--entity-type",
+      paramLabel = "TYPE",
+      description = "Also deletes the idle streams whose ids begin with TYPE|. Needs --idle-for.")
+  private @Nullable String entityType;
+
+  @Option(
+      names = "--idle-for",
+      paramLabel = "TIME",
+      converter = IdleTime.class,
+      description = "The least age of an idle stream's last event, such as 90d, 12h or 30s.")
+  private @Nullable Duration idleFor;
+
+  @Option(names = "--dry-run", description = "Only lists what it would delete, and writes nothing.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--max-streams-per-second",
+      paramLabel = "N",
+      defaultValue = "100",
+      converter = AtLeastOne.class,
+      description = "Limits both the checks and the deletions (default: ${DEFAULT-VALUE}).")
+  private int rate;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "100000",
+      converter = AtLeastOne.class,
+      description = "The most streams that one run changes (default: ${DEFAULT-VALUE}).")
+  private int limit;
+
+  @Option(
+      names = "--after",
+      paramLabel = "ID",
+      description = "Resumes after the id that an earlier run has printed.")
+  private @Nullable String after;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  /** Has no unit m: somebody who means months must not get minutes. */
+  static final class IdleTime implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      if (!text.matches("[0-9]{1,6}[shd]")) {
+        throw new TypeConversionException(
+            "'%s' is not a number of days, hours or seconds, such as 90d, 12h or 30s"
+                .formatted(text));
+      }
+      return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
+    }
+  }
+
+  private record Result(
+      boolean dryRun,
+      long checked,
+      long expiredStreams,
+      long idleStreams,
+      long events,
+      long skipped,
+      long failed,
+      @Nullable String continueAfter) {
+    void print(PrintWriter out) {
+      out.printf(
+          "%s %s, from %s and %s beyond a limit. Checked %s; %s changed meanwhile, and %s could not be read.%n",
+          dryRun ? "Would delete" : "Deleted",
+          Plural.of(events, "event"),
+          Plural.of(idleStreams, "idle stream"),
+          Plural.of(expiredStreams, "stream"),
+          Plural.of(checked, "stream"),
+          skipped,
+          failed);
+      if (continueAfter != null) {
+        out.printf(
+            "Stopped at --limit. Continue with --after '%s'.%n", Printable.of(continueAfter));
+      }
+    }
+  }
+
+  @Override
+  protected int run(KeyspaceReader keyspace) {
+    if ((entityType == null) != (idleFor == null)) {
+      throw new IllegalArgumentException("Give both --entity-type and --idle-for, or neither.");
+    }
+    ExpiryPlan plan = new ExpiryPlan(entityType, limit, this::tell);
+    plan.scan(keyspace, this::withOptions);
+    List<Deletion> deletions = plan.deletions();
+    for (Deletion one : deletions) {
+      tell(
+          "%s: versions %s to %s (%s)"
+              .formatted(
+                  one.streamId(),
+                  one.fromVersion(),
+                  one.toVersion(),
+                  one.isIdle() ? "idle" : "expired"));
+    }
+    if (entityType != null) {
+      tell(plan.describeType());
+    }
+    ExpiryProgress made = dryRun || deletions.isEmpty() ? plan.sums() : delete(keyspace, plan);
+    Result result =
+        new Result(
+            dryRun,
+            plan.sums().checked(),
+            made.expiredStreams(),
+            made.idleStreams(),
+            made.events(),
+            deletions.size() - made.expiredStreams() - made.idleStreams(),
+            plan.sums().failed(),
+            plan.continueAfter());
+    print(result, result::print);
+    return result.failed() == 0 ? ExitCode.FINE : ExitCode.FAILED;
+  }
+
+  private StreamExpiry withOptions(StreamExpiry all) {
+    StreamExpiry expiry = (after == null ? all : all.after(after)).maxStreamsPerSecond(rate);
+    return entityType == null || idleFor == null
+        ? expiry
+        : expiry.deletingIdle(entityType, idleFor);
+  }
+
+  private ExpiryProgress delete(KeyspaceReader keyspace, ExpiryPlan plan) {
+    tell(
+        "%s of %s in keyspace '%s' will be deleted, with their snapshots. Subscriptions that are behind, and later rebuilds, will miss them."
+            .formatted(
+                Plural.of(plan.sums().events(), "event"),
+                Plural.of(plan.deletions().size(), "stream"),
+                keyspace.keyspace()));
+    confirmation.require("This cannot be undone.", this::tell);
+    return new ExpiryDeletions(plan.deletions(), rate, this::tell).run(keyspace);
+  }
+}

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.stream;
+
+import static io.holdfast.eventstore.Blocking.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
+import io.holdfast.cli.Tool;
+import io.holdfast.cli.Tool.Result;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.StreamMetadata;
+import io.holdfast.testkit.CassandraExtension;
+import io.holdfast.workflows.expiry.ExpiryFinding.Deletion;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.apache.pekko.actor.ActorRef;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code streams expire}, while a node runs. */
+@Tag("slow")
+@Tag("cli")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ExpireTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private final Tool tool = new Tool(CASSANDRA.contactPoint(), CASSANDRA.newKeyspaceName());
+  private Application node;
+
+  @BeforeAll
+  void start() {
+    node = Application.start(CASSANDRA.config(), tool.keyspace());
+    await(node.store().ready());
+  }
+
+  @AfterAll
+  void stop() {
+    node.close();
+  }
+
+  private static String[] expire(String options) {
+    return ("streams expire " + options).split(" ", -1);
+  }
+
+  private static void letEventsAge(int seconds) {
+    Instant due = Instant.now().plusSeconds(seconds);
+    Awaitility.await().until(() -> Instant.now().isAfter(due));
+  }
+
+  private long rows(String id) {
+    return CASSANDRA
+        .session()
+        .execute("SELECT persistence_id FROM %s.events".formatted(tool.keyspace()))
+        .all()
+        .stream()
+        .filter(row -> id.equals(row.getString(0)))
+        .count();
+  }
+
+  @Test
+  void deletesOnlyWhatItHasAnnouncedAndIsUnchanged(@TempDir Path folder) throws Exception {
+    EventStore store = node.store();
+    for (String id : List.of("Log|1", "Log|raised", "Cart|1", "Cart|used", "Carts|1")) {
+      node.append(id, 3);
+      if (id.startsWith("Log")) {
+        await(store.setStreamMetadata(id, StreamMetadata.none().withMaxAge(Duration.ofSeconds(5))));
+      }
+    }
+    ActorRef actor = Diary.open(node.system().classicSystem(), "Cart|actor");
+    Diary.ask(actor, new Diary.Write(2));
+    letEventsAge(5);
+    String carts = "--entity-type Cart --idle-for 1s";
+    Path config =
+        Files.writeString(
+            folder.resolve("application.conf"),
+            "holdfast.journal.event-adapters.own = com.example.Absent");
+
+    Result dry = tool.run(expire(carts + " --dry-run --yes --config " + config));
+    assertThat(dry.err())
+        .contains(
+            "Log|1: versions 1 to 3 (expired)",
+            "Cart|1: versions 1 to 3 (idle)",
+            "Idle: 2 of 3 streams",
+            "1 persistent actor is left alone");
+    assertThat(dry.out()).startsWith("Would delete 12 events");
+    assertThat(tool.answering("\n", expire(carts)).code()).isEqualTo(2);
+    assertThat(List.of("Log|1", "Cart|1")).allMatch(id -> rows(id) == 3);
+
+    Runnable meanwhile =
+        () -> {
+          await(store.append(AppendEventInput.of("Cart|used", "Counted", "one")));
+          await(store.setStreamMetadata("Log|raised", StreamMetadata.none()));
+          await(store.append(AppendEventInput.of("Cart|later", "Counted", "one")));
+          letEventsAge(1);
+        };
+    Result done = tool.confirmingAfter(meanwhile, expire(carts));
+    assertThat(done.err()).contains("12 events of 4 streams in keyspace '" + tool.keyspace());
+    assertThat(done.out()).as(done.err()).contains("Deleted 6 events", "2 changed meanwhile");
+    assertThat(
+            List.of(
+                "Log|1",
+                "Cart|1",
+                "Cart|used",
+                "Cart|later",
+                "Log|raised",
+                "Carts|1",
+                "Cart|actor"))
+        .map(this::rows)
+        .containsExactly(0L, 0L, 4L, 1L, 3L, 3L, 2L);
+    assertThat(await(store.readStream("Cart|1")).events()).isEmpty();
+    assertThat(node.append("Cart|1", 1)).isEqualTo(4);
+    assertThat(Diary.ask(actor, new Diary.Write(1))).isEqualTo(3);
+    assertThat(tool.run("verify").code()).isZero();
+  }
+
+  @Test
+  void anAppendJustBeforeTheTakeoverWins() throws Exception {
+    node.append("Late|1", 2);
+    Deletion due = new Deletion(await(node.store().getStreamInfo("Late|1")), 1, 2, true);
+    node.append("Late|1", 1);
+    try (KeyspaceReader keyspace = tool.open();
+        WritingNode writing = WritingNode.start(new Reads(keyspace))) {
+      assertThat(ExpiryDeletions.deleteAsOwner(writing, due)).isFalse();
+    }
+    assertThat(rows("Late|1")).isEqualTo(3);
+  }
+
+  @Test
+  void resumesAfterItsLimit() throws Exception {
+    List<String> ids = List.of("Visit|1", "Visit|2", "Visit|3");
+    for (String id : ids) {
+      node.append(id, 1);
+    }
+    letEventsAge(1);
+    String visits = "--entity-type Visit --idle-for 1s --limit 2 --yes --json";
+    JsonNode first = tool.run(expire(visits)).json();
+    assertThat(ids).map(this::rows).containsExactlyInAnyOrder(0L, 0L, 1L);
+    JsonNode rest =
+        tool.run(expire(visits + " --after " + first.path("continueAfter").asText())).json();
+    assertThat(rest.hasNonNull("continueAfter")).isFalse();
+    assertThat(ids).map(this::rows).containsOnly(0L);
+  }
+
+  @Test
+  void refusesCarelessOptionsAndAFastClock() {
+    for (String options :
+        List.of(
+            "--idle-for 9d",
+            "--entity-type Cart",
+            "--entity-type Cart --idle-for 6m",
+            "--entity-type Cart --idle-for 90",
+            "--entity-type Cart --idle-for 0d",
+            "--entity-type= --idle-for 9d",
+            "--entity-type email.key --idle-for 9d")) {
+      assertThat(tool.run(expire(options + " --yes")).code()).as(options).isEqualTo(2);
+    }
+    assertThatThrownBy(() -> ExpiryPlan.requireNotAhead(Instant.ofEpochSecond(11), Instant.EPOCH))
+        .hasMessageContaining("Correct the clock");
+  }
+}
