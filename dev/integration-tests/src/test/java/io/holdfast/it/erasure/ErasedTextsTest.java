@@ -508,7 +508,7 @@ class ErasedTextsTest {
 
     String generation = get(subscription.parked()).get(0).generation().toString();
     String statements =
-        Page.ofDocs("../CHANGELOG.md")
+        Page.ofDocs("operations/early-builds.md")
             .blocks("sql")
             .get(0)
             .code()
