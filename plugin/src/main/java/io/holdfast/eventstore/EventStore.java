@@ -62,12 +62,92 @@ import org.apache.pekko.stream.javadsl.Source;
  * <p>{@link #streams} gives shorter calls and typed events for the streams of one entity type.
  *
  * <p>To wrap a store, extend {@link ForwardingEventStore}. Any other wrapper should also delegate
- * {@link #config}, {@link #withTimeout}, {@link #ready}, {@link #appendAll}, {@link #tryAppendAll},
- * {@link #findOffset}, {@link #findLatest}, {@link #saveSnapshot}, {@link #readSnapshot} and {@link
- * #subjects}. Their defaults name the store {@code holdfast}, keep no snapshots, and refuse all
- * other calls.
+ * {@link #config}, {@link #typeChanges}, {@link #knownTypes}, {@link #serializer}, {@link
+ * #withTimeout}, {@link #ready}, {@link #appendAll}, {@link #tryAppendAll}, {@link #findOffset},
+ * {@link #findLatest}, {@link #saveSnapshot}, {@link #readSnapshot}, {@link #subjects} and {@link
+ * #readStream(String, ReadStreamOptions, long)}. Their defaults know nothing of the wrapped store.
  */
 public interface EventStore {
+  /**
+   * Appends one event. When the stage completes, the event is stored.
+   *
+   * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
+   *     in that case, nothing is written
+   */
+  <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input);
+
+  /**
+   * Appends all events in order in one atomic write, or none. An empty batch writes nothing: the
+   * expected version is checked, and the result has the current version.
+   *
+   * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
+   *     in that case, nothing is written
+   */
+  CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input);
+
+  /**
+   * Reads a page of events in version order, or in reverse order. A stream that does not exist
+   * reads as empty.
+   *
+   * <p>A page has at most {@code holdfast.event-store.max-read-events} (10,000 by default) events,
+   * even if the limit in the options is higher, and at most {@code max-read-bytes} (by default a
+   * quarter of the node's memory for reads). {@link ReadStreamResult#continueFrom} says where the
+   * next page begins; {@link #streamEvents} reads a range of any length. The limit and {@code
+   * continueFrom} count stored events. The serializer may turn one stored event into several or
+   * none (see {@link io.holdfast.serialization.Upcaster}).
+   *
+   * <p>By default, the read sees every append that was acknowledged before it began, by any node.
+   * The options can request a weaker guarantee; see {@link ReadConsistency}.
+   */
+  CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options);
+
+  /**
+   * Reads a smaller page, for a caller that continues at {@link ReadStreamResult#continueFrom} and
+   * wants to limit memory use. The store's limits apply, too. The default implementation ignores
+   * the size, so a decorator should pass this call on.
+   *
+   * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
+   *     larger
+   */
+  default CompletionStage<ReadStreamResult> readStream(
+      String streamId, ReadStreamOptions options, long pageBytes) {
+    return readStream(streamId, options);
+  }
+
+  /**
+   * Reads a stream from its first event, up to {@code holdfast.event-store.max-read-events} (10,000
+   * by default) events. For a longer stream this is the first page: {@link
+   * ReadStreamResult#continueFrom} says where the next page begins, and {@link #streamEvents} reads
+   * a stream of any length.
+   */
+  default CompletionStage<ReadStreamResult> readStream(String streamId) {
+    return readStream(streamId, ReadStreamOptions.all());
+  }
+
+  /**
+   * The version of the stream's last event, even if that event is deleted; 0 if the stream never
+   * had one.
+   */
+  CompletionStage<Long> getStreamVersion(String streamId, ReadConsistency consistency);
+
+  /**
+   * The version of the stream's last event, even if that event is deleted; 0 if the stream never
+   * had one. Includes every append that was acknowledged before the call.
+   */
+  default CompletionStage<Long> getStreamVersion(String streamId) {
+    return getStreamVersion(streamId, ReadConsistency.LINEARIZABLE);
+  }
+
+  /** Whether the stream has an event. */
+  CompletionStage<Boolean> streamExists(String streamId, ReadConsistency consistency);
+
+  /**
+   * Whether the stream has an event. Includes every append that was acknowledged before the call.
+   */
+  default CompletionStage<Boolean> streamExists(String streamId) {
+    return streamExists(streamId, ReadConsistency.LINEARIZABLE);
+  }
+
   /**
    * Starts an event store with {@linkplain JsonEventSerializer#lossless lossless} JSON payloads,
    * random UUIDs and the system's clock. The actor system's node must be, or be about to become, a
@@ -106,39 +186,6 @@ public interface EventStore {
   /** Configures an event store with your own serializer, id generator, clock or keyspace. */
   static EventStoreBuilder builder(ActorSystem<?> system) {
     return StoreBuilder.of(system);
-  }
-
-  /**
-   * The path of the store's sections in the configuration, as given to {@link
-   * EventStoreBuilder#config}; {@code holdfast} by default. Empty for an in-memory store, which has
-   * no keyspace.
-   */
-  default String config() {
-    return Section.DEFAULT_STORE;
-  }
-
-  /**
-   * The stored types that this store's serializer may read as other types. A store that wraps
-   * another one must return the changes of the wrapped store.
-   */
-  default List<TypeChange> typeChanges() {
-    return List.of();
-  }
-
-  /**
-   * The {@linkplain io.holdfast.serialization.EventSerializer#knownTypes known types} of the
-   * store's serializer. A store that wraps another one must return the types of the wrapped store.
-   */
-  default Map<String, Integer> knownTypes() {
-    return Map.of();
-  }
-
-  /**
-   * The serializer of the store's payloads, without the encryption for {@linkplain Subjects
-   * subjects}. A store that wraps another one must return the serializer of the wrapped store.
-   */
-  default Optional<EventSerializer> serializer() {
-    return Optional.empty();
   }
 
   /**
@@ -187,23 +234,6 @@ public interface EventStore {
   }
 
   /**
-   * Appends one event. When the stage completes, the event is stored.
-   *
-   * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
-   *     in that case, nothing is written
-   */
-  <T> CompletionStage<AppendResult<T>> append(AppendEventInput<T> input);
-
-  /**
-   * Appends all events in order in one atomic write, or none. An empty batch writes nothing: the
-   * expected version is checked, and the result has the current version.
-   *
-   * @return fails with {@link ConcurrencyException} if the stream is not at the expected version;
-   *     in that case, nothing is written
-   */
-  CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput input);
-
-  /**
    * Appends one event like {@link #append}, but completes with an {@link AppendOutcome} instead of
    * failing. The stage fails only if something is wrong with the store itself.
    */
@@ -241,45 +271,6 @@ public interface EventStore {
     RejectedException rejected = new RejectedException("*", lacks("tryAppendAll"));
     return CompletableFuture.completedFuture(
         new AppendAllOutcome.Refused(rejected, List.of(new AppendOutcome.Rejected(rejected))));
-  }
-
-  /**
-   * Reads a page of events in version order, or in reverse order. A stream that does not exist
-   * reads as empty.
-   *
-   * <p>A page has at most {@code holdfast.event-store.max-read-events} (10,000 by default) events,
-   * even if the limit in the options is higher, and at most {@code max-read-bytes} (by default a
-   * quarter of the node's memory for reads). {@link ReadStreamResult#continueFrom} says where the
-   * next page begins; {@link #streamEvents} reads a range of any length. The limit and {@code
-   * continueFrom} count stored events. The serializer may turn one stored event into several or
-   * none (see {@link io.holdfast.serialization.Upcaster}).
-   *
-   * <p>By default, the read sees every append that was acknowledged before it began, by any node.
-   * The options can request a weaker guarantee; see {@link ReadConsistency}.
-   */
-  CompletionStage<ReadStreamResult> readStream(String streamId, ReadStreamOptions options);
-
-  /**
-   * Reads a smaller page, for a caller that continues at {@link ReadStreamResult#continueFrom} and
-   * wants to limit memory use. The store's limits apply, too. The default implementation ignores
-   * the size, so a decorator should pass this call on.
-   *
-   * @param pageBytes the size of events at which the page ends; at least 1. A single event may be
-   *     larger
-   */
-  default CompletionStage<ReadStreamResult> readStream(
-      String streamId, ReadStreamOptions options, long pageBytes) {
-    return readStream(streamId, options);
-  }
-
-  /**
-   * Reads a stream from its first event, up to {@code holdfast.event-store.max-read-events} (10,000
-   * by default) events. For a longer stream this is the first page: {@link
-   * ReadStreamResult#continueFrom} says where the next page begins, and {@link #streamEvents} reads
-   * a stream of any length.
-   */
-  default CompletionStage<ReadStreamResult> readStream(String streamId) {
-    return readStream(streamId, ReadStreamOptions.all());
   }
 
   /**
@@ -408,20 +399,6 @@ public interface EventStore {
   }
 
   /**
-   * The version of the stream's last event, even if that event is deleted; 0 if the stream never
-   * had one.
-   */
-  CompletionStage<Long> getStreamVersion(String streamId, ReadConsistency consistency);
-
-  /**
-   * The version of the stream's last event, even if that event is deleted; 0 if the stream never
-   * had one. Includes every append that was acknowledged before the call.
-   */
-  default CompletionStage<Long> getStreamVersion(String streamId) {
-    return getStreamVersion(streamId, ReadConsistency.LINEARIZABLE);
-  }
-
-  /**
    * The versions of many streams by stream id, in the order given. Each version is correct on its
    * own, but together they are not a snapshot of one moment. Fails if one of the versions cannot be
    * determined.
@@ -435,16 +412,6 @@ public interface EventStore {
    */
   default CompletionStage<Map<String, Long>> getStreamVersions(Collection<String> streamIds) {
     return getStreamVersions(streamIds, ReadConsistency.LINEARIZABLE);
-  }
-
-  /** Whether the stream has an event. */
-  CompletionStage<Boolean> streamExists(String streamId, ReadConsistency consistency);
-
-  /**
-   * Whether the stream has an event. Includes every append that was acknowledged before the call.
-   */
-  default CompletionStage<Boolean> streamExists(String streamId) {
-    return streamExists(streamId, ReadConsistency.LINEARIZABLE);
   }
 
   /** The stream's version, first version, closed flag and metadata. */
@@ -580,6 +547,39 @@ public interface EventStore {
    */
   default Subjects subjects() {
     throw new IllegalStateException(lacks("subjects"));
+  }
+
+  /**
+   * The path of the store's sections in the configuration, as given to {@link
+   * EventStoreBuilder#config}; {@code holdfast} by default. Empty for an in-memory store, which has
+   * no keyspace.
+   */
+  default String config() {
+    return Section.DEFAULT_STORE;
+  }
+
+  /**
+   * The stored types that this store's serializer may read as other types. A store that wraps
+   * another one must return the changes of the wrapped store.
+   */
+  default List<TypeChange> typeChanges() {
+    return List.of();
+  }
+
+  /**
+   * The {@linkplain io.holdfast.serialization.EventSerializer#knownTypes known types} of the
+   * store's serializer. A store that wraps another one must return the types of the wrapped store.
+   */
+  default Map<String, Integer> knownTypes() {
+    return Map.of();
+  }
+
+  /**
+   * The serializer of the store's payloads, without the encryption for {@linkplain Subjects
+   * subjects}. A store that wraps another one must return the serializer of the wrapped store.
+   */
+  default Optional<EventSerializer> serializer() {
+    return Optional.empty();
   }
 
   private String lacks(String method) {
