@@ -9,11 +9,13 @@ const repository = read('pom.xml').match(/<repository.url>(.+)</)[1]
 const icon = read('modules/console/src/main/resources/io/holdfast/console/page/icon.svg')
 const asIndex = path => path.replace(/README\.md\b/, 'index.md')
 
-// Each row of the README's table of documentation is a group.
-const groups = read('README.md').split('\n## Documentation\n')[1].matchAll(/^\| \*\*(.+)\*\* \| (.+) \|$/gm)
-const sidebar = Array.from(groups, ([, text, links]) => ({
-  text,
-  items: Array.from(links.matchAll(/\[(.+?)\]\((.+?)\)/g), ([, text, path]) => ({ text, link: `/${asIndex(path)}` })),
+// Each section of docs/README.md is a group.
+const sidebar = read('docs/README.md').split('\n## ').slice(1).map(section => ({
+  text: section.split('\n')[0],
+  items: Array.from(section.matchAll(/\[(.+?)\]\((.+?)\)/g), ([, text, path]) => ({
+    text,
+    link: posix.join('/docs', asIndex(path)),
+  })),
 }))
 
 // Links to files that are no pages lead to the repository.

@@ -43,7 +43,7 @@ import org.xml.sax.InputSource;
  *       Holdfast.
  *   <li>Each block of XML or JSON parses; each block names its language.
  *   <li>Each link leads to a file that is there, and to a heading that this file has.
- *   <li>The README's table of documentation, which is also the menu of the website, has each page.
+ *   <li>docs/README.md, which is also the menu of the website, has each page.
  * </ul>
  */
 class DocumentationTest {
@@ -166,14 +166,13 @@ class DocumentationTest {
   }
 
   @Test
-  void hasEachPageInTheTableOfTheReadme() {
-    Page readme = Page.ofDocs("../README.md");
-    String table = readme.text().substring(readme.text().indexOf("\n## Documentation\n"));
-    assertThat(new Page(readme.file(), table).localLinks())
+  void hasEachPageInTheMenu() {
+    assertThat(Page.ofDocs("README.md").localLinks())
         .containsAll(
             pages()
                 .map(Page::toString)
-                .filter(page -> page.matches("docs/(?!decisions/\\d).+"))
+                .filter(page -> page.matches("docs/(?!decisions/\\d|README).+"))
+                .map(page -> page.substring("docs/".length()))
                 .toList());
   }
 

@@ -74,7 +74,7 @@ class ReportTest {
   @ParameterizedTest
   @EnumSource
   void hasOnlyDocumentedKinds(FindingKind kind) throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/operations/command-line.md")))
+    assertThat(Files.readString(Path.of("../../docs/reference/findings.md")))
         .contains("`" + kind + "`");
   }
 }
