@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("alone")
 @Tag("replicas")
 class FirstEventTest {
-  private static final String ORDER = "Order 17: [OrderPlaced[item=book, quantity=2]]";
+  private static final String ORDER =
+      "Order 17: [OrderPlaced[item=book, quantity=2], OrderShipped[carrier=bike],"
+          + " OrderShipped[carrier=van]]";
 
   /** Runs until it is stopped, and then still appends. */
   private static final String SERVICE =
@@ -43,7 +45,7 @@ class FirstEventTest {
           var orders = node.store().streams("Order", OrderEvent.class);
           CoordinatedShutdown.get(node.system())
               .addTask("service-requests-done", "ship", () ->
-                  orders.append("17", 1, new OrderShipped("bike")).thenApply(shipped -> {
+                  orders.append("17", 3, new OrderShipped("bike")).thenApply(shipped -> {
                     System.out.println("Shipped");
                     return Done.getInstance();
                   }));
@@ -61,7 +63,13 @@ class FirstEventTest {
     Path data = folder.resolve("data");
     Path usersFile = Files.createFile(Files.createDirectories(data.resolve("tmp")).resolve("mine"));
 
-    assertThat(Program.run(folder, "Shop")).endsWith(ORDER).noneMatch(FirstEventTest::isProblem);
+    assertThat(Program.run(folder, "Shop"))
+        .contains("Exists: false")
+        .endsWith(
+            "1: OrderPlaced[item=book, quantity=2]",
+            "2: OrderShipped[carrier=bike]",
+            "3: OrderShipped[carrier=van]")
+        .noneMatch(FirstEventTest::isProblem);
 
     try (Program service = new Program(folder, "Service")) {
       service.awaitLine(ORDER);

@@ -55,7 +55,10 @@ class GettingStartedTest {
 
   @Test
   void theShopEndsAfterEachRunAndTheReadModelOutlivesARestart() throws IOException {
-    assertThat(Page.ofDocs("../README.md").text()).contains(page.blocks("java").get(0).code());
+    // This test replaces the start of the node. FirstEventTest runs it, in the README's program.
+    String shop = page.blocks("java").get(0).code();
+    String start = shop.substring(shop.indexOf("sealed interface"), shop.indexOf("var orders"));
+    assertThat(Page.ofDocs("../README.md").text()).contains(start);
     String keyspace = CASSANDRA.newKeyspaceName();
     compile(page.text(), keyspace, RESTART, "");
 
