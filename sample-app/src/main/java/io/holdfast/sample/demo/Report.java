@@ -48,6 +48,7 @@ final class Report {
     console.line(
         "Latency     p50 %.1f ms, p99 %.1f ms, longest %.1f ms",
         statistics.latencyMillis(50), statistics.latencyMillis(99), statistics.latencyMillis(100));
+    console.line("%sBoth include the warm-up of the JVM. Benchmarks: docs/benchmarks.md", INDENT);
     if (statistics.repetitions() > 0) {
       console.line(
           "Retried     %s, as the store was unavailable or the outcome unknown",
