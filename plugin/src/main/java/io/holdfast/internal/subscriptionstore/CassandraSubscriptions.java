@@ -83,6 +83,11 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   }
 
   @Override
+  public boolean isFit() {
+    return storage.fitness().refusal().isEmpty();
+  }
+
+  @Override
   public CompletionStage<Subscription> register(String name, int instances, FeedOffset from) {
     return feed.storeId() // Fails if the feed is off.
         .thenCompose(storeId -> definitions(table -> table.read(name)))

@@ -263,6 +263,11 @@ public interface SubscriptionStore {
   /** Passes the reason when this node must not use the store any more. */
   default void onShutOut(Consumer<String> action) {}
 
+  /** False while this node must not use the store. That may end. */
+  default boolean isFit() {
+    return true;
+  }
+
   /**
    * Replaces the next number of instances; 0 withdraws it.
    *

@@ -20,6 +20,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
@@ -29,6 +30,8 @@ import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.cluster.Cluster;
@@ -103,7 +106,7 @@ class DisagreeingNodesTest {
 
   /** A node may start its subscriptions before it has joined the cluster, and is refused. */
   @Test
-  void aNodeThatIsShutOutLeavesItsSubscriptionsToTheOthers() {
+  void anUnfitNodeLeavesItsSubscriptionsToTheOthers() {
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 2, "")) {
       Map<String, Node> handled = new ConcurrentHashMap<>();
       for (Node node : List.of(cluster.node(0), cluster.node(1))) {
@@ -116,20 +119,21 @@ class DisagreeingNodesTest {
                 .started());
       }
       Node unfit = cluster.node(1);
-      await()
-          .until(
-              () -> {
-                STREAMS.forEach(stream -> append(cluster.node(0), stream));
-                return handled.containsValue(unfit);
-              });
+      Fitness fitness = CassandraStorage.of(unfit.system(), "holdfast").fitness();
+      Callable<Boolean> handlesEvents =
+          () -> {
+            STREAMS.forEach(stream -> append(cluster.node(0), stream));
+            return handled.containsValue(unfit);
+          };
+      await().until(handlesEvents);
 
-      CassandraStorage.of(unfit.system(), "holdfast").fitness().shutOut("it differs");
-      await()
-          .until(
-              () -> {
-                STREAMS.forEach(stream -> append(cluster.node(0), stream));
-                return !handled.containsValue(unfit) && hosted(unfit).isEmpty();
-              });
+      fitness.suspend(Fitness.Check.AGREEMENT, Optional.of("it may differ"));
+      await().until(() -> !handlesEvents.call());
+      fitness.suspend(Fitness.Check.AGREEMENT, Optional.empty());
+      await().until(handlesEvents);
+
+      fitness.shutOut("it differs");
+      await().until(() -> !handlesEvents.call() && hosted(unfit).isEmpty());
     }
   }
 

@@ -51,6 +51,9 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   /** The addresses of the nodes with this build's marker actor, as the receptionist lists them. */
   private volatile Set<String> nodesWithOwnBuild = Set.of();
 
+  /** False while the {@link BuildMarker} is withdrawn. */
+  private volatile boolean isOffering = true;
+
   ClusterMembers(
       ActorSystem<?> system,
       SubscriptionActors actors,
@@ -89,6 +92,10 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return namePrefix.replace("*", "%2A") + ":" + part;
   }
 
+  void setOffering(boolean offers) {
+    isOffering = offers;
+  }
+
   void offeredBy(Set<String> addresses) {
     nodesWithOwnBuild = addresses;
   }
@@ -110,7 +117,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
             .collect(Collectors.toSet());
     boolean isWhole =
         state.getUnreachable().isEmpty() && membersOf(state).noneMatch(ClusterMembers::isDown);
-    return new View(self, isUp, isHost, peers, isWhole, RemovedMembers.of(state));
+    return new View(self, isUp, isHost && isOffering, peers, isWhole, RemovedMembers.of(state));
   }
 
   private static boolean isUp(Member member) {

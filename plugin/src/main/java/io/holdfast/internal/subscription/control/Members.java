@@ -12,7 +12,7 @@ public interface Members {
    * The members now.
    *
    * @param self this node's address
-   * @param isHost whether this node has the role for instances
+   * @param isHost whether this node has the role for instances, and is fit to run them
    * @param peers the other members that are up and offer this node's build, also unreachable ones
    * @param isWhole whether no member is unreachable or downed
    * @param removed the members that the cluster has removed lately, also before this node joined

@@ -33,8 +33,6 @@ import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -231,23 +229,22 @@ final class SubscriptionStart {
     ClusterMembers members =
         new ClusterMembers(system, actors, prefix, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);
-    Optional<ActorRef<LoopActor.Message>> marker = startMarker(local, members);
+    Optional<BuildMarker> marker = startMarker(local, members);
     return retried(election::start)
         .thenApply(
             done -> {
               local.meters(); // Registers them, so that a node without instances shows zeros.
               local.progress().meet(members); // An empty ledger asks them if it has lost offsets.
-              marker.ifPresent(actor -> publishMarker(local, members, election, actor));
+              marker.ifPresent(actor -> publishMarker(local, election, actor));
               return new Started(
                   local, InstanceKeeper.start(actors, local, registry, members, election));
             });
   }
 
-  private Optional<ActorRef<LoopActor.Message>> startMarker(
-      LocalSubscription local, ClusterMembers members) {
-    String name = members.markerName(local.build());
+  private Optional<BuildMarker> startMarker(LocalSubscription local, ClusterMembers members) {
     return members.view().isHost() // Other nodes lack the role for instances.
-        ? Optional.of(actors.start(Behaviors.<LoopActor.Message>empty(), name))
+        ? Optional.of(
+            new BuildMarker(system, actors, members, InstanceKeeper.keyOf(local, members)))
         : Optional.empty();
   }
 
@@ -265,24 +262,19 @@ final class SubscriptionStart {
    * Publishes the marker, so that other nodes leave a share of the instances to this one. It counts
    * as work from {@code begin} to {@code end}: {@code local.close()} runs {@code leave}, and waits.
    */
-  private void publishMarker(
-      LocalSubscription local,
-      ClusterMembers members,
-      BuildElection election,
-      ActorRef<LoopActor.Message> marker) {
+  private void publishMarker(LocalSubscription local, BuildElection election, BuildMarker marker) {
     Runnable leave = new Runnable() { // No lambda, because it passes itself to end().
           @Override
           public void run() {
             CompletableFuture<Boolean> leaving =
-                actors.stop(marker).thenCompose(gone -> election.leave()).toCompletableFuture();
+                marker.stop().thenCompose(gone -> election.leave()).toCompletableFuture();
             CompletionStage<Boolean> left =
                 Stages.limited(LEAVING_TIME, leaving, SharedThreads.workers());
             left.whenComplete((done, failure) -> local.end(this)); // Lets close() complete.
           }
         };
     if (local.begin(leave)) { // False if it is closed already.
-      var key = InstanceKeeper.keyOf(local, members);
-      system.receptionist().tell(Receptionist.register(key, marker));
+      marker.publish(registry.store()::isFit);
     }
   }
 
