@@ -20,6 +20,7 @@ import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -28,6 +29,7 @@ import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,9 +122,13 @@ class DisagreeingNodesTest {
       }
       Node unfit = cluster.node(1);
       Fitness fitness = CassandraStorage.of(unfit.system(), "holdfast").fitness();
+      Map<Integer, String> streamOfInstance = new HashMap<>();
+      for (int i = 0; streamOfInstance.size() < 4; i++) {
+        streamOfInstance.put(InstanceSlices.instanceOf("Order|" + i, 4), "Order|" + i);
+      }
       Callable<Boolean> handlesEvents =
           () -> {
-            STREAMS.forEach(stream -> append(cluster.node(0), stream));
+            streamOfInstance.values().forEach(stream -> append(cluster.node(0), stream));
             return handled.containsValue(unfit);
           };
       await().until(handlesEvents);
