@@ -73,7 +73,7 @@ final class PositionSteps {
       openGeneration = before.generation();
       reached = isForeign ? null : opened.offset();
     } else if (input instanceof InstanceInput.Passed passed) {
-      reached = before.after(passed.events(), /* isAtRisk= */ false).offset();
+      reached = before.after(passed.events(), Duration.ZERO, /* isAtRisk= */ false).offset();
     } else if (input instanceof InstanceInput.MovedOn moved) {
       reached = moved.offset();
     }
