@@ -43,6 +43,7 @@
     <module>modules/testkit</module>
     <module>modules/jdbc</module>
     <module>modules/kafka</module>
+    <module>modules/kubernetes</module>
     <module>modules/console</module>
     <module>modules/spring-boot-starter</module>
     <module>modules/cli</module>
@@ -217,6 +218,11 @@
       <dependency>
         <groupId>io.holdfast</groupId>
         <artifactId>holdfast-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

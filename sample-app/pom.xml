@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-kubernetes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
       <artifactId>holdfast-embedded-cassandra</artifactId>
     </dependency>
     <dependency>

@@ -44,6 +44,11 @@
       </dependency>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-kubernetes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>holdfast-console</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -4,17 +4,15 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: holdfast
 resources:
-  - namespace.yaml
-  - rbac.yaml
-  - deployment.yaml
-  - service.yaml
-  - pod-disruption-budget.yaml
-  - network-policy.yaml
+  - ../../example/kubernetes/base
+patches:
+  - path: deployment.yaml
 configMapGenerator:
   # A change gives the map a new name, and so rolls the deployment.
   - name: holdfast-node
     files:
       - node.conf
 images:
-  - name: holdfast-sample-app
+  - name: service
+    newName: holdfast-sample-app
     newTag: 0.1.0-SNAPSHOT

@@ -12,6 +12,7 @@ import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.jdbc.JdbcReadModel;
 import io.holdfast.kafka.KafkaPublisher;
+import io.holdfast.kubernetes.KubernetesNode;
 import io.holdfast.spring.EventSubscription;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.holdfast.workflows.ProcessManager;
@@ -33,6 +34,7 @@ final class LibraryCalls {
                             EmbeddedCassandra.class,
                             JdbcReadModel.class,
                             KafkaPublisher.class,
+                            KubernetesNode.class,
                             HoldfastConsole.class,
                             ProcessManager.class,
                             EventSubscription.class)

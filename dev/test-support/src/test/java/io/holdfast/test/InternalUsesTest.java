@@ -26,7 +26,8 @@ class InternalUsesTest {
   private static final Pattern DESTINATION = Pattern.compile("\\bDestination\\s*(?:\\.|::)(\\w+)");
 
   @ParameterizedTest
-  @ValueSource(strings = {"jdbc", "kafka", "workflows", "console", "spring-boot-starter"})
+  @ValueSource(
+      strings = {"jdbc", "kafka", "kubernetes", "workflows", "console", "spring-boot-starter"})
   void aModuleNamesOnlyItsListedInternalClasses(String module) throws IOException {
     Path sources = Path.of("../../modules", module, "src/main/java").toRealPath();
     Set<String> used = new TreeSet<>();

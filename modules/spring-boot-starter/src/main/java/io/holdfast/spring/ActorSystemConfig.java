@@ -24,6 +24,8 @@ final class ActorSystemConfig {
   private static final String BOOTSTRAP =
       "org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap";
 
+  private static final String KUBERNETES = "holdfast.kubernetes.enabled";
+
   private ActorSystemConfig() {}
 
   /**
@@ -45,13 +47,34 @@ final class ActorSystemConfig {
     Config resolved = explicit.withFallback(always).withFallback(reference).resolve();
     Config quick = explicit.withFallback(defaults.getConfig("quick")).withFallback(always);
     return switch (store) {
-      case CASSANDRA ->
-          isAlone(resolved)
-              ? quick.withFallback(defaults.getConfig("alone")).withFallback(reference).resolve()
-              : resolved;
+      case CASSANDRA -> {
+        if (isOnKubernetes(resolved)) {
+          yield explicit
+              .withFallback(kubernetesDefaults(loader))
+              .withFallback(always)
+              .withFallback(reference)
+              .resolve();
+        }
+        yield isAlone(resolved)
+            ? quick.withFallback(defaults.getConfig("alone")).withFallback(reference).resolve()
+            : resolved;
+      }
       case MEMORY -> defaults.getConfig("memory").withFallback(withoutBootstrap(resolved));
       case TEST_CASSANDRA -> forTestCassandra(quick, defaults, reference, loader);
     };
+  }
+
+  private static boolean isOnKubernetes(Config config) {
+    return config.hasPath(KUBERNETES) && config.getBoolean(KUBERNETES);
+  }
+
+  private static Config kubernetesDefaults(ClassLoader loader) {
+    Config defaults = ConfigFactory.parseResources(loader, "io/holdfast/kubernetes.conf");
+    if (defaults.isEmpty()) {
+      throw new IllegalStateException(
+          KUBERNETES + " needs io.holdfast:holdfast-kubernetes on the class path");
+    }
+    return defaults;
   }
 
   private static Config forTestCassandra(
@@ -90,7 +113,11 @@ final class ActorSystemConfig {
         config.getStringList("pekko.extensions").stream()
             .filter(extension -> !extension.equals(BOOTSTRAP))
             .toList();
-    return config.withValue("pekko.extensions", ConfigValueFactory.fromIterable(extensions));
+    Config outside =
+        isOnKubernetes(config)
+            ? config.withValue(KUBERNETES, ConfigValueFactory.fromAnyRef(false))
+            : config;
+    return outside.withValue("pekko.extensions", ConfigValueFactory.fromIterable(extensions));
   }
 
   /** Whether the settings say where Cassandra is. */
@@ -101,6 +128,7 @@ final class ActorSystemConfig {
   /** Whether nobody tells the node which cluster to join, so that it forms one of its own. */
   static boolean isAlone(Config config) {
     return config.getString("pekko.actor.provider").equals("cluster")
+        && !isOnKubernetes(config)
         && config.getStringList("pekko.cluster.seed-nodes").isEmpty()
         && !config.getStringList("pekko.extensions").contains(BOOTSTRAP);
   }

@@ -91,7 +91,9 @@ final class DevelopmentCassandra implements BeanFactoryPostProcessor, Disposable
     Config given = EnvironmentSettings.read(environment, KnownSettings.in(loader));
     Config config = ActorSystemConfig.create(StoreType.CASSANDRA, given, loader);
     refuseIf(ActorSystemConfig.hasContactPoints(config), DRIVER + "contact-points");
-    refuseIf(!ActorSystemConfig.isAlone(config), "pekko.cluster.seed-nodes or Cluster Bootstrap");
+    refuseIf(
+        !ActorSystemConfig.isAlone(config),
+        "holdfast.kubernetes.enabled, pekko.cluster.seed-nodes or Cluster Bootstrap");
   }
 
   private static void refuseIf(boolean isSet, String setting) {

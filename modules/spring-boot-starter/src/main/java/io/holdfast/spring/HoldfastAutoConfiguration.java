@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -87,6 +88,12 @@ public final class HoldfastAutoConfiguration {
   @Bean
   static SessionBuilders holdfastSessionBuilders() {
     return new SessionBuilders();
+  }
+
+  @Bean
+  @ConditionalOnClass(name = "io.holdfast.kubernetes.KubernetesNode")
+  static PodReadiness holdfastPodReadiness() {
+    return new PodReadiness();
   }
 
   /** Starts a Cassandra if {@code holdfast.spring.embedded-cassandra-folder} is set. */
@@ -195,7 +202,7 @@ public final class HoldfastAutoConfiguration {
     if (ActorSystemConfig.isAlone(system.settings().config())) {
       LOG.info(
           "This node forms a cluster of its own. If the application has several nodes, set"
-              + " pekko.cluster.seed-nodes");
+              + " pekko.cluster.seed-nodes or holdfast.kubernetes.enabled");
       LoneNode.stopQuietly(system.classicSystem());
       joinItself(system);
     }

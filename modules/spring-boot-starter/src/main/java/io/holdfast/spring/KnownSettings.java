@@ -51,6 +51,11 @@ final class KnownSettings {
           "datastax-java-driver." + option.getRawOption().getPath(),
           option.getExpectedType().getRawType().equals(List.class));
     }
+    for (String file : List.of("username-file", "password-file")) { // of FileAuthProvider
+      known.add("datastax-java-driver.advanced.auth-provider." + file, /* isList= */ false);
+    }
+    // Without its module, this setting must be refused, not ignored.
+    known.add("holdfast.kubernetes.enabled", /* isList= */ false);
     return known;
   }
 

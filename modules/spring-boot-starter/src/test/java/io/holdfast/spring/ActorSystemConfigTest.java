@@ -45,6 +45,24 @@ class ActorSystemConfigTest {
   }
 
   @Test
+  void onKubernetesHasShorterTimesUnlessTheApplicationSetsItsOwn() {
+    Config config =
+        create(
+            StoreType.CASSANDRA,
+            "holdfast.kubernetes.enabled = true, pekko.cluster.down-removal-margin = 9 s");
+    assertThat(ActorSystemConfig.isAlone(config)).isFalse();
+    assertThat(config.getDuration("pekko.cluster.split-brain-resolver.stable-after")).hasSeconds(7);
+    assertThat(config.getDuration("pekko.cluster.sharding.handoff-timeout")).hasSeconds(20);
+    assertThat(config.getDuration("pekko.cluster.down-removal-margin")).hasSeconds(9);
+  }
+
+  @Test
+  void theNodeOfATestLooksForNoPods() {
+    Config config = create(StoreType.MEMORY, "holdfast.kubernetes.enabled = true");
+    assertThat(config.getBoolean("holdfast.kubernetes.enabled")).isFalse();
+  }
+
+  @Test
   void keepsTheAddressOfANodeThatIsAlone() {
     assertThat(create(StoreType.CASSANDRA, PORT + " = 2552").getInt(PORT)).isEqualTo(2552);
   }

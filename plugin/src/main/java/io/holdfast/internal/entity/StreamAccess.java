@@ -135,7 +135,7 @@ final class StreamAccess {
       refuse(
           ("this node has not joined a cluster (its status is %s), and streams are sharded over the"
                   + " nodes of one. Check pekko.cluster.seed-nodes, and whether those nodes can be"
-                  + " reached")
+                  + " reached; with holdfast-kubernetes, /ready gives the reason")
               .formatted(cluster.selfMember().status()));
     } else if (hasJoined() && hasTimedOut(joinedNanos)) {
       refuse(

@@ -6,6 +6,7 @@ import io.holdfast.console.internal.common.Json;
 import io.holdfast.console.internal.http.HttpSettings;
 import io.holdfast.console.internal.http.Server;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.kubernetes.KubernetesNode;
 import io.holdfast.sample.common.Stages;
 import io.holdfast.sample.http.Api;
 import io.holdfast.sample.http.NodeDirectory;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
@@ -58,16 +60,13 @@ public final class Node {
 
   private static Node start(ActorSystem<Void> system, Config config)
       throws TimeoutException, InterruptedException {
+    AtomicBoolean isServing = new AtomicBoolean();
+    KubernetesNode.get(system).readyWhen("the HTTP API", isServing::get);
     EventStore store =
         EventStore.builder(system)
             .serializer(JsonEventSerializer.lossless().mapper(Json.MAPPER).build())
             .start();
-    PekkoManagement management = PekkoManagement.get(system);
-    String managementAddress =
-        Stages.await(management.start(), BIND_TIMEOUT).toString().replaceAll("/$", "");
-    if (config.getBoolean("holdfast.sample.cluster-bootstrap")) {
-      ClusterBootstrap.get(system).start();
-    }
+    String managementAddress = serveProbes(system, config);
     HttpSettings settings = HttpSettings.of(config);
     NodeDirectory directory = new NodeDirectory(system);
     ServerBinding binding =
@@ -77,7 +76,26 @@ public final class Node {
     binding.addToCoordinatedShutdown(LAST_REQUESTS, system.classicSystem());
     URI address = settings.address(binding.localAddress());
     directory.publish(address, settings.addressForNodes(binding.localAddress(), directory.host()));
+    isServing.set(true);
     return new Node(system, store, address, managementAddress);
+  }
+
+  /**
+   * Returns the address of the probes. On Kubernetes, {@link KubernetesNode} serves them already.
+   */
+  private static String serveProbes(ActorSystem<Void> system, Config config)
+      throws TimeoutException, InterruptedException {
+    if (config.getBoolean("holdfast.kubernetes.enabled")) {
+      return "http://%s:%s"
+          .formatted(
+              config.getString("pekko.remote.artery.canonical.hostname"),
+              config.getInt("holdfast.kubernetes.port"));
+    }
+    String address = Stages.await(PekkoManagement.get(system).start(), BIND_TIMEOUT).toString();
+    if (config.getBoolean("holdfast.sample.cluster-bootstrap")) {
+      ClusterBootstrap.get(system).start();
+    }
+    return address.replaceAll("/$", "");
   }
 
   /**

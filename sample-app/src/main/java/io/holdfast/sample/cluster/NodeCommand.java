@@ -48,7 +48,13 @@ public final class NodeCommand implements Callable<Integer> {
   private void checkJoins(Config config) {
     Usage.check(
         spec,
+        !(config.getBoolean("holdfast.kubernetes.enabled")
+            && config.getBoolean("holdfast.sample.cluster-bootstrap")),
+        "holdfast.kubernetes.enabled and holdfast.sample.cluster-bootstrap would both form a cluster: turn the latter off");
+    Usage.check(
+        spec,
         !config.getStringList("pekko.cluster.seed-nodes").isEmpty()
+            || config.getBoolean("holdfast.kubernetes.enabled")
             || config.getBoolean("holdfast.sample.cluster-bootstrap"),
         "Which cluster to join is not said: name --seed-nodes (this node's own address begins a new one), or turn"
             + " holdfast.sample.cluster-bootstrap on");

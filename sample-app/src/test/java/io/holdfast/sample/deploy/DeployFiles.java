@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 
 /** The files under {@code sample-app/deploy/}. */
 final class DeployFiles {
+  static final String BASE = "../example/kubernetes/base";
+
   private static final Path ROOT = Path.of("deploy");
   private static final ObjectMapper YAML = YAMLMapper.builder().build();
 
@@ -33,8 +35,9 @@ final class DeployFiles {
     return ROOT.resolve(name);
   }
 
-  static List<Path> kubernetes() {
-    try (Stream<Path> files = Files.list(ROOT.resolve("kubernetes"))) {
+  /** The manifests in a folder. */
+  static List<Path> manifests(String folder) {
+    try (Stream<Path> files = Files.list(ROOT.resolve(folder))) {
       return files
           .filter(file -> file.toString().endsWith(".yaml") && !file.endsWith("kustomization.yaml"))
           .sorted()

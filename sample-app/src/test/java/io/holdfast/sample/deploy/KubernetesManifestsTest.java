@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.kubernetes.client.openapi.models.V1Deployment;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,13 +42,16 @@ class KubernetesManifestsTest {
           "v1/Service", V1Service::validateJsonElement,
           "v1/ServiceAccount", V1ServiceAccount::validateJsonElement,
           "apps/v1/Deployment", V1Deployment::validateJsonElement,
+          "batch/v1/Job", V1Job::validateJsonElement,
           "policy/v1/PodDisruptionBudget", V1PodDisruptionBudget::validateJsonElement,
           "networking.k8s.io/v1/NetworkPolicy", V1NetworkPolicy::validateJsonElement,
           "rbac.authorization.k8s.io/v1/Role", V1Role::validateJsonElement,
           "rbac.authorization.k8s.io/v1/RoleBinding", V1RoleBinding::validateJsonElement);
 
   static List<Path> manifests() {
-    return DeployFiles.kubernetes();
+    return Stream.of(DeployFiles.BASE, "kubernetes", "../example/kubernetes")
+        .flatMap(folder -> DeployFiles.manifests(folder).stream())
+        .toList();
   }
 
   @ParameterizedTest
@@ -108,7 +113,7 @@ class KubernetesManifestsTest {
 
   private static JsonNode one(String kind) {
     List<JsonNode> found =
-        DeployFiles.kubernetes().stream()
+        DeployFiles.manifests(DeployFiles.BASE).stream()
             .flatMap(file -> DeployFiles.documents(file).stream())
             .filter(document -> document.get("kind").textValue().equals(kind))
             .toList();

@@ -2,12 +2,12 @@
 package io.holdfast.sample.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.internal.settings.Section;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 class NodeConfigurationTest {
   @Test
   void onKubernetesNodesAreWhereTheManifestSays() {
-    JsonNode container =
-        DeployFiles.documents(DeployFiles.file("kubernetes/deployment.yaml"))
-            .get(0)
-            .at("/spec/template/spec/containers/0");
-    Config config = resolve("kubernetes/node.conf", container.get("env").findValuesAsText("name"));
+    JsonNode container = container(DeployFiles.BASE);
+    List<String> variables = new ArrayList<>();
+    for (JsonNode part : List.of(container, container("kubernetes"))) {
+      part.get("env").forEach(variable -> variables.add(variable.get("name").textValue()));
+    }
+    Config config = resolve("kubernetes/node.conf", variables);
 
     Map<String, Integer> ports = new HashMap<>();
     container
@@ -32,20 +33,21 @@ class NodeConfigurationTest {
     assertThat(ports)
         .containsEntry("http", config.getInt("holdfast.sample.http.port"))
         .containsEntry("remoting", config.getInt("pekko.remote.artery.canonical.port"))
-        .containsEntry("management", config.getInt("pekko.management.http.port"));
+        .containsEntry("management", config.getInt("holdfast.kubernetes.port"));
     assertThat(config.getString("pekko.remote.artery.canonical.hostname")).isEqualTo("POD_IP!");
-    assertThat(config.getString("pekko.management.http.hostname")).isEqualTo("POD_IP!");
+    assertThat(config.getString("holdfast.kubernetes.pod-ip")).isEqualTo("POD_IP!");
     assertThat(config.getString("holdfast.sample.http.advertised-address"))
         .isEqualTo("http://POD_IP!:8080");
-    assertThat(config.getBoolean("holdfast.sample.cluster-bootstrap")).isTrue();
-    assertThat(
-            ports.containsKey(
-                config.getString(
-                    "pekko.management.cluster.bootstrap.contact-point-discovery.port-name")))
-        .isTrue();
-    assertThatCode(() -> Class.forName(config.getString("pekko.discovery.kubernetes-api.class")))
-        .doesNotThrowAnyException();
+    assertThat(config.getBoolean("holdfast.kubernetes.enabled")).isTrue();
+    assertThat(config.getString("datastax-java-driver.basic.load-balancing-policy.local-rack"))
+        .isEqualTo("ZONE!");
     assertThat(config.getBoolean("holdfast.sample.demo-mode")).isFalse();
+  }
+
+  private static JsonNode container(String folder) {
+    return DeployFiles.documents(DeployFiles.file(folder + "/deployment.yaml"))
+        .get(0)
+        .at("/spec/template/spec/containers/0");
   }
 
   @Test

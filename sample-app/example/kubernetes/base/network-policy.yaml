@@ -18,7 +18,6 @@ spec:
       ports:
         - port: remoting
         - port: management
-        # Nodes ask each other for what the page shows of the cluster.
         - port: http
     # The API and the metrics: for pods of namespaces that say so.
     - from:
@@ -35,7 +34,6 @@ spec:
       ports:
         - port: remoting
         - port: management
-        # Nodes ask each other for what the page shows of the cluster.
         - port: http
     # Names.
     - to:

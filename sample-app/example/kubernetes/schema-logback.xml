@@ -1,0 +1,11 @@
+<!-- The schema's job does not start Spring, which would configure the log. -->
+<configuration>
+  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%level %logger{0} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <root level="INFO">
+    <appender-ref ref="console" />
+  </root>
+</configuration>
