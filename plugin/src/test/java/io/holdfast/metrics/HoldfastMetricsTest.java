@@ -156,7 +156,7 @@ class HoldfastMetricsTest {
 
   @Test
   void everyMeterIsExplained() throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "operations", "monitoring.md"));
+    String page = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
     HoldfastMetrics.get(system).bindTo(registry);
     measurements.subscription("holdfast", "orders");
     assertThat(registry.getMeters()).isNotEmpty();
