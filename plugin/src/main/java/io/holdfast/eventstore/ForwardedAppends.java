@@ -3,6 +3,7 @@ package io.holdfast.eventstore;
 
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
+import io.holdfast.internal.eventstore.DirectAppends;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -88,7 +89,7 @@ record ForwardedAppends(ForwardingEventStore wrapper) {
 
   private CompletionStage<AppendAllOutcome> around(
       AppendToStreams input, ForwardingEventStore.Append next) {
-    return AppendOutcomes.around(wrapper, input, next);
+    return DirectAppends.send(input, own -> AppendOutcomes.around(wrapper, own, next));
   }
 
   private static AppendBatchInput batchOf(AppendEventInput<?> input) {

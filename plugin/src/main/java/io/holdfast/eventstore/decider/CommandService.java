@@ -65,6 +65,7 @@ public final class CommandService<C, S, E> {
   final EventStore store;
   final ModelDecider<C, S, E> decider;
   final int maxAttempts;
+  final boolean checksRefusals;
   final StateCache<S> states;
   final @Nullable SnapshotKeeper<S> snapshots;
 
@@ -80,7 +81,8 @@ public final class CommandService<C, S, E> {
       StateCache<S> states,
       @Nullable SnapshotKeeper<S> snapshots,
       CommandQueue queue,
-      UnaryOperator<String> streamIds) {
+      UnaryOperator<String> streamIds,
+      boolean checksRefusals) {
     this.store = requireNonNull(store, "store");
     this.decider = requireNonNull(decider, "decider");
     this.maxAttempts = maxAttempts;
@@ -88,6 +90,7 @@ public final class CommandService<C, S, E> {
     this.snapshots = snapshots;
     this.queue = queue;
     this.streamIds = streamIds;
+    this.checksRefusals = checksRefusals;
   }
 
   /**
@@ -152,7 +155,8 @@ public final class CommandService<C, S, E> {
         new StateCache<>(DEFAULT_CACHED_STATES),
         null,
         new CommandQueue(),
-        streamIds);
+        streamIds,
+        /* checksRefusals= */ false);
   }
 
   /**
@@ -170,7 +174,8 @@ public final class CommandService<C, S, E> {
         new StateCache<>(0),
         null,
         new CommandQueue(),
-        UnaryOperator.identity());
+        UnaryOperator.identity(),
+        /* checksRefusals= */ false);
   }
 
   /**
@@ -186,7 +191,29 @@ public final class CommandService<C, S, E> {
       throw new IllegalArgumentException(
           "maxAttempts is %s; a command is decided at least once".formatted(attempts));
     }
-    return new CommandService<>(store, decider, attempts, states, snapshots, queue, streamIds);
+    return new CommandService<>(
+        store, decider, attempts, states, snapshots, queue, streamIds, checksRefusals);
+  }
+
+  /**
+   * A service for a wrapper of the store that replaces a command's append with one of its own. The
+   * store cannot tell that append from a rival's. So if the wrapper refuses a command after any
+   * such append of this JVM may have written to its stream, the outcome is unknown, and the command
+   * is not decided again. A refusal may cost a read of the stream through the wrapper.
+   *
+   * <p>Wrappers that use {@link io.holdfast.eventstore.ForwardingEventStore#onAppend} and its
+   * {@code next}, or that pass each {@code ExpectedVersion} object on, do not need this.
+   */
+  public CommandService<C, S, E> withCheckedRefusals() {
+    return new CommandService<>(
+        store,
+        decider,
+        maxAttempts,
+        states,
+        snapshots,
+        queue,
+        streamIds,
+        /* checksRefusals= */ true);
   }
 
   /**
@@ -202,7 +229,14 @@ public final class CommandService<C, S, E> {
           "the number of cached states is %s; it is at least 0".formatted(streams));
     }
     return new CommandService<>(
-        store, wholeStream(), maxAttempts, new StateCache<>(streams), snapshots, queue, streamIds);
+        store,
+        wholeStream(),
+        maxAttempts,
+        new StateCache<>(streams),
+        snapshots,
+        queue,
+        streamIds,
+        checksRefusals);
   }
 
   /**
@@ -222,7 +256,8 @@ public final class CommandService<C, S, E> {
         snapshots == null ? states.emptyCopy() : states, // A new fold leads to a snapshot.
         new SnapshotKeeper<>(options, wholeStream()::modelFrom),
         queue,
-        streamIds);
+        streamIds,
+        checksRefusals);
   }
 
   /**
@@ -241,7 +276,14 @@ public final class CommandService<C, S, E> {
           "a service without snapshots reads all events anyway; call withSnapshots first");
     }
     return new CommandService<>(
-        store, decider, maxAttempts, states, snapshots.withIdWindow(events), queue, streamIds);
+        store,
+        decider,
+        maxAttempts,
+        states,
+        snapshots.withIdWindow(events),
+        queue,
+        streamIds,
+        checksRefusals);
   }
 
   /**
@@ -262,7 +304,8 @@ public final class CommandService<C, S, E> {
    */
   public CommandService<C, S, E> withStore(EventStore view) {
     requireSameStreams(view);
-    return new CommandService<>(view, decider, maxAttempts, states, snapshots, queue, streamIds);
+    return new CommandService<>(
+        view, decider, maxAttempts, states, snapshots, queue, streamIds, checksRefusals);
   }
 
   void requireSameStreams(EventStore view) {
@@ -277,6 +320,7 @@ public final class CommandService<C, S, E> {
   @SuppressWarnings("ReferenceEquality")
   boolean decidesLike(CommandService<?, ?, ?> other) {
     return maxAttempts == other.maxAttempts
+        && checksRefusals == other.checksRefusals
         && states == other.states
         && snapshots == other.snapshots;
   }
@@ -301,7 +345,8 @@ public final class CommandService<C, S, E> {
   public CompletionStage<Decided<S, E>> load(String streamId) {
     Loading<S, E> loading = new Loading<>(wholeStream());
     // Loading ignores its command, so any object will do as one.
-    return new CommandService<>(store, loading, maxAttempts, states, snapshots, queue, streamIds)
+    return new CommandService<>(
+            store, loading, maxAttempts, states, snapshots, queue, streamIds, checksRefusals)
         .handle(streamId, loading);
   }
 

@@ -181,7 +181,7 @@ final class Group {
   CompletionStage<Map<String, AppendBatchResult>> append() {
     if (!isShared()) {
       Step step = stepsWithEvents().get(0);
-      return WatchedAppends.send(step.command().view().store(), batchesOf(step));
+      return WatchedAppends.send(step.command().view().store(), batchesOf(step), checksRefusals());
     }
     SharedAppend shared = new SharedAppend();
     for (int i = 0; i < steps.size(); i++) {
@@ -192,7 +192,13 @@ final class Group {
             step.command().view(), batchesOf(step), failure -> lateFailures.put(index, failure));
       }
     }
-    return shared.send(requireNonNull(first().view().sender()));
+    return shared.send(requireNonNull(first().view().sender()), checksRefusals());
+  }
+
+  private boolean checksRefusals() {
+    return commands.stream()
+        .flatMap(command -> command.sources().values().stream())
+        .anyMatch(source -> source.service().checksRefusals);
   }
 
   private List<AppendBatchInput> batchesOf(Step step) {

@@ -102,14 +102,14 @@ final class SharedAppend {
   }
 
   /** Completes when the wrappers of all commands have seen the outcome. */
-  CompletionStage<Map<String, AppendBatchResult>> send(EventStore sender) {
+  CompletionStage<Map<String, AppendBatchResult>> send(EventStore sender, boolean checksRefusals) {
     if (!whole.isDone()) {
       List<AppendBatchInput> all = new ArrayList<>();
       batches.forEach(
           (id, batch) -> all.add(new AppendBatchInput(id, batch.events(), batch.expected())));
       var unused =
           CompletableFuture.completedFuture(sender) // If it throws, the stage fails.
-              .thenCompose(store -> WatchedAppends.send(store, all))
+              .thenCompose(store -> WatchedAppends.send(store, all, checksRefusals))
               .whenComplete((stored, failure) -> Stages.complete(whole, stored, failure));
     }
     return Stages.all(parts).thenCompose(seen -> whole);

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
@@ -236,7 +235,7 @@ public final class Destination {
           streamId,
           hidden.reached().isEmpty()
               ? "an event of stream '%s' may have a subject, but %s hides its store, so the transaction might not encrypt it; pass config() on, or create the services on the same store"
-                  .formatted(streamId, innermost(hidden.store).getClass().getName())
+                  .formatted(streamId, StoreView.innermost(hidden.store).getClass().getName())
               : "an event of stream '%s' has a subject, but the store of the transaction's first stream would not encrypt it; create the services on the same store"
                   .formatted(streamId));
     }
@@ -246,16 +245,8 @@ public final class Destination {
   private boolean isSameAs(Destination other) {
     return store == other.store
         || (reached().isEmpty()
-            ? innermost(store) == innermost(other.store)
+            ? StoreView.innermost(store) == StoreView.innermost(other.store)
             : stores().equals(other.stores()));
-  }
-
-  static EventStore innermost(EventStore store) {
-    EventStore inner = store;
-    while (inner instanceof ForwardingEventStore wrapper) {
-      inner = wrapper.delegate();
-    }
-    return inner;
   }
 
   private boolean mayEncrypt(NewEvent<?> event) {

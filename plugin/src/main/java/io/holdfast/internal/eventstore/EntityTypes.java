@@ -39,7 +39,7 @@ public final class EntityTypes {
   }
 
   private static Set<String> declaredIn(EventStore store) {
-    return Destination.innermost(store) instanceof StreamEventStore own
+    return StoreView.innermost(store) instanceof StreamEventStore own
         ? DECLARED.computeIfAbsent(own.backend(), first -> ConcurrentHashMap.newKeySet())
         : new HashSet<>();
   }

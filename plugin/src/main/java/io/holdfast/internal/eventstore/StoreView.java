@@ -40,6 +40,15 @@ public record StoreView(
     return new StoreView(store, wrappers, shares ? sender : null);
   }
 
+  /** The first store that is not a {@link ForwardingEventStore}. */
+  static EventStore innermost(EventStore store) {
+    EventStore inner = store;
+    while (inner instanceof ForwardingEventStore wrapper) {
+      inner = wrapper.delegate();
+    }
+    return inner;
+  }
+
   public static boolean allowsSharedAppends(EventStore store) {
     return store instanceof ForwardingEventStore wrapper
         ? wrapper.allowsSharedAppends()

@@ -35,9 +35,13 @@ import org.jspecify.annotations.Nullable;
  * a new condition and another stream id. Thread-safe.
  *
  * <p>The wrapper's refusal counts only if none of them has put an event into the command's streams.
- * A read through the same wrapper shows that, whatever it calls the streams. An append is left out
- * as a rival's if another one to its stream has more of the command's objects, and may have caused
- * the refusal. If the read cannot tell, an append counts if it resembles the command's.
+ * A read through the same wrapper shows that, whatever it calls the streams.
+ *
+ * <p>A copy that keeps none of the command's objects looks exactly like a rival's append. With
+ * {@code checksRefusals}, all appends are therefore suspects. By default, correct wrappers must
+ * keep their outcomes beside rivals: in a stream that the refusal is about, only the appends with
+ * the most of the command's objects are suspects. If the read cannot tell, those that resemble the
+ * command count.
  */
 final class UnrecognizedAppends {
   /** Bounds the memory and the work for a wrapper that never answers. */
@@ -96,6 +100,7 @@ final class UnrecognizedAppends {
       @Nullable EventStoreException ownRefusal) {}
 
   private final EventStore wrapper;
+  private final boolean checksRefusals;
   private final List<AppendBatchInput> batches;
   private final Set<Object> ownObjects = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -110,7 +115,8 @@ final class UnrecognizedAppends {
   private boolean hasEnded;
 
   /** No other append may use the batches' event or metadata objects. */
-  UnrecognizedAppends(EventStore wrapper, List<AppendBatchInput> batches) {
+  UnrecognizedAppends(EventStore wrapper, List<AppendBatchInput> batches, boolean checksRefusals) {
+    this.checksRefusals = checksRefusals;
     this.wrapper = wrapper;
     this.batches = batches;
     for (AppendBatchInput batch : batches) {
@@ -128,8 +134,10 @@ final class UnrecognizedAppends {
 
   /** Pauses the watch, so that the usual wrappers cost other appends nothing. */
   synchronized void recognized() {
-    isRecognized = true;
-    WATCHING.remove(this);
+    if (!checksRefusals) {
+      isRecognized = true;
+      WATCHING.remove(this);
+    }
   }
 
   synchronized void end() {
@@ -212,16 +220,20 @@ final class UnrecognizedAppends {
   }
 
   private synchronized List<Arrival> suspects(RuntimeException refusal) {
+    if (checksRefusals) {
+      return List.copyOf(arrivals);
+    }
     boolean isAboutCommand = isAbout(refusal, streamIds(batches));
     boolean isPassedOn = arrivals.stream().anyMatch(one -> refusal.equals(one.ownRefusal()));
-    Shared least = isRecognized && (isAboutCommand || isPassedOn) ? Shared.PAYLOAD : Shared.NOTHING;
+    Shared unlikeRival = isRecognized ? Shared.PAYLOAD : Shared.METADATA;
+    Shared least = isAboutCommand || isPassedOn ? unlikeRival : Shared.NOTHING;
     BinaryOperator<Shared> more = BinaryOperator.maxBy(Comparator.<Shared>naturalOrder());
     Map<String, Shared> most = new HashMap<>();
     for (Arrival one : arrivals) {
       if (refusal.equals(one.ownRefusal())) {
         most.put(one.streamId(), Shared.EVENT);
       } else if (isAboutCommand || isAbout(refusal, one.streamsOfAppend())) {
-        most.merge(one.streamId(), more.apply(least, one.shared()), more);
+        most.merge(one.streamId(), more.apply(unlikeRival, one.shared()), more);
       }
     }
     return arrivals.stream()
@@ -234,7 +246,8 @@ final class UnrecognizedAppends {
   }
 
   private boolean resemblesCommand(Arrival one) {
-    return one.shared() != Shared.NOTHING
+    return checksRefusals
+        || one.shared() != Shared.NOTHING
         || batches.stream()
             .anyMatch(
                 own -> own.streamId().equals(one.streamId()) || decidedAt(own) == one.decidedAt());

@@ -8,7 +8,6 @@ import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -19,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rule of {@link SentAppends} to a command's append through wrappers that do not use
@@ -32,20 +29,7 @@ import org.jspecify.annotations.Nullable;
  * UnrecognizedAppends} covers wrappers that replace them.
  */
 public final class WatchedAppends {
-  private static final Map<Identity, Attempt> IN_FLIGHT = new ConcurrentHashMap<>();
-
-  private record Identity(ExpectedVersion condition) {
-    @Override
-    @SuppressWarnings("ReferenceEquality")
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Identity that && that.condition == condition;
-    }
-
-    @Override
-    public int hashCode() {
-      return System.identityHashCode(condition);
-    }
-  }
+  private static final ByCondition<Attempt> IN_FLIGHT = new ByCondition<>();
 
   private record Attempt(SentAppends sent, UnrecognizedAppends others) {
     CompletionStage<AppendAllOutcome> send(
@@ -88,17 +72,16 @@ public final class WatchedAppends {
 
   /** Appends batches whose condition objects no other append uses. */
   public static CompletionStage<Map<String, AppendBatchResult>> send(
-      EventStore store, List<AppendBatchInput> decided) {
+      EventStore store, List<AppendBatchInput> decided, boolean checksRefusals) {
     if (store instanceof StreamEventStore) {
       return append(store, decided);
     }
     List<AppendBatchInput> batches = decided.stream().map(WatchedAppends::withOwnMetadata).toList();
     AppendToStreams input = new AppendToStreams(batches, Map.of());
-    Attempt attempt = new Attempt(new SentAppends(input), new UnrecognizedAppends(store, batches));
-    for (AppendBatchInput batch : batches) {
-      Attempt other = IN_FLIGHT.put(new Identity(batch.expectedVersion()), attempt);
-      assert other == null : "each attempt has its own conditions";
-    }
+    Attempt attempt =
+        new Attempt(
+            new SentAppends(input), new UnrecognizedAppends(store, batches, checksRefusals));
+    IN_FLIGHT.put(input, attempt);
     attempt.others().watch();
     var answer =
         AppendOutcomes.outcomeOf(
@@ -106,9 +89,7 @@ public final class WatchedAppends {
     return AppendOutcomes.results(
         attempt
             .verified(answer, batches.get(0).streamId())
-            .whenComplete(
-                (done, failure) ->
-                    batches.forEach(one -> IN_FLIGHT.remove(new Identity(one.expectedVersion())))));
+            .whenComplete((done, failure) -> IN_FLIGHT.remove(input)));
   }
 
   /** A wrapper that converts payloads usually keeps the metadata, so a copy marks the events. */
@@ -138,11 +119,11 @@ public final class WatchedAppends {
    */
   static CompletionStage<AppendAllOutcome> arrived(
       AppendToStreams input, ForwardingEventStore.Append append) {
-    Attempt attempt = attemptOf(input);
+    Attempt attempt = IN_FLIGHT.get(input);
     if (attempt != null) {
       return attempt.send(input, append);
     }
-    CompletionStage<AppendAllOutcome> outcome = append.send(input);
+    CompletionStage<AppendAllOutcome> outcome = DirectAppends.arrived(input, append);
     UnrecognizedAppends.arrived(input, outcome);
     return Stages.unwrapped(outcome); // A copy, because a wrapper may complete it.
   }
@@ -150,7 +131,7 @@ public final class WatchedAppends {
   /** The same for one stream. */
   static CompletionStage<AppendOutcome> arrived(
       AppendBatchInput input, Function<AppendBatchInput, CompletionStage<AppendOutcome>> append) {
-    if (IN_FLIGHT.isEmpty()) {
+    if (IN_FLIGHT.isEmpty() && DirectAppends.isIdle()) {
       return append.apply(input);
     }
     Function<AppendOutcome, AppendAllOutcome> widened =
@@ -166,20 +147,14 @@ public final class WatchedAppends {
 
   /** Tells the command, if there is one, that {@code onAppend} has answered without sending. */
   static void notSent(AppendToStreams input) {
-    Attempt attempt = attemptOf(input);
+    Attempt attempt = IN_FLIGHT.get(input);
     if (attempt != null) {
       attempt.others().recognized();
       attempt.others().watch();
     }
   }
 
-  private static @Nullable Attempt attemptOf(AppendToStreams input) {
-    for (AppendBatchInput batch : input.batches()) {
-      Attempt attempt = IN_FLIGHT.get(new Identity(batch.expectedVersion()));
-      if (attempt != null) {
-        return attempt;
-      }
-    }
-    return null;
+  static boolean isOfCommand(AppendToStreams input) {
+    return IN_FLIGHT.get(input) != null;
   }
 }

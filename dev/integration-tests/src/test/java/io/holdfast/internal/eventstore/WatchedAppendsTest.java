@@ -36,7 +36,8 @@ class WatchedAppendsTest {
     var batch = AppendBatchInput.of(STREAM, List.of(NewEvent.of("Noted", "a")));
 
     failure(
-        WatchedAppends.send(store, List.of(batch.withExpectedVersion(0))),
+        WatchedAppends.send(
+            store, List.of(batch.withExpectedVersion(0)), /* checksRefusals= */ false),
         UnknownOutcomeException.class);
   }
 }

@@ -188,6 +188,14 @@ class LateFailuresTest extends OnBothStores {
   }
 
   @Test
+  void anAppendThatBypassesNextIsAcknowledged() {
+    EventStore careless =
+        wrapper(false, (given, next) -> store.tryAppendAll(given).thenCompose(this::failingAudit));
+    assertThat(get(careless.tryAppend(input)).writeStatus()).isEqualTo(WriteStatus.STORED);
+    assertThat(get(store.getStreamVersion(stream))).isEqualTo(1);
+  }
+
+  @Test
   void eachFormOfAppendSucceedsAndLogsTheFailure() {
     get(store.closeStream(audit, ExpectedVersion.any()));
     EventStore wrapped = auditing(false);

@@ -46,6 +46,7 @@ class RebuiltAppendsTest extends OnBothStores {
   private final String audit = stream + "-audit";
   private EventStore store;
   private volatile boolean refusesReads;
+  private boolean checksRefusals;
 
   @BeforeEach
   void startStore() {
@@ -96,7 +97,8 @@ class RebuiltAppendsTest extends OnBothStores {
   }
 
   private void assertUnknown(Tally tally, long version) {
-    failure(tally.service.handle(stream, new Marked(1)), UnknownOutcomeException.class);
+    var service = checksRefusals ? tally.service.withCheckedRefusals() : tally.service;
+    failure(service.handle(stream, new Marked(1)), UnknownOutcomeException.class);
     assertThat(get(store.getStreamVersion(renamed))).isEqualTo(version);
     assertThat(tally.decisions).hasValue(1);
   }
@@ -110,12 +112,14 @@ class RebuiltAppendsTest extends OnBothStores {
   @ParameterizedTest
   @EnumSource
   void isStoredOnceAfterAConflictOfItsOwnStream(Keeps keeps) {
+    checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(through(given -> send(given, keeps).thenCompose(done -> conflict(renamed))), 1);
   }
 
   @ParameterizedTest
   @EnumSource
   void isNotCalledRejectedWhileItIsInFlight(Keeps keeps) {
+    checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(
         through(
             given -> {
@@ -141,7 +145,7 @@ class RebuiltAppendsTest extends OnBothStores {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"EVENT", "PAYLOAD", "METADATA"})
+  @EnumSource
   void isDecidedAgainAfterTheEqualEventOfARival(Keeps keeps) {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     Tally tally =
@@ -171,6 +175,25 @@ class RebuiltAppendsTest extends OnBothStores {
                     .appendBatch(AppendBatchInput.of(audit, given.events()))
                     .thenCompose(noted -> refusal()));
     failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
+  }
+
+  @Test
+  void theRefusalOfAProxyCountsWhileARivalWrites() {
+    Tally tally = through(given -> append(renamed).thenCompose(rival -> refusal()));
+    failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void checkedRefusalsFindACopyThatWasSentBeforeTheOriginal(Keeps keeps) {
+    checksRefusals = true;
+    assertUnknown(
+        through(
+            given -> {
+              var original = new AppendBatchInput(renamed, given.events(), given.expectedVersion());
+              return send(given, keeps).thenCompose(copied -> store.appendBatch(original));
+            }),
+        1);
   }
 
   private Tally intercepted(
@@ -233,6 +256,7 @@ class RebuiltAppendsTest extends OnBothStores {
   @ParameterizedTest
   @EnumSource
   void isNotCalledRejectedIfItsStreamCannotBeRead(Keeps keeps) {
+    checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(through(given -> send(given, keeps).thenCompose(done -> refuseAllCalls())), 1);
   }
 }

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.AppendAllOutcome;
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.ForwardingEventStore.Append;
+import io.holdfast.internal.Stages;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Applies the rule of {@link SentAppends} to a call that is no command's, if {@code onAppend} sends
+ * its input to the delegate instead of {@code next}. Thread-safe.
+ */
+public final class DirectAppends {
+  private static final ByCondition<SentAppends> IN_FLIGHT = new ByCondition<>();
+
+  private DirectAppends() {}
+
+  /** Calls a wrapper. An append that an outer call watches already keeps its conditions. */
+  public static CompletionStage<AppendAllOutcome> send(AppendToStreams given, Append wrapper) {
+    if (WatchedAppends.isOfCommand(given) || IN_FLIGHT.get(given) != null) {
+      return wrapper.send(given);
+    }
+    List<AppendBatchInput> batches =
+        given.batches().stream()
+            .map(batch -> batch.withExpectedVersion(copy(batch.expectedVersion())))
+            .toList();
+    AppendToStreams input = new AppendToStreams(batches, given.checks());
+    SentAppends sent = new SentAppends(input);
+    IN_FLIGHT.put(input, sent);
+    return Stages.unwrapped(
+        sent.verified(wrapper.send(input)).whenComplete((done, e) -> IN_FLIGHT.remove(input)));
+  }
+
+  /** Callers may share a condition, so only a copy identifies a call. */
+  private static ExpectedVersion copy(ExpectedVersion given) {
+    if (given instanceof ExpectedVersion.Exactly exactly) {
+      return new ExpectedVersion.Exactly(exactly.version(), exactly.firstVersion());
+    } else if (given instanceof ExpectedVersion.NoneMatching condition) {
+      return new ExpectedVersion.NoneMatching(condition.query(), condition.afterVersion());
+    } else if (given instanceof ExpectedVersion.NoStream) {
+      return new ExpectedVersion.NoStream();
+    } else if (given instanceof ExpectedVersion.StreamExists) {
+      return new ExpectedVersion.StreamExists();
+    }
+    assert given instanceof ExpectedVersion.Any : "each kind of condition has a case";
+    return new ExpectedVersion.Any();
+  }
+
+  static boolean isIdle() {
+    return IN_FLIGHT.isEmpty();
+  }
+
+  /** Runs an append that has arrived at the store. An audit stream may reuse the condition. */
+  static CompletionStage<AppendAllOutcome> arrived(AppendToStreams input, Append append) {
+    SentAppends sent = IN_FLIGHT.get(input);
+    return sent != null && sent.sharesStreamWith(input)
+        ? sent.send(input, append)
+        : append.send(input);
+  }
+}
