@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.HeapShare;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
@@ -82,7 +81,7 @@ public final class Writer<R> {
     this.id = id;
     this.storage = storage;
     this.listener = listener;
-    this.cache = new StreamCache(HeapShare.of(settings.maxRememberedStreams()));
+    this.cache = new StreamCache(settings.cacheSize());
     this.fence = new Fence(storage, id, cache, clocks, settings, listener);
     this.log =
         new CommitLog(

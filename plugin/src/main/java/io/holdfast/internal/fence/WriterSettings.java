@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
+import io.holdfast.internal.HeapShare;
 import io.holdfast.internal.writerlog.CommitLog;
 import java.time.Duration;
 
@@ -25,6 +26,8 @@ public record WriterSettings(
   /** The limit of {@code maxOpenLogRows}. A log may lack as many rows when its writer dies. */
   public static final int MOST_OPEN_LOG_ROWS = 100;
 
+  private static final int DEFAULT_REMEMBERED = 100_000;
+
   /** The settings of a writer that relies on seals. */
   public WriterSettings(
       int maxOverlappingFenceReads,
@@ -38,5 +41,12 @@ public record WriterSettings(
         maxRememberedStreams,
         /* trustsSeals= */ true,
         CommitLog.MIN_VOID_DELAY);
+  }
+
+  /** Only the default follows the heap. It cannot be "auto": programs may read it as a number. */
+  int cacheSize() {
+    return maxRememberedStreams == DEFAULT_REMEMBERED
+        ? HeapShare.of(DEFAULT_REMEMBERED)
+        : maxRememberedStreams;
   }
 }

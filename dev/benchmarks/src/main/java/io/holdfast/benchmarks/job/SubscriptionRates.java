@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures durable subscriptions with one instance that catch up with a {@link SlowStore}. Each
- * runs from its first call until the window or the store ends, and must get each event once and in
+ * runs from its start until the window or the store ends, and must get each event once and in
  * order.
  */
 record SubscriptionRates(HoldfastJobStore node, Workload workload, Duration window) {
@@ -71,13 +71,10 @@ record SubscriptionRates(HoldfastJobStore node, Workload workload, Duration wind
   private final class Meter {
     private final WorkloadConsumer order = new WorkloadConsumer(workload, SlowHistory.PREFIX);
     private final CompletableFuture<Double> rate = new CompletableFuture<>();
-    private long beganNanos;
+    private final long beganNanos = System.nanoTime();
     private int count;
 
     CompletionStage<?> count(List<FeedEvent> events) {
-      if (count == 0) {
-        beganNanos = System.nanoTime();
-      }
       try {
         events.forEach(fed -> check(fed.event()));
       } catch (IllegalStateException misplaced) {

@@ -124,6 +124,7 @@ final class ExpireCommand extends KeyspaceCommand {
     }
     if (entityType != null) {
       tell(plan.describeType());
+      tell("A half-imported stream looks idle, so finish any import or copy first.");
     }
     ExpiryProgress made = dryRun || deletions.isEmpty() ? plan.sums() : delete(keyspace, plan);
     Result result =

@@ -7,7 +7,9 @@ import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamInfo;
+import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.serialization.RecordedEvent;
 import io.holdfast.serialization.SerializationException;
@@ -115,6 +117,12 @@ record ExpirySteps(
       return completedFuture(finding);
     }
     String id = finding.streamId();
+    String skew =
+        new HoldfastHealthCheck(system.classicSystem()).recentProblems().get("clock-wrong");
+    if (skew != null) {
+      return completedFuture(
+          new Failed(id, new RejectedException(id, skew + "; correct the clock before an expiry")));
+    }
     return completedFuture(deletion)
         .thenCompose(due -> due.isIdle() ? delete(due) : truncate(due))
         .exceptionally(

@@ -4,7 +4,6 @@ package io.holdfast.internal.eventstore.encryption;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.HeapShare;
 import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.entity.Streams;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * so a key is used only for {@code maxAge} after a read of its row. Thread-safe.
  */
 public final class SubjectKeys {
-  private static final int MAX_KNOWN = HeapShare.of(10_000);
+  private static final int MAX_KNOWN = 10_000;
   private static final SubjectKey ERASED = new SubjectKey(null, ByteString.emptyByteString());
 
   /** How many rows {@link #lacksAny} reads at a time. */
