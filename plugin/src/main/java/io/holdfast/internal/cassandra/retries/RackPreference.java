@@ -156,7 +156,13 @@ final class RackPreference {
     CompletableFuture<Boolean> wins = new CompletableFuture<>();
     var unused = wins.thenAccept(hasWon -> judge(local, hasWon));
     answers(local).thenAccept(wins::complete);
-    answers(rival).thenRun(() -> clocks.onTimeout(wins, MARGIN, () -> wins.complete(false)));
+    answers(rival)
+        .thenAccept(
+            hasAnswered -> {
+              if (hasAnswered) {
+                clocks.onTimeout(wins, MARGIN, () -> wins.complete(false));
+              }
+            });
   }
 
   private CompletionStage<Boolean> answers(Node node) {

@@ -35,6 +35,7 @@ class RackPreferenceTest implements Attempts.Driver {
   private long nowMillis;
   private int localMillis = 1;
   private boolean localFails;
+  private boolean othersFail;
   private int sentToLocal;
   private int probes;
 
@@ -83,6 +84,14 @@ class RackPreferenceTest implements Attempts.Driver {
 
     assertThat(sentToLocalInASecond()).isOne();
     assertAllAnsweredAfterOneHedge();
+  }
+
+  @Test
+  void aRivalThatFailsAtOnceWinsNoRace() {
+    localMillis = 5;
+    othersFail = true;
+
+    assertThat(sentToLocalInASecond()).isEqualTo(1_000);
   }
 
   @Test
@@ -146,7 +155,7 @@ class RackPreferenceTest implements Attempts.Driver {
     } else if (isLocal) {
       sentToLocal++;
     }
-    return isLocal && localFails
+    return (isLocal ? localFails : othersFail)
         ? CompletableFuture.failedFuture(new ClosedConnectionException("closed"))
         : after(isLocal ? localMillis : REMOTE_MILLIS).thenApply(due -> null);
   }
