@@ -132,8 +132,8 @@ record ZoneBenchmark(
       worker.measure(ZoneCase.APPEND, TRIP_REQUESTS, plan.window());
       for (ZoneCase load : subject.cases().stream().filter(subject::countsTrips).toList()) {
         double added =
-            median(worker.measure(load, TRIP_REQUESTS, plan.window()))
-                - median(requireNonNull(measured.get(load)));
+            mean(worker.measure(load, TRIP_REQUESTS, Duration.ofMinutes(1)))
+                - mean(requireNonNull(measured.get(load)));
         new Figures(Map.of(TRIPS, Math.max(0, added / ADDED_MILLIS)))
             .report(results, load.label, subject.toString());
       }
@@ -142,8 +142,9 @@ record ZoneBenchmark(
     worker.stopNode();
   }
 
-  private static double median(Figures figures) {
-    return requireNonNull(figures.values().get(Figures.P50_MILLIS));
+  /** A random coordinator costs one trip or two. The median would show only one of these. */
+  private static double mean(Figures figures) {
+    return requireNonNull(figures.values().get(Figures.MEAN_MILLIS));
   }
 
   private void delay(Duration ofRoundTrips, Duration ofSyncs) {

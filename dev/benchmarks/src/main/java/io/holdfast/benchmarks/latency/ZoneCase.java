@@ -12,7 +12,7 @@ enum ZoneCase {
   NEW("append to a new stream"),
   DEPLOYED("first command after a deployment"),
   TRANSFER("transfer between two streams"),
-  HANDLER("from append to handler"),
+  HANDLER("from append to a reader of the feed"),
   CLIENTS_64("append to a warm stream, 64 clients");
 
   final String label;
