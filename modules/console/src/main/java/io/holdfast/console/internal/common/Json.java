@@ -66,10 +66,6 @@ public final class Json {
           ", from `[^`]*`|(?: \\(start marker| \\(bound as| for `|`|: enable |: maybe a ).*",
           Pattern.DOTALL);
 
-  private interface Numbers {
-    JsonNode read(JsonParser parser) throws IOException;
-  }
-
   private Json() {}
 
   /**
@@ -78,34 +74,37 @@ public final class Json {
    * @return a missing node if the text is blank
    */
   public static JsonNode read(JsonParser parser) throws IOException {
-    return read(parser, Json::number);
+    return read(parser, /* isVerbatim= */ false);
   }
 
-  /** Reads JSON for display: each number is written again exactly as the text has it. */
+  /**
+   * Reads JSON for display: each number is written again exactly as the text has it. Of a repeated
+   * name, the last value counts.
+   */
   public static JsonNode readVerbatim(String text) {
     try (JsonParser parser = FACTORY.createParser(text)) {
-      return read(parser, Json::verbatimNumber);
+      return read(parser, /* isVerbatim= */ true);
     } catch (IOException e) {
       throw new SerializationException("it cannot be read as JSON: " + e.getMessage(), e);
     }
   }
 
-  private static JsonNode read(JsonParser parser, Numbers numbers) throws IOException {
-    JsonNode json = parser.nextToken() == null ? NODES.missingNode() : value(parser, numbers);
+  private static JsonNode read(JsonParser parser, boolean isVerbatim) throws IOException {
+    JsonNode json = parser.nextToken() == null ? NODES.missingNode() : value(parser, isVerbatim);
     if (parser.nextToken() != null) {
       throw new JsonParseException(parser, "a second value follows the first");
     }
     return json;
   }
 
-  private static JsonNode value(JsonParser parser, Numbers numbers) throws IOException {
+  private static JsonNode value(JsonParser parser, boolean isVerbatim) throws IOException {
     return switch (parser.currentToken()) {
       case START_OBJECT -> {
         ObjectNode object = NODES.objectNode();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
           String name = parser.currentName();
           parser.nextToken();
-          if (object.replace(name, value(parser, numbers)) != null) {
+          if (object.replace(name, value(parser, isVerbatim)) != null && !isVerbatim) {
             throw new JsonParseException(parser, "Duplicate field '%s'".formatted(name));
           }
         }
@@ -114,11 +113,12 @@ public final class Json {
       case START_ARRAY -> {
         ArrayNode array = NODES.arrayNode();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(value(parser, numbers));
+          array.add(value(parser, isVerbatim));
         }
         yield array;
       }
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> numbers.read(parser);
+      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT ->
+          isVerbatim ? verbatimNumber(parser) : number(parser);
       case VALUE_STRING -> NODES.textNode(parser.getText());
       case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
       default -> NODES.nullNode();

@@ -92,7 +92,7 @@ final class ShownPayloads implements EventSerializer {
     }
   }
 
-  private static Shown asStored(String type, SerializedPayload stored) {
+  static Shown asStored(String type, SerializedPayload stored) {
     SerializedPayload plain = JSON.unwrap(type, stored);
     if (EncryptedForms.isEncrypted(plain)) {
       return RedactedForms.of(plain)
