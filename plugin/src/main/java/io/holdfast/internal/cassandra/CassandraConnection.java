@@ -617,18 +617,15 @@ final class CassandraConnection {
             () -> {},
             /* isShared= */ false,
             measurements::report);
-    LossRecord record =
-        new LossRecord(
-            new SetupRequests(opened, settings),
-            settings.keyspace(),
-            String.valueOf(stored.get(Schema.STORE_ID)),
-            found.lock());
-    LossCheck losses = new LossCheck(tablesOf.apply(unchecked), knownWrites, record, fitness);
+    LossRecord record = LossRecord.of(new SetupRequests(opened, settings), settings, stored);
+    LossCheck losses =
+        new LossCheck(
+            tablesOf.apply(unchecked), knownWrites, record, found.lock(), fitness, this::isClosed);
     Agreement.Store store =
         new Agreement.Store(
             comparedValues(stored),
             () -> NodesTable.readAddresses(unchecked, statements),
-            record.history(),
+            record.history(found.lock()),
             losses::verify);
     return reconnection(opened, losses, ended)
         .thenCompose(

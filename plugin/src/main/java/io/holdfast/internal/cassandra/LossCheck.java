@@ -11,11 +11,13 @@ import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.schema.LossRecord;
+import io.holdfast.internal.cassandra.schema.LossRecord.Loss;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.fitness.KnownWrites;
 import io.holdfast.internal.fitness.KnownWrites.Latest;
 import io.holdfast.internal.fitness.KnownWrites.Written;
+import io.holdfast.internal.lock.LockState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,19 +46,31 @@ final class LossCheck {
   /** The wait for the remaining streams, once enough are found. No guarantee depends on it. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
+  private static final Duration RECORD_RETRY = Duration.ofMillis(500);
+
   private final Tables tables;
   private final KnownWrites known;
   private final LossRecord record;
+  private final LockState lockAtStart;
   private final Fitness fitness;
+  private final BooleanSupplier isClosed;
   private final Set<Written> unchecked = ConcurrentHashMap.newKeySet();
   private volatile boolean hasFoundLoss;
 
   /** The requests of {@code tables} must not wait for this check. */
-  LossCheck(Tables tables, KnownWrites known, LossRecord record, Fitness fitness) {
+  LossCheck(
+      Tables tables,
+      KnownWrites known,
+      LossRecord record,
+      LockState lockAtStart,
+      Fitness fitness,
+      BooleanSupplier isClosed) {
     this.tables = tables;
     this.known = known;
     this.record = record;
+    this.lockAtStart = lockAtStart;
     this.fitness = fitness;
+    this.isClosed = isClosed;
   }
 
   /** Completes if this node may go on. After a loss, it makes the node unfit, and fails. */
@@ -98,11 +113,11 @@ final class LossCheck {
 
   private CompletionStage<Void> obeyRecord() {
     return record
-        .read()
+        .review()
         .thenAccept(
-            finding -> {
-              if (finding.isPresent()) {
-                fitness.shutOut(LossRecord.reason(record.keyspace(), finding.get()));
+            refusal -> {
+              if (refusal.isPresent()) {
+                fitness.shutOut(refusal.get());
                 fitness.check();
               }
             });
@@ -190,15 +205,29 @@ final class LossCheck {
   }
 
   private CompletionStage<Void> lost(Written written, String finding) {
-    String loss = "stream '%s' %s".formatted(written.persistenceId(), finding);
-    String reason = LossRecord.reason(record.keyspace(), loss);
+    Loss loss = new Loss(written, finding);
+    String reason = record.reason(loss);
     if (!hasFoundLoss) {
       // A suspended node still tells the members its writes. They need that until the record is
       // stored.
       fitness.suspend(Fitness.Check.LOSS, Optional.of(reason));
       hasFoundLoss = true;
-      record.write(loss).thenRun(() -> fitness.shutOut(reason));
+      recordAndStop(loss);
     }
     return failedFuture(new StorageException(reason, Effect.NONE));
+  }
+
+  /** Cassandra has just returned, so the first attempts may fail. */
+  private void recordAndStop(Loss loss) {
+    record
+        .write(loss, lockAtStart)
+        .whenComplete(
+            (stored, failure) -> {
+              if (failure == null) {
+                fitness.shutOut(record.reason(loss));
+              } else if (!isClosed.getAsBoolean()) {
+                Stages.after(RECORD_RETRY).thenRun(() -> recordAndStop(loss));
+              }
+            });
   }
 }

@@ -402,7 +402,7 @@ public final class ShardedStreams implements Streams {
                     ? fromStorage(
                         storage
                             .probe(readTimeout)
-                            .thenCompose(time -> storage.agreement().toHost()))
+                            .thenCompose(time -> storage.agreement().toServe()))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
   }
 

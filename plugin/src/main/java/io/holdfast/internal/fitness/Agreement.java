@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.AbstractActor;
@@ -85,6 +86,9 @@ public final class Agreement {
   private final OtherMembers members;
   private final KnownWrites writes;
   private final Outsiders outsiders;
+
+  /** The members that were seen in this node's table {@code nodes}, and so use no clone. */
+  private final Set<String> listedMembers = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Store store;
   private volatile @Nullable Placement placement;
@@ -164,11 +168,18 @@ public final class Agreement {
   }
 
   /**
-   * Like {@link #toHost}, but a node without other members need not wait: its requests stay here.
+   * Like {@link #toHost}, but also fails while a request could reach one of the {@link Outsiders}.
+   */
+  public CompletionStage<Void> toServe() {
+    return toHost().thenRun(outsiders::checkSending);
+  }
+
+  /**
+   * Like {@link #toServe}, but a node without other members need not wait: its requests stay here.
    */
   public CompletionStage<Void> toSend() {
     boolean isWaiting = stage != Stage.ADMITTED && placement != null && fitness.refusal().isEmpty();
-    return isWaiting && members.all().isEmpty() ? ALLOWED : toHost();
+    return isWaiting && members.all().isEmpty() ? ALLOWED : toServe();
   }
 
   private static StorageException undecided(Throwable timeout) {
@@ -235,7 +246,7 @@ public final class Agreement {
   /** The members may not have noticed a loss yet, and this node would take their streams. */
   private CompletionStage<Void> beforeAdmission(
       Store found, Placement wanted, Map<String, Standing> answers) {
-    answers.forEach((member, answer) -> learn(found, member, answer));
+    answers.forEach((member, answer) -> learn(found, member, answer, /* isAdmitted= */ true));
     var sources =
         new Outsiders.Sources(
             member -> standingOf(member, wanted, VALUES),
@@ -245,18 +256,50 @@ public final class Agreement {
         .thenCompose(intact -> outsiders.watch(sources));
   }
 
-  private void learn(Store found, String member, Standing answer) {
+  /** A clone has the same history. Only an admission or the table {@code nodes} rules it out. */
+  private void learn(Store found, String member, Standing answer, boolean isAdmitted) {
     Standing.Writes told = answer.writes();
     if (told != null
         && told.history().equals(found.history())
-        && own(Listing.ABSENT).concerns(answer)) {
+        && (listedMembers.contains(member) || (isAdmitted && sharesStreams(answer)))) {
       writes.learn(member, told.latest());
     }
   }
 
+  private boolean sharesStreams(Standing other) {
+    return other.stage() == Stage.ADMITTED && own(Listing.ABSENT).concerns(other);
+  }
+
+  /** Looks up the members that no admission compares with this node, such as plain journals. */
+  private void noteListed(Store found, Map<String, Standing> answers) {
+    listedMembers.retainAll(members.all().stream().map(OtherMembers::idOf).toList());
+    answers.forEach(
+        (member, answer) -> {
+          if (answer.store().equals(found.values())
+              && !own(Listing.ABSENT).concerns(answer)
+              && !listedMembers.contains(member)) {
+            found
+                .listed()
+                .get()
+                .thenAccept(
+                    ids -> {
+                      if (ids.contains(member)) {
+                        listedMembers.add(member);
+                        learn(found, member, answer, /* isAdmitted= */ false);
+                      }
+                    });
+          }
+        });
+  }
+
+  /** Whether this node follows the writes of a member outside its event store. */
+  public boolean hasListedMembers() {
+    return !listedMembers.isEmpty();
+  }
+
   /** Updates the {@link KnownWrites}. For a silent member, its last answer stays. Never fails. */
   public CompletionStage<?> learnWrites() {
-    return stage != Stage.ADMITTED
+    return stage != Stage.ADMITTED && !hasListedMembers()
         ? ALLOWED
         : Stages.limited(WRITES_TIMEOUT, Stages.unwrapped(askMembers()), SharedThreads.workers())
             .exceptionally(late -> Map.of());
@@ -272,8 +315,8 @@ public final class Agreement {
                     answer -> {
                       Standing standing = (Standing) answer.orElse(Standing.NONE);
                       Store found = store;
-                      if (found != null && stage == Stage.ADMITTED) {
-                        learn(found, OtherMembers.idOf(member), standing);
+                      if (found != null) {
+                        learn(found, OtherMembers.idOf(member), standing, stage == Stage.ADMITTED);
                       }
                       return standing;
                     }));
@@ -320,11 +363,14 @@ public final class Agreement {
    * KnownWrites}. Call it a few times a minute.
    */
   public void compareMembers() {
-    if (store != null && system.hasExtension(Cluster$.MODULE$)) {
+    Store found = store;
+    if (found != null && system.hasExtension(Cluster$.MODULE$)) {
       askMembers()
           .thenAccept(
-              answers ->
-                  fitness.warn(Problem.STORES_DIFFER, otherStore(answers).or(outsiders::problem)));
+              answers -> {
+                fitness.warn(Problem.STORES_DIFFER, otherStore(answers).or(outsiders::problem));
+                noteListed(found, answers);
+              });
     }
   }
 
@@ -353,9 +399,7 @@ public final class Agreement {
             found.values(),
             wanted == null ? Map.of() : wanted.values(),
             listing,
-            reached == Stage.ADMITTED
-                ? new Standing.Writes(found.history(), writes.toShare())
-                : null);
+            new Standing.Writes(found.history(), writes.toShare()));
   }
 
   /** Never fails, and completes while the asking member still waits. */

@@ -24,8 +24,7 @@ public final class Fitness {
   public enum Check {
     LOSS,
     SCHEMA,
-    AGREEMENT,
-    OUTSIDERS
+    AGREEMENT
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Fitness.class);

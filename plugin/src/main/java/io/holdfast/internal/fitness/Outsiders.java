@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.StorageException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -23,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * call themselves ready. An <em>outsider</em> is ready, but has never been in this node's table. It
  * gets no shard and no stand-in, and its calls are refused.
  *
- * <p>A shard coordinator of an earlier release would give it shards anyway. Then this node is
- * suspended until no outsider is left.
+ * <p>A shard coordinator of an earlier release would give it shards anyway. Then this node sends
+ * nothing to streams until no outsider is left. It keeps its shards, or the outsider would get
+ * those, too.
  *
  * <p>A member that had lost Cassandra before this node started looks the same until it reconnects.
  * So no finding is final, and no member is downed. Thread-safe.
@@ -52,6 +54,7 @@ public final class Outsiders {
   private final Map<Member, Kind> kinds = new ConcurrentHashMap<>();
 
   private volatile Set<String> addresses = Set.of();
+  private volatile Optional<String> refusalToSend = Optional.empty();
   private volatile @Nullable Sources sources;
 
   Outsiders(OtherMembers members, Fitness fitness) {
@@ -95,6 +98,14 @@ public final class Outsiders {
   public static String reason(String address) {
     return "The table 'nodes' does not list member %s, which runs an earlier release. So it uses another keyspace or another Cassandra, or cannot write to this one, and must not share the cluster's streams. Stop it, and check its configuration"
         .formatted(address);
+  }
+
+  /** Throws a {@link StorageException} without effect while an outsider may have shards. */
+  void checkSending() {
+    Optional<String> reason = refusalToSend;
+    if (reason.isPresent()) {
+      throw new StorageException(reason.get(), StorageException.Effect.NONE);
+    }
   }
 
   Optional<String> problem() {
@@ -155,9 +166,8 @@ public final class Outsiders {
             .map(kinds::get)
             .filter(kind -> kind != Kind.COMPARING)
             .isPresent()) {
-      fitness.suspend(
-          Fitness.Check.OUTSIDERS,
-          problem().map(text -> text + ". Until then, this node serves no requests"));
+      refusalToSend =
+          problem().map(text -> text + ". Until then, this node refuses calls to streams");
     }
   }
 }

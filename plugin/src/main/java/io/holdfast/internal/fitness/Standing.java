@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param placement by name, the settings that decide where its streams live; empty without an event
  *     store
  * @param listing whether it has just found its own row in the table {@code nodes}
- * @param writes null unless it is admitted, and its release tells them
+ * @param writes null unless it is connected, and its release tells them
  */
 record Standing(
     Stage stage,

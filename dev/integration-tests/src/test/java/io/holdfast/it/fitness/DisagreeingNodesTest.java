@@ -146,14 +146,8 @@ class DisagreeingNodesTest {
   @Test
   void journalsOfDifferentStoresGoOnAndReportIt() {
     String other = KEYSPACES.empty();
-    String clustered =
-        """
-        pekko.actor.provider = cluster
-        pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-        pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
-        """;
-    try (JournalSystem one = JournalSystem.start(CASSANDRA, keyspace, clustered);
-        JournalSystem two = JournalSystem.start(CASSANDRA, other, clustered)) {
+    try (JournalSystem one = JournalSystem.start(CASSANDRA, keyspace, Nodes.CLUSTERED);
+        JournalSystem two = JournalSystem.start(CASSANDRA, other, Nodes.CLUSTERED)) {
       for (JournalSystem journal : List.of(one, two)) {
         Cluster.get(journal.system()).join(Cluster.get(one.system()).selfAddress());
         journal.store("a", 1, "1");

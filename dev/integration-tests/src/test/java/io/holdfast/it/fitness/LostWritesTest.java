@@ -17,6 +17,7 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
+import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -24,6 +25,8 @@ import io.holdfast.test.TcpRelay;
 import io.holdfast.testkit.CassandraExtension;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import org.apache.pekko.cluster.Cluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,11 +47,11 @@ class LostWritesTest {
   }
 
   private TestCluster startBehind(TcpRelay relay) {
-    return TestCluster.start(
-        CASSANDRA,
-        keyspace,
-        1,
-        "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]".formatted(relay.port()));
+    return TestCluster.start(CASSANDRA, keyspace, 1, behind(relay));
+  }
+
+  private static String behind(TcpRelay relay) {
+    return "datastax-java-driver.basic.contact-points = [\"127.0.0.1:%s\"]".formatted(relay.port());
   }
 
   private void execute(String cql) {
@@ -81,6 +84,52 @@ class LostWritesTest {
     try (TestCluster returned = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
       append(returned.node(0), STREAMS.get(0)).orThrow();
       assertNoAlarm(returned.node(0));
+    }
+  }
+
+  @Test
+  void aLossIsRecordedEvenIfTheFirstAttemptFails() {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TcpRelay relay = relayTo(gate.address());
+        TestCluster cluster = startBehind(relay)) {
+      appendToAll(cluster.node(0), 1);
+      loseEvents();
+      gate.timeOut(request -> request.cql().matches("INSERT .*lost-writes.*"), CqlGate.Side.BEFORE);
+      relay.cut();
+      String settings = "SELECT name FROM %s.settings".formatted(keyspace);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(CASSANDRA.session().execute(settings).all())
+                      .anyMatch(row -> String.valueOf(row.getString(0)).startsWith("lost-writes")));
+    }
+  }
+
+  @Test
+  void anIdleJournalLooksForTheWritesOfAnotherMember() {
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        JournalSystem writing = JournalSystem.start(CASSANDRA, keyspace, Nodes.CLUSTERED);
+        JournalSystem idle =
+            JournalSystem.start(CASSANDRA, keyspace, Nodes.CLUSTERED + behind(relay))) {
+      for (JournalSystem journal : List.of(writing, idle)) {
+        Cluster.get(journal.system()).join(Cluster.get(writing.system()).selfAddress());
+      }
+      writing.store(LOST, 1, "1");
+      idle.replay("other");
+      loseEvents();
+      CassandraStorage storage = CassandraStorage.of(idle.system(), "holdfast");
+      await()
+          .until(
+              () -> {
+                storage.agreement().compareMembers();
+                return storage.agreement().hasListedMembers();
+              });
+      relay.cut();
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(storage.fitness().refusal().orElse("fit"))
+                      .contains("has lost writes", LOST));
     }
   }
 

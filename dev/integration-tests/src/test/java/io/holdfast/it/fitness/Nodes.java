@@ -20,6 +20,14 @@ final class Nodes {
   /** Streams of ten shards. */
   static final List<String> STREAMS = IntStream.range(0, 10).mapToObj(i -> "Order|" + i).toList();
 
+  /** Lets a plain journal join a cluster. */
+  static final String CLUSTERED =
+      """
+      pekko.actor.provider = cluster
+      pekko.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+      pekko.cluster.jmx.multi-mbeans-in-same-jvm = on
+      """;
+
   private Nodes() {}
 
   static AppendBatchInput batch(String stream) {

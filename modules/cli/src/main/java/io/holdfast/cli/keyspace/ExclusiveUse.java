@@ -10,6 +10,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.retries.Failures;
+import io.holdfast.internal.cassandra.schema.LossRecord;
 import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -18,6 +19,7 @@ import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.lock.StoreLock;
@@ -91,6 +93,16 @@ public final class ExclusiveUse {
     return new ExclusiveUse(
         atQuorum(keyspace.session().session(), keyspace.session().settings()),
         /* isLockTableKnown= */ true);
+  }
+
+  /** Lets nodes start again, if the loss that keeps them out is in one of these streams. */
+  public static void acceptLoss(KeyspaceReader keyspace, Set<String> streams) {
+    KeyspaceSession opened = keyspace.session();
+    SetupRequests requests = new SetupRequests(opened.session(), opened.settings());
+    LossRecord.of(requests, opened.settings(), keyspace.settings())
+        .giveUp(streams)
+        .toCompletableFuture()
+        .join();
   }
 
   private static LockRequests atQuorum(CqlSession session, CassandraSettings settings) {

@@ -116,6 +116,9 @@ public final class RepairCommand extends KeyspaceCommand {
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
       // A failure between beginChanges and finish leaves the half-changed store locked.
       int exitCode = verifyAndMend(keyspace, consent, locked::beginChanges);
+      if (!giveUpEvents.isEmpty()) {
+        ExclusiveUse.acceptLoss(keyspace, consent.events());
+      }
       locked.finish();
       return exitCode;
     }

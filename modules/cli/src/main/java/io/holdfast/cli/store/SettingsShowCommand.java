@@ -41,7 +41,7 @@ final class SettingsShowCommand extends KeyspaceCommand {
     if (name.startsWith(StoreOrigin.ORIGIN)) {
       return "the partition size and the table with which this id was first used";
     } else if (name.startsWith(LossRecord.LOST)) {
-      return "a loss that a node has found; no node starts while the store has this id";
+      return "a loss that a node has found; no node starts until it is repaired, or the store has a new id";
     }
     return name.startsWith(LostDatacenters.LOST)
         ? "when this data centre was given up; its nodes must not return"

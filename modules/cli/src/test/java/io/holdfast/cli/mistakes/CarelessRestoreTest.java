@@ -10,6 +10,7 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,7 +43,7 @@ class CarelessRestoreTest {
         .contains("table events", "--force");
   }
 
-  private void loseACommit() throws Exception {
+  private UUID loseACommit() throws Exception {
     List<NewEvent<?>> event = List.of(NewEvent.of("Counted", "one"));
     try (Application node = scene.start()) {
       get(
@@ -52,7 +53,9 @@ class CarelessRestoreTest {
                       AppendBatchInput.of("a", event), AppendBatchInput.of("b", event))));
     }
     scene.run(0, "verify");
+    UUID lost = scene.execute("SELECT transaction_id FROM KS.transactions").get(0).getUuid(0);
     scene.replace("transactions");
+    return lost;
   }
 
   @Test
@@ -61,6 +64,20 @@ class CarelessRestoreTest {
     scene.execute("DELETE FROM KS.settings WHERE name = 'known-commit'");
     try (Application node = scene.start()) {
       assertThat(node.append("a", 1)).isEqualTo(2);
+      node.assertWhole(List.of("a", "b"));
+    }
+  }
+
+  @Test
+  void withoutTheTransactionsAndAfterAnAbort() throws Exception {
+    UUID transaction = loseACommit();
+    scene.execute("DELETE FROM KS.settings WHERE name = 'known-commit'");
+    // As the claim of a stream that the transaction has checked does.
+    scene.execute(
+        "INSERT INTO KS.transactions (transaction_id, committed) VALUES (?, false)", transaction);
+    try (Application node = scene.start()) {
+      assertThat(node.append("a", 1)).isEqualTo(2);
+      assertThat(node.append("b", 1)).isEqualTo(2);
       node.assertWhole(List.of("a", "b"));
     }
   }

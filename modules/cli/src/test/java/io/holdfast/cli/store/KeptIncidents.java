@@ -71,7 +71,7 @@ final class KeptIncidents {
     }
     abandonARequest();
     Path secret = Files.writeString(folder.resolve("secret"), SECRET);
-    assertDone(tool.run("redact", "--secret-file=" + secret, "--apply", "-y"));
+    assertDone(tool.run("redact", "--secret-file=" + secret, "--skip-encrypted", "--apply", "-y"));
     try (Application node = start("holdfast.advanced.feed.summary-interval = 1 s")) {
       get(node.store().ready());
       String record = "SELECT position FROM %s.commit_log WHERE bucket = " + (Long.MIN_VALUE + 1);

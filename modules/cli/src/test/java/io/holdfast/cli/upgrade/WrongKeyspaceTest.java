@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,13 +46,20 @@ class WrongKeyspaceTest {
   }
 
   @Test
-  void aNodeWaitsWhileAReleaseMayGiveShardsToAnotherStore(@TempDir Path folder) throws Exception {
+  void aNodeOnlyHostsWhileAReleaseMayGiveShardsToAnotherStore(@TempDir Path folder)
+      throws Exception {
     try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
-      nodes.start(Release.latest()).run("ready");
+      Node oldest = nodes.start(Release.latest()).run("ready");
       Node wrong = nodes.start(Release.latest(), anotherKeyspace()).run("ready");
       Node current = nodes.startCurrent();
       assertThat(current.ask("append Order|1 Noted"))
           .contains("does not list member", wrong.address());
+      await()
+          .until(
+              () -> {
+                oldest.run("append Order|%s Noted".formatted(UUID.randomUUID()));
+                return Integer.parseInt(current.ask("shards")) > 0;
+              });
 
       wrong.stop();
       await().until(() -> current.ask("append Order|1 Noted"), "done"::equals);

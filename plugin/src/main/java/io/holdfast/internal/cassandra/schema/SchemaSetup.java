@@ -151,10 +151,11 @@ public final class SchemaSetup {
     return storedSettings
         .read()
         .thenCompose(
-            stored -> {
-              LossRecord.refusal(settings.keyspace(), stored).ifPresent(report);
-              return knownCommit.refusal(stored);
-            })
+            stored ->
+                LossRecord.of(requests, settings, stored)
+                    .refusal(stored)
+                    .thenAccept(lost -> lost.ifPresent(report))
+                    .thenCompose(done -> knownCommit.refusal(stored)))
         .thenAccept(lost -> lost.filter(reason -> sample.hasStreams()).ifPresent(report));
   }
 

@@ -157,6 +157,11 @@ public final class SettingsTable {
     return "DELETE FROM %s.settings WHERE name = '%s' IF EXISTS".formatted(keyspace, name);
   }
 
+  static String deleteIf(String keyspace, String name, String value) {
+    return "DELETE FROM %s.settings WHERE name = '%s' IF value = '%s'"
+        .formatted(keyspace, name, quoted(value));
+  }
+
   /** The statement with which people change a setting on purpose. */
   public static String change(String keyspace, String name, String from, String to) {
     return "UPDATE %s.settings SET value = '%s' WHERE name = '%s' IF value = '%s'"

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.mistakes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.holdfast.cli.Application;
+import io.holdfast.testkit.CassandraExtension;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node has recorded that a stream lacks its last batch, and the operator follows the manual. */
+@Tag("slow")
+@Tag("cli")
+class RecordedLossTest {
+  @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private final Scene scene = new Scene(CASSANDRA);
+  private List<String> backup = List.of();
+  private long epoch;
+
+  @BeforeEach
+  void loseTheLastBatch() throws Exception {
+    scene.fill("a;1");
+    backup = scene.rows("events");
+    epoch = scene.execute("SELECT writetime(header) FROM KS.events").get(0).getLong(0);
+    scene.replace("events");
+    load(backup.subList(0, 2));
+    String store =
+        scene.execute("SELECT value FROM KS.settings WHERE name = 'store-id'").get(0).getString(0);
+    scene.execute(
+        "INSERT INTO KS.settings (name, value) VALUES (?, ?)",
+        "lost-writes-" + store,
+        epoch + ";5;had version 5, and now has 2;a;1");
+    Scene.assertRefused(scene.start(), "stream 'a;1' had version 5", "Damaged streams");
+  }
+
+  private void load(List<String> rows) {
+    rows.forEach(
+        row ->
+            scene.execute(
+                "INSERT INTO KS.events JSON ? DEFAULT UNSET USING TIMESTAMP " + epoch, row));
+  }
+
+  @Test
+  void endsWhenTheRowsAreBack() throws Exception {
+    load(backup);
+    try (Application node = scene.start()) {
+      assertThat(node.append("a;1", 1)).isEqualTo(6);
+      await().until(() -> !scene.rows("settings").toString().contains("lost-writes"));
+    }
+  }
+
+  @Test
+  void endsWhenTheEventsAreGivenUp() throws Exception {
+    scene.run(1, "repair --stopped --apply -y");
+    Scene.assertRefused(scene.start(), "has lost writes");
+    scene.run(0, "repair --stopped --apply -y --give-up-events a;1");
+    try (Application node = scene.start()) {
+      assertThat(node.append("a;1", 1)).isEqualTo(3);
+    }
+  }
+}
