@@ -76,7 +76,7 @@ final class ApiServer {
     String selector = URLEncoder.encode(settings.label() + "=" + value.asText(), UTF_8);
     List<Pod> pods = new ArrayList<>();
     for (JsonNode item : get("?labelSelector=" + selector).path("items")) {
-      Pod.parse(item).ifPresent(pods::add);
+      Pod.parse(item, settings.port()).ifPresent(pods::add);
     }
     pods.sort(Pod.ORDER);
     return pods;

@@ -69,7 +69,7 @@ final class Joining {
             waitBecause(
                 survey.silent().isEmpty()
                     ? "it waits for another pod to found the cluster"
-                    : "the pods %s do not answer at their port 'management', and may have a cluster. If this lasts, check the network policy, or delete them"
+                    : "the pods %s do not answer at their port 'management', and may have a cluster. If this lasts, check the network policy, stop them, or give them another label if they are not nodes"
                         .formatted(survey.silent()));
         case CLAIM -> claim = survey;
         case FOUND -> choose(survey, List.of(cluster.selfAddress()), "it founds a new cluster");

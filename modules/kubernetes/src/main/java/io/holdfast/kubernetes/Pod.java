@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,8 +23,13 @@ record Pod(String name, InetSocketAddress management, boolean isRunning) {
       Comparator.comparing((Pod pod) -> pod.management.getAddress().getAddress(), Arrays::compare)
           .thenComparingInt(pod -> pod.management.getPort());
 
-  /** Empty if the pod has no address yet, has ended, or has no port named {@code management}. */
-  static Optional<Pod> parse(JsonNode pod) {
+  /**
+   * Empty if the pod has no address yet, has ended, or is a job without a node.
+   *
+   * @param usualPort for a pod that names no port {@code management}. It may have the node of an
+   *     earlier build, so it must not be overlooked.
+   */
+  static Optional<Pod> parse(JsonNode pod, int usualPort) {
     String ip = pod.at("/status/podIP").asText();
     // The address of a pod that has ended may belong to another one.
     if (ip.isEmpty() || Set.of("Succeeded", "Failed").contains(pod.at("/status/phase").asText())) {
@@ -34,15 +40,23 @@ record Pod(String name, InetSocketAddress management, boolean isRunning) {
       if (!port.isMissingNode()) {
         JsonNode status =
             named(container.path("name").asText(), pod.at("/status/containerStatuses"));
-        return Optional.of(
-            new Pod(
-                pod.at("/metadata/name").asText(),
-                new InetSocketAddress(ip, port.path("containerPort").asInt()),
-                status.path("state").hasNonNull("running")
-                    && !pod.path("metadata").hasNonNull("deletionTimestamp")));
+        return Optional.of(of(pod, port.path("containerPort").asInt(), List.of(status)));
       }
     }
-    return Optional.empty();
+    return pod.at("/metadata/ownerReferences").findValuesAsText("kind").contains("Job")
+        ? Optional.empty()
+        : Optional.of(of(pod, usualPort, pod.at("/status/containerStatuses")));
+  }
+
+  private static Pod of(JsonNode pod, int port, Iterable<JsonNode> containerStatuses) {
+    boolean isRunning = false;
+    for (JsonNode status : containerStatuses) {
+      isRunning |= status.path("state").hasNonNull("running");
+    }
+    return new Pod(
+        pod.at("/metadata/name").asText(),
+        new InetSocketAddress(pod.at("/status/podIP").asText(), port),
+        isRunning && !pod.path("metadata").hasNonNull("deletionTimestamp"));
   }
 
   private static JsonNode named(String name, JsonNode list) {

@@ -54,7 +54,9 @@ final class NodeOptions {
   Config config(CommonOptions common, CassandraOptions cassandra) {
     Map<String, Object> given = new HashMap<>();
     put(given, "pekko.remote.artery.canonical.port", remotingPort);
-    put(given, "pekko.management.http.port", freeIfZero(managementPort));
+    Integer probesPort = freeIfZero(managementPort);
+    put(given, "pekko.management.http.port", probesPort);
+    put(given, "holdfast.kubernetes.port", probesPort);
     put(given, "holdfast.sample.http.port", common.httpPort());
     put(given, "holdfast.sample.http.token", common.token());
     put(given, "holdfast.cassandra.keyspace", cassandra.keyspace());
