@@ -19,6 +19,7 @@ configMapGenerator:
   - name: holdfast-node
     files:
       - node.conf
+      - schema.conf
       - schema-logback.xml
 resources:
   - base

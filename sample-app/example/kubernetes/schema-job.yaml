@@ -22,6 +22,7 @@ spec:
             - java
             - -cp
             - /app/service.jar
+            - -Dconfig.file=/config/schema.conf
             - -Dlogback.configurationFile=/config/schema-logback.xml
             - -Dloader.main=io.holdfast.cassandra.CreateSchema
             - org.springframework.boot.loader.launch.PropertiesLauncher
