@@ -116,8 +116,8 @@ final class UnknownSettings {
   /** Whether an entry beside the store's sections is probably the application's own. */
   private boolean belongsToApplication(String name, ConfigValue value) {
     return known.keySet().stream().noneMatch(ours -> normalized(ours).equals(normalized(name)))
-        // The console has common names, such as "port", which an application may use, too.
-        && !resemblesAnyIn(name, value, known.withoutKey("console"));
+        // These modules have common names, such as "port", which an application may use, too.
+        && !resemblesAnyIn(name, value, known.withoutKey("console").withoutKey("kubernetes"));
   }
 
   private static String normalized(String name) {
