@@ -4,6 +4,7 @@ package io.holdfast.benchmarks.database;
 import io.holdfast.test.Postgres;
 import io.holdfast.test.TcpRelay;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -16,7 +17,8 @@ public final class ZonedPostgres implements AutoCloseable {
 
   public ZonedPostgres(Postgres primary, Supplier<Duration> roundTrip) throws IOException {
     this.primary = primary;
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", primary.port());
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), primary.port());
     // Cassandra's clients also pass a relay within their zone.
     near = TcpRelay.start(address, TcpRelay.Connection::plain);
     far = TcpRelay.start(address, () -> DelayedPump.bothWays(roundTrip));

@@ -48,7 +48,11 @@ record MonitoredNode(ConfigurableApplicationContext context, String instance)
     @Bean
     ProcessManager<?, ?> reminders() {
       return ProcessManager.named("Reminders")
-          .onDeadline(Due.class, (step, due) -> defect())
+          .onDeadline(
+              Due.class,
+              (step, due) -> {
+                throw defect();
+              })
           .on("Invoice", Noted.class, (step, noted) -> step.schedule(Duration.ZERO, new Due()));
     }
 
@@ -58,11 +62,17 @@ record MonitoredNode(ConfigurableApplicationContext context, String instance)
       return ProcessManager.named("Expiry")
           .onDeadline(Due.class, (step, due) -> step)
           .on("Booking", Noted.class, (step, noted) -> step.schedule(Duration.ZERO, new Due()))
-          .on("Payment", Noted.class, noted -> defect(), (step, noted) -> step);
+          .on(
+              "Payment",
+              Noted.class,
+              noted -> {
+                throw defect();
+              },
+              (step, noted) -> step);
     }
 
-    private static <T> T defect() {
-      throw new IllegalStateException("a defect of the service");
+    private static RuntimeException defect() {
+      return new IllegalStateException("a defect of the service");
     }
   }
 

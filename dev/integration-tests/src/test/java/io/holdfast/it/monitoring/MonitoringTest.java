@@ -137,7 +137,7 @@ class MonitoringTest {
     }
     get(reader.awaitCaughtUp(Patience.LIMIT));
     for (int i = 0; i < 20; i++) {
-      get(one.store().deleteStream("Order|o" + i));
+      get(one.store().deleteStream("Order|o" + i, ExpectedVersion.any()));
     }
     double median = nanos.stream().sorted().toList().get(300) / 1e9;
     look(
