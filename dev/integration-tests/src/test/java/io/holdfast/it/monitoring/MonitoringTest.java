@@ -236,7 +236,12 @@ class MonitoringTest {
           board.showsAbout(
               "Threads and files/files, " + node, (double) machine.getOpenFileDescriptorCount());
           long errors =
-              (long) one.registry().get("logback.events").tag("level", "error").counter().count();
+              (long)
+                  one.registry()
+                      .get("logback.events")
+                      .tag("level", "error")
+                      .functionCounter()
+                      .count();
           board.showsRateOf(
               "Log/error", 2, 2 * (errors - 1)); // Both nodes count the lines of this JVM.
         });
