@@ -69,7 +69,7 @@
       <artifactId>pekko-persistence-cassandra_${scala.binary.version}</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What users keep read models with: see docs/guide/pekko.md. -->
+    <!-- What users keep read models with: see docs/guide/projections.md. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>

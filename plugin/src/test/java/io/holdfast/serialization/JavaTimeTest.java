@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of {@code docs/guide/serialization.md}: what is kept of each type of java.time. */
+/** The table of {@code docs/reference/json.md}: what is kept of each type of java.time. */
 class JavaTimeTest {
   private static final LocalDateTime AUTUMN = LocalDateTime.of(2026, 10, 25, 2, 30);
   private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
@@ -93,7 +93,7 @@ class JavaTimeTest {
   @ParameterizedTest
   @MethodSource("table")
   void standsInTheGuide(Class<?> type, Object value, String json) throws Exception {
-    assertThat(Files.readString(Path.of("../docs/guide/serialization.md")))
+    assertThat(Files.readString(Path.of("../docs/reference/json.md")))
         .contains("| `%s` | `%s` |".formatted(type.getSimpleName(), json));
   }
 

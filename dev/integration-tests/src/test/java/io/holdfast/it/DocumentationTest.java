@@ -188,7 +188,7 @@ class DocumentationTest {
 
             ## Twice
 
-            [a](#one-heading-of-two) [b](#twice-1) [c](feed.md#offsets) [d](../../pom.xml) `[e](none)`
+            [a](#one-heading-of-two) [b](#twice-1) [c](feed.md#repeats) [d](../../pom.xml) `[e](none)`
             [f](none.md) [g](#none) [h](feed.md#none) [i] [j] [k](https://example.com)
 
             [i]: ../none

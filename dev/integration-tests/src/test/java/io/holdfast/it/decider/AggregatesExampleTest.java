@@ -34,7 +34,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of docs/guide/modelling.md and docs/guide/testing.md. */
+/** The examples of modelling.md, transactions.md and testing.md in docs/guide. */
 class AggregatesExampleTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -81,7 +81,7 @@ class AggregatesExampleTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("guide/modelling.md", Transfers.class, Overdrafts.class);
+    Guide.assertStandsIn("guide/transactions.md", Transfers.class, Overdrafts.class);
   }
 
   @Test

@@ -324,6 +324,6 @@ class CourseSubscriptionsTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("guide/modelling.md", Vouchers.class);
+    Guide.assertStandsIn("guide/shared-streams.md", Vouchers.class);
   }
 }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What {@code docs/guide/event-store.md} says about deleting, closing and limits. */
+/** What {@code docs/guide/deleting.md} says about deleting, closing and limits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LifecycleGuideTest {
   record Measured(int value) {}

@@ -67,7 +67,7 @@ import scala.Option;
 
 /**
  * Durable states of two actor systems that do not know of each other, with the example of {@code
- * docs/guide/pekko.md}. The requests of the other system can be held back.
+ * docs/guide/durable-state.md}. The requests of the other system can be held back.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DurableStateTest {

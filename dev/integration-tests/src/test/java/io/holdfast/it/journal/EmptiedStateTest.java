@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The advice of {@code docs/guide/pekko.md} in place of Pekko's effect {@code delete}. */
+/** The advice of {@code docs/guide/durable-state.md} in place of the effect {@code delete}. */
 class EmptiedStateTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Cluster Sharding keeps the ids of its entities as {@code docs/guide/pekko.md} says. */
+/** Cluster Sharding keeps the ids of its entities as {@code docs/reference/journal.md} says. */
 @Tag("slow")
 class RememberedEntitiesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -33,7 +33,7 @@ class RememberedEntitiesTest {
 
   private TestCluster start() {
     String settings =
-        Page.ofDocs("guide/pekko.md").blocks("hocon").stream()
+        Page.ofDocs("reference/journal.md").blocks("hocon").stream()
             .map(Page.Block::code)
             .filter(code -> code.contains("remember-entities"))
             .findAny()

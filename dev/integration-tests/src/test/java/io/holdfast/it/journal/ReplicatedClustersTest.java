@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * An actor with a replica in each of two clusters that do not know of each other, with the example
- * of {@code docs/guide/pekko.md}.
+ * of {@code docs/reference/journal.md}.
  */
 @Tag("slow")
 class ReplicatedClustersTest {

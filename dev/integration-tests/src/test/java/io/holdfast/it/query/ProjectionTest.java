@@ -679,6 +679,9 @@ class ProjectionTest {
   @Test
   void standsInTheGuide() {
     Guide.assertStandsIn(
-        "guide/pekko.md", RunningOrders.class, TypedOrders.class, RetryingSessionProvider.class);
+        "guide/projections.md",
+        RunningOrders.class,
+        TypedOrders.class,
+        RetryingSessionProvider.class);
   }
 }

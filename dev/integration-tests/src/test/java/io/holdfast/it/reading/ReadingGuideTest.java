@@ -349,7 +349,7 @@ class ReadingGuideTest {
 
   @Test
   void standsInTheGuides() {
-    Guide.assertStandsIn("guide/event-store.md", Meter.class, Subscriber.class);
-    Guide.assertStandsIn("guide/feed.md", Follower.class);
+    Guide.assertStandsIn("guide/event-store.md", Meter.class);
+    Guide.assertStandsIn("guide/following.md", Follower.class, Subscriber.class);
   }
 }

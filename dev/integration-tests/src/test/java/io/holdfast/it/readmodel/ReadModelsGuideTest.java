@@ -127,7 +127,8 @@ class ReadModelsGuideTest {
 
   @Test
   void readsItsWriteAndRebuilds() {
-    Guide.assertStandsIn("guide/read-models.md", Payments.class, Checkout.class, Maintenance.class);
+    Guide.assertStandsIn("guide/read-models.md", Payments.class, Checkout.class);
+    Guide.assertStandsIn("guide/rebuilds.md", Maintenance.class);
     DataSource database = new DriverManagerDataSource("jdbc:h2:mem:payments;DB_CLOSE_DELAY=-1");
     JdbcTemplate jdbc = new JdbcTemplate(database);
     jdbc.execute(Page.ofDocs("guide/read-models.md").blocks("sql").get(0).code());

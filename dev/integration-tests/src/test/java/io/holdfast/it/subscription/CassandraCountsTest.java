@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A handler that stores its offset in Cassandra. See {@code docs/guide/feed.md}. */
+/** A handler that stores its offset in Cassandra. See {@code docs/reference/subscriptions.md}. */
 @Tag("slow")
 class CassandraCountsTest {
   /** One partition for each instance. {@code handled} suits streams of some thousand events. */

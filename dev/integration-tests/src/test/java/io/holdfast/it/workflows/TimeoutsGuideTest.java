@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** "Timeouts that survive an outage" of {@code docs/guide/workflows.md}. */
+/** "Timeouts that survive an outage" of {@code docs/guide/workflow-recipes.md}. */
 class TimeoutsGuideTest {
   record Ordered(long cents) {}
 
@@ -125,7 +125,7 @@ class TimeoutsGuideTest {
 
   @Test
   void noOutageAbandonsAnOrderWhoseChargeIsApprovedInTime() {
-    Guide.assertStandsIn("guide/workflows.md", Checkouts.class);
+    Guide.assertStandsIn("guide/workflow-recipes.md", Checkouts.class);
     IntStream.rangeClosed(0, 20).forEach(id -> get(orders.handle("" + id, new Ordered(5))));
     runAfterAnOutage();
     IntStream.rangeClosed(1, 20).forEach(id -> get(payments.handle("" + id, new Approved())));

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The transfer and the recipes of {@code docs/guide/workflows.md}. */
+/** The transfer and the recipes of the guides to workflows and unique keys. */
 class WorkflowRecipesGuideTest {
   record Requested(String from, String to, long cents) {}
 
@@ -219,8 +219,9 @@ class WorkflowRecipesGuideTest {
 
   @Test
   void standInThePage() {
-    Guide.assertStandsIn(
-        "guide/workflows.md", Transfers.class, Charging.class, Backfill.class, Tickets.class);
+    Guide.assertStandsIn("guide/workflows.md", Transfers.class);
+    Guide.assertStandsIn("guide/workflow-recipes.md", Charging.class, Tickets.class);
+    Guide.assertStandsIn("guide/unique-keys.md", Backfill.class);
   }
 
   @Test

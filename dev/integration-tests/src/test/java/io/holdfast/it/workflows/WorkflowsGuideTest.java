@@ -151,8 +151,8 @@ class WorkflowsGuideTest {
 
   @Test
   void standInThePage() {
-    Guide.assertStandsIn(
-        "guide/workflows.md", Expiry.class, Stays.class, Registration.class, StaysTest.class);
+    Guide.assertStandsIn("guide/workflows.md", Expiry.class, Stays.class, StaysTest.class);
+    Guide.assertStandsIn("guide/unique-keys.md", Registration.class);
   }
 
   @Test

@@ -48,7 +48,7 @@ class WrappingGuideTest {
 
   @Test
   void standsInTheGuide() {
-    Guide.assertStandsIn("guide/event-store.md", UserRequired.class);
+    Guide.assertStandsIn("guide/wrapping.md", UserRequired.class);
   }
 
   @Test
