@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It finds the events that were acknowledged before its first page, and are not deleted. It
  * reads the writer logs for that time range, so its cost does not grow with the store. It also
- * reads those of later imports, and the later ones that release 186bd455 or earlier wrote. If the
- * logs do not cover the range, it reads all streams, and {@linkplain Page#scanReason says so}. It
- * writes nothing.
+ * reads those of later imports, and later logs that do not record how old their events can be (see
+ * {@code docs/operations/early-builds.md}). If the logs do not cover the range, it reads all
+ * streams, and {@linkplain Page#scanReason says so}. It writes nothing.
  *
  * <p>A wrapper of the store cannot filter the results, so the search is rejected unless each
  * wrapper {@linkplain ForwardingEventStore#allowsSearch allows it}. For the events of persistent
@@ -48,7 +48,8 @@ public final class EventSearch {
    * @param progress the estimated fraction of the search that is done, 0–1
    * @param searchedTo the time up to which the logs are searched; only events that were logged late
    *     may still follow with an earlier time. It stays at the search's beginning in a scan, and
-   *     while logs of earlier releases are read. On the last page, it is the search's end
+   *     while it reads logs that do not record how old their events can be. On the last page, it is
+   *     the search's end
    * @param scanReason why all streams are read; empty if only the logs for the time range are
    * @param continueFrom for {@link EventSearch#continueFrom}; empty if the search is complete. It
    *     fits into a URL, and is valid on all nodes with this version of Holdfast
@@ -107,8 +108,8 @@ public final class EventSearch {
   }
 
   /**
-   * Reads all streams. Use it if release 186bd455 or earlier has stored events with times that were
-   * over a minute in the future.
+   * Reads all streams. Use it for events that were stored with times over a minute in the future,
+   * if their log does not record that; see {@code docs/operations/early-builds.md}.
    */
   public EventSearch inAllStreams() {
     return new EventSearch(query.scanning(), correlationId);

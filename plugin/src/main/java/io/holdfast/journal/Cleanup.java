@@ -63,7 +63,7 @@ public final class Cleanup {
         persistenceIds,
         id ->
             steps
-                .eraseAllEvents(id)
+                .purgeAllEvents(id)
                 .thenCompose(done -> steps.deleteSnapshots(id, Long.MAX_VALUE))
                 .thenCompose(done -> steps.deleteState(id)));
   }
@@ -89,14 +89,14 @@ public final class Cleanup {
     return forEach(persistenceIds, id -> steps.deleteEvents(id, toSequenceNr));
   }
 
-  /** Removes the deleted events that the feed keeps. */
+  /** Purges the deleted events that the feed keeps: removes their rows. It erases no subject. */
   public CompletionStage<Done> eraseDeletedEvents(String persistenceId) {
     return eraseDeletedEvents(List.of(persistenceId));
   }
 
   /** Runs {@link #eraseDeletedEvents(String)} for each id. */
   public CompletionStage<Done> eraseDeletedEvents(List<String> persistenceIds) {
-    return forEach(persistenceIds, steps::eraseDeletedEvents);
+    return forEach(persistenceIds, steps::purgeDeletedEvents);
   }
 
   /** Deletes all snapshots, even if the events before them are deleted. */

@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  * its <em>owner</em>. Thread-safe.
  *
  * <p>A hidden field is not always a loss: a constructor may compute it from the others. So {@link
- * #modifySerializer} only notes the hidden fields of each class that Jackson meets. For each
+ * #modifySerializer} only records the hidden fields of each class that Jackson meets. For each
  * payload, {@link #lostField} then compares them with those of a copy that was read from the JSON.
  */
 final class HiddenFields extends BeanSerializerModifier {

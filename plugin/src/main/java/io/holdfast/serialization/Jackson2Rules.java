@@ -80,7 +80,7 @@ final class Jackson2Rules extends SimpleModule {
         Object beanOrClass,
         String name) {
       if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
-        RenamedFields.noteUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+        RenamedFields.recordUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
       }
       return false; // Jackson goes on as it is configured.
     }
@@ -114,7 +114,7 @@ final class Jackson2Rules extends SimpleModule {
           : null;
     }
 
-    /** The declared aliases, and those that {@link Reading#addOtherNames} has noted. */
+    /** The declared aliases, and those that {@link Reading#addOtherNames} has recorded. */
     @Override
     public @Nullable List<PropertyName> findPropertyAliases(Annotated member) {
       return otherNames.aliases(

@@ -163,7 +163,7 @@ final class RoundTripCheck {
         && !hasIds
         && type.getRawClass().isSealed()
         && !type.equals(rootType)) { // The event's type determines its class.
-      noteLoss(
+      recordLoss(
           path,
           type,
           "it has subclasses, and all would be read as this one; annotate it with @JsonTypeInfo and"
@@ -215,7 +215,7 @@ final class RoundTripCheck {
             property.getValueTypeDeserializer(),
             path + "." + property.getName());
       } else if (property instanceof CreatorProperty && losesField(type.getRawClass(), property)) {
-        noteLoss(
+        recordLoss(
             path,
             type,
             "its '%s' is read and never written; give it a getter, or annotate the field with @JsonProperty"
@@ -316,7 +316,7 @@ final class RoundTripCheck {
     hasOpenTypes |= !type.isEnumType() && !ClassUtil.isJDKClass(type.getRawClass());
     if (serializers.findKeySerializer(type, null) instanceof StdKeySerializers.Default
         && !hasOwnToString(type.getRawClass())) {
-      noteLoss(
+      recordLoss(
           path,
           type,
           "as the key of a map it is written by its toString, and would not be read as it was;"
@@ -357,7 +357,7 @@ final class RoundTripCheck {
     return new IllegalArgumentException(problem(path, type, reason));
   }
 
-  private void noteLoss(String path, JavaType type, String reason) {
+  private void recordLoss(String path, JavaType type, String reason) {
     if (loss == null) {
       loss = problem(path, type, reason);
     }

@@ -32,8 +32,8 @@ final class MovedClasses extends Remapper {
   /**
    * Writes the classes of a folder to another one, with today's names.
    *
-   * @param list has a line {@code former = today} for each class. A line for a package moves its
-   *     other classes, with their tests
+   * @param list has a line {@code former = today} for each class, and for each nested one with a
+   *     new name. A line for a package moves its other classes, with their tests
    */
   static void follow(Path list, Path classes, Path target) throws IOException {
     MovedClasses moves = new MovedClasses();
@@ -54,7 +54,7 @@ final class MovedClasses extends Remapper {
   public String map(String name) {
     String outer = name.split("\\$", 2)[0];
     String folder = outer.substring(0, Math.max(0, outer.lastIndexOf('/')));
-    for (String former : List.of(outer, folder)) {
+    for (String former : List.of(name, outer, folder)) {
       String base = former.startsWith(INTERNAL) ? INTERNAL : ROOT;
       String moved =
           former.startsWith(base) ? names.getProperty(former.substring(base.length())) : null;

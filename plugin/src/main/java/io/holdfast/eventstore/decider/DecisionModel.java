@@ -242,7 +242,7 @@ public abstract class DecisionModel<S> {
       return new Single<>(query, payloadType, next, evolve, evolveErased, firstRefusal);
     }
 
-    /** The event's effect. A refusal by {@code evolveErased} is noted, and the fold goes on. */
+    /** The event's effect. A refusal by {@code evolveErased} is recorded, and the fold goes on. */
     private UnaryOperator<S> step(
         StreamDomainEvent<?> event, List<CommandRefusedException> refusals) {
       if (!(event.payload() instanceof ErasedPayload)) {

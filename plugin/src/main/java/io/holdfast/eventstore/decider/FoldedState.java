@@ -125,7 +125,7 @@ record FoldedState<S>(
         next, firstVersion, lastVersion, limits, subjects, held, commandIds.after(events));
   }
 
-  /** Notes that the state has the personal data of these events. */
+  /** Records that the state has the personal data of these events. */
   FoldedState<S> holding(List<StreamDomainEvent<?>> events) {
     Set<String> known = subjects;
     for (StreamDomainEvent<?> event : events) {

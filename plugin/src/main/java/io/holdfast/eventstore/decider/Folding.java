@@ -165,7 +165,7 @@ final class Folding<S, E> {
               } else if (cause != null && !(cause instanceof RejectedException)) {
                 throw new CompletionException(cause);
               }
-              service.states.noteLogged(
+              service.states.recordLogged(
                   streamId, version); // Also if it is closed, or cannot be written.
               return true;
             });
@@ -429,7 +429,7 @@ final class Folding<S, E> {
             ? folded.after(events, appended.currentVersion())
             : folded.evolvedTo(afterDecisions, events, appended.currentVersion());
     appendedEvents = appended.events().size();
-    service.states.noteLogged(streamId, appended.currentVersion());
+    service.states.recordLogged(streamId, appended.currentVersion());
     cacheNowOrOnRelease();
   }
 

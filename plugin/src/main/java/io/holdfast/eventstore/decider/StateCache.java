@@ -50,7 +50,7 @@ final class StateCache<S> {
     states.remove(streamId);
   }
 
-  synchronized void noteLogged(String streamId, long version) {
+  synchronized void recordLogged(String streamId, long version) {
     logged.merge(streamId, version, Math::max);
   }
 

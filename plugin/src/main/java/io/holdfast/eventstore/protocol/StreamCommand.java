@@ -26,8 +26,8 @@ public sealed interface StreamCommand extends StreamMessage {
    *
    * @param expectedVersion the condition that the stream must meet
    * @param idsDrawnAt when the event's id was generated for this message alone, in milliseconds
-   *     since 1970. Only nodes of earlier releases use it, to save the lookup of a recent id. Empty
-   *     if the id comes from elsewhere, or if the append is sent again
+   *     since 1970. The receiving node may use it to save the lookup of a recent id. Empty if the
+   *     id comes from elsewhere, or if the append is sent again
    */
   record Append(
       EventData event,

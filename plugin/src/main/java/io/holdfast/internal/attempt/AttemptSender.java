@@ -174,7 +174,7 @@ public final class AttemptSender {
       }
     }
 
-    /** Notes that an answered attempt has taken the stream from one version to the other. */
+    /** Records that an answered attempt has taken the stream from one version to the other. */
     @GuardedBy("this")
     void advance(long from, long to) {
       if (nextTicket != null && nextTicket.ticket.version() == from) {
@@ -280,7 +280,7 @@ public final class AttemptSender {
     }
 
     /**
-     * Notes that the caller has had its answer. An attempt that was sent goes on, and holds up
+     * Records that the caller has had its answer. An attempt that was sent goes on, and holds up
      * later ones. Any other is never sent, and must be closed.
      */
     public void setOverdue() {

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * The retry loop creates it, and passes it to each attempt. Thread-safe.
  *
  * <p>For example, an attempt with a {@link Ticket} of version 5 gets no answer, which is
- * {@linkplain #addUnanswered noted} here. The retry carries that note. So the stream shuts the
+ * {@linkplain #addUnanswered recorded} here. The retry carries that record. So the stream shuts the
  * first attempt out, and looks for its events after version 5. If these are deleted, the call is
  * <em>untraceable</em>.
  */
@@ -68,12 +68,12 @@ public final class Call {
     return byStream.getOrDefault(streamId, Unanswered.NONE);
   }
 
-  /** Notes that an attempt with this ticket may have taken effect, or still may. */
+  /** Records that an attempt with this ticket may have taken effect, or still may. */
   public synchronized void addUnanswered(String streamId, Ticket ticket) {
     byStream.put(streamId, unanswered(streamId).with(ticket));
   }
 
-  /** Notes that an attempt may have gone to a node that asks for no ticket. */
+  /** Records that an attempt may have gone to a node that asks for no ticket. */
   public synchronized void addEarlierRelease() {
     mayHaveReachedEarlierRelease = true;
   }

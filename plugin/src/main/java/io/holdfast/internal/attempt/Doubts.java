@@ -62,7 +62,7 @@ public final class Doubts {
         (id, known) -> new Doubt((known == null ? Unanswered.NONE : known.attempts).with(ticket)));
   }
 
-  /** Notes that these terms have ended. If a further attempt is unanswered by now, all stay. */
+  /** Records that these terms have ended. If a further attempt is unanswered by now, all stay. */
   void ended(String streamId, Doubt named) {
     byStream.remove(streamId, named);
   }

@@ -442,11 +442,11 @@ final class CassandraConnection {
     StorageException failure = lastFailure;
     // Only the waiting callers are told. If an attempt succeeds at this moment, later callers get
     // its result.
-    waiting.completeExceptionally(failure == null ? silence() : failure);
+    waiting.completeExceptionally(failure == null ? noAnswer() : failure);
   }
 
   /** Not logged: this JVM may be the slow one. If Cassandra is, the attempt fails and says so. */
-  private StorageException silence() {
+  private StorageException noAnswer() {
     String message =
         ("Cassandra at %s has not answered for %s s (%s); attempts go on. Check"
                 + " datastax-java-driver.basic.contact-points, and whether the nodes are frozen or"

@@ -32,7 +32,7 @@ import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.BatchCopy;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -416,8 +416,8 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   @Override
-  public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
-    return with(tables -> tables.commitLog().annex().insertNotes(notes));
+  public CompletionStage<Void> insertPointers(List<BatchPointer> pointers) {
+    return with(tables -> tables.commitLog().annex().insertPointers(pointers));
   }
 
   @Override

@@ -72,7 +72,7 @@ final class EventIndex {
   void add(EventData event) {
     version++;
     recent[indexOf(version)] = Entry.of(version, event);
-    Name.forEach(event.type(), event.tags(), name -> noteLastVersion(name, version));
+    Name.forEach(event.type(), event.tags(), name -> recordLastVersion(name, version));
   }
 
   private int indexOf(long eventVersion) {
@@ -84,7 +84,7 @@ final class EventIndex {
   }
 
   /** Call it in version order. Evicts the oldest names if they are too many or too old. */
-  private void noteLastVersion(Name name, long lastVersion) {
+  private void recordLastVersion(Name name, long lastVersion) {
     lastVersions.remove(name); // So that put moves it to the end.
     lastVersions.put(name, lastVersion);
     for (Iterator<Long> oldest = lastVersions.values().iterator(); oldest.hasNext(); ) {
@@ -115,8 +115,8 @@ final class EventIndex {
     Collections.reverse(older); // A search lists the highest version first.
     lastVersions.clear();
     namesKnownAbove = search.namesAbove();
-    older.forEach(name -> noteLastVersion(name, search.names().getOrDefault(name, 0L)));
-    newer.forEach(this::noteLastVersion);
+    older.forEach(name -> recordLastVersion(name, search.names().getOrDefault(name, 0L)));
+    newer.forEach(this::recordLastVersion);
   }
 
   /** {@link #find} sees all events above this version. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Searches stored events backwards for one that violates an append's condition "no event matches".
  * For example, the condition covers the events after 20, and the {@link EventIndex} knows only
  * those after 900. The search visits 900 ({@code to}) down to 21 ({@code above} is 20), up to the
- * first match. It also notes the <em>names</em>, the types and tags, that it sees. The index takes
- * them over, so the next append may need no search. Used by one thread at a time.
+ * first match. It also records the <em>names</em>, the types and tags, that it sees. The index
+ * takes them over, so the next append may need no search. Used by one thread at a time.
  */
 public final class EventSearch {
   /**
@@ -35,11 +35,11 @@ public final class EventSearch {
   private final long streamVersion;
   private final int maxNames;
 
-  /** The names that were noted, with their last versions; the highest version comes first. */
+  /** The names that were recorded, with their last versions; the highest version comes first. */
   private final Map<Name, Long> names = new LinkedHashMap<>();
 
-  /** The names of all events above this version, up to {@link #to}, were noted. */
-  private long notedAbove;
+  /** The names of all events above this version, up to {@link #to}, were recorded. */
+  private long recordedAbove;
 
   private boolean isFull;
   private @Nullable Entry found;
@@ -51,7 +51,7 @@ public final class EventSearch {
     this.to = to;
     this.streamVersion = streamVersion;
     this.maxNames = maxNames;
-    this.notedAbove = to;
+    this.recordedAbove = to;
   }
 
   /** Searches events in memory. */
@@ -65,18 +65,18 @@ public final class EventSearch {
 
   /** Looks at the next event, from {@link #to} down. Returns whether to go on. */
   boolean visit(long eventVersion, String id, String type, Set<String> tags) {
-    note(eventVersion, type, tags);
+    recordNames(eventVersion, type, tags);
     if (query.matches(type, tags)) {
       found = new Entry(eventVersion, id, type, tags);
     }
     return found == null;
   }
 
-  private void note(long eventVersion, String type, Set<String> tags) {
+  private void recordNames(long eventVersion, String type, Set<String> tags) {
     isFull |= names.size() + tags.size() >= maxNames; // The type needs room, too.
     if (!isFull) {
       Name.forEach(type, tags, name -> names.putIfAbsent(name, eventVersion));
-      notedAbove = eventVersion - 1;
+      recordedAbove = eventVersion - 1;
     }
   }
 
@@ -89,10 +89,10 @@ public final class EventSearch {
     return names;
   }
 
-  /** Names that were not noted do not occur between this version and {@link #to}. */
+  /** Names that were not recorded do not occur between this version and {@link #to}. */
   long namesAbove() {
     boolean hasStoppedEarly = isFull || found != null;
-    return hasStoppedEarly ? notedAbove : above;
+    return hasStoppedEarly ? recordedAbove : above;
   }
 
   long above() {

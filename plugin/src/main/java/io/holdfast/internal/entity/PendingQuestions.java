@@ -105,7 +105,7 @@ final class PendingQuestions {
   }
 
   /**
-   * Notes that a request begins whose success answers the queries that wait now.
+   * Records that a request begins whose success answers the queries that wait now.
    *
    * @return leaves out the queries of a failed request, which may have had their preview
    */

@@ -57,7 +57,7 @@ public final class Retention {
     nextSearch = now.plus(INTERVAL);
   }
 
-  /** Notes that there are more events than the search could cover. */
+  /** Records that there are more events than the search could cover. */
   void searchAgain() {
     nextSearch = Instant.MIN;
     commandsGoFirst = true;

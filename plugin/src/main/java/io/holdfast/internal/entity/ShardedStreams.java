@@ -53,14 +53,14 @@ import org.jspecify.annotations.Nullable;
  * {@link StreamRequests}. Events, snapshots and keys are read directly from Cassandra. No other
  * class of this package may use Cassandra, so the checks of readiness are here, too.
  *
- * <p>A write here is one attempt of a {@link Call}. If its effect stays open, {@code mayAct} notes
- * its ticket in the call, so that the retry can shut it out.
+ * <p>A write here is one attempt of a {@link Call}. If its effect stays open, {@code mayAct}
+ * records its ticket in the call, so that the retry can shut it out.
  */
 public final class ShardedStreams implements Streams {
   /** The attempts of a query that share the read timeout. */
   private static final int QUERY_ATTEMPTS = 3;
 
-  private static final Duration BASE_SILENCE = Duration.ofMillis(400);
+  private static final Duration BASE_PROBE_TIMEOUT = Duration.ofMillis(400);
 
   private final StreamHost host;
   private final Failover failover;
@@ -154,7 +154,7 @@ public final class ShardedStreams implements Streams {
     private final Call call;
     private final long beganNanos = System.nanoTime();
 
-    /** By stream. The call notes them only at the commit: before it, no part can take effect. */
+    /** By stream. The call records them only at the commit: before it, no part can take effect. */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
     private final Map<ActorRef<StreamCommand>, Destination> waiting = new ConcurrentHashMap<>();
@@ -178,7 +178,7 @@ public final class ShardedStreams implements Streams {
                   timeout,
                   AttemptReply.Reserved.class,
                   reserved -> onReserved.run());
-      Duration maxSilence = transaction.isPresent() ? maxSilence() : null;
+      Duration probeTimeout = transaction.isPresent() ? probeTimeout() : null;
       holdsStream =
           transaction.isPresent(); // The next part follows only if this one has its stream.
       Destination target = new Destination(part.streamId(), failover.routeOf(part.streamId()));
@@ -195,7 +195,7 @@ public final class ShardedStreams implements Streams {
                   /* writes= */ false, // Only the commit changes the stream.
                   AttemptSender.Wanted.ANY,
                   /* mayAct= */ ticket -> tickets.put(part.streamId(), ticket),
-                  maxSilence,
+                  probeTimeout,
                   lateReply -> transaction.ifPresent(id -> release(id, lateReply)),
                   reservedTo),
               timeout);
@@ -210,12 +210,13 @@ public final class ShardedStreams implements Streams {
     }
 
     /**
-     * How long the next part waits for a silent shard. A prepared stream holds up the hand-off of
-     * its shard, and the next part may wait for just that hand-off. So from the second part on, the
-     * wait is limited. The limit grows with the time spent so far, to allow for a slow node.
+     * How long the next part waits for an unresponsive shard. A prepared stream holds up the
+     * hand-off of its shard, and the next part may wait for just that hand-off. So from the second
+     * part on, the wait is limited. The limit grows with the time spent so far, to allow for a slow
+     * node.
      */
-    private @Nullable Duration maxSilence() {
-      return holdsStream ? BASE_SILENCE.plusNanos(System.nanoTime() - beganNanos) : null;
+    private @Nullable Duration probeTimeout() {
+      return holdsStream ? BASE_PROBE_TIMEOUT.plusNanos(System.nanoTime() - beganNanos) : null;
     }
 
     /** Frees a stream that was prepared after the transaction had given its part up. */

@@ -112,7 +112,7 @@ final class StreamAccess {
         CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
         task,
         () -> {
-          markLeavingAndEndIfAlone();
+          setLeavingAndEndIfAlone();
           return CompletableFuture.completedFuture(Done.getInstance());
         });
     String exiting = CoordinatedShutdown.PhaseClusterExiting();
@@ -177,8 +177,8 @@ final class StreamAccess {
     waitEnd.complete(null);
   }
 
-  /** Notes a shutdown. Access ends once no other host is left: sharding would drop messages. */
-  private synchronized void markLeavingAndEndIfAlone() {
+  /** Records a shutdown. Access ends once no other host is left: sharding would drop messages. */
+  private synchronized void setLeavingAndEndIfAlone() {
     reason = SHUTS_DOWN;
     isLeaving = true;
     if (state != State.OPEN || !hasJoined() || handoffs.otherRegion() == null) {
@@ -205,7 +205,7 @@ final class StreamAccess {
   /** Whether requests can be sent. In a shutdown, it ends the access if no other host is left. */
   boolean isOpen() {
     if (isLeaving) {
-      markLeavingAndEndIfAlone(); // The other hosts may have left meanwhile.
+      setLeavingAndEndIfAlone(); // The other hosts may have left meanwhile.
     }
     return state == State.OPEN;
   }
@@ -298,7 +298,7 @@ final class StreamAccess {
     }
 
     private Behavior<Object> onRegionStop() {
-      markLeavingAndEndIfAlone();
+      setLeavingAndEndIfAlone();
       return hasEnded() ? Behaviors.stopped() : this;
     }
 

@@ -68,7 +68,7 @@ final class StreamRequests {
    * @param writes whether it alone can change the stream. A part of a transaction cannot
    * @param ticket which tickets it may use
    * @param mayAct gets the attempt's ticket if the reply, or its absence, leaves the effect open
-   * @param maxSilence how long its shard may answer no probe before it fails; null for no limit
+   * @param probeTimeout how long its shard may answer no probe before it fails; null for no limit
    * @param late gets a reply that comes after the attempt was given up
    * @param reservedTo see {@link Attempt}
    */
@@ -78,7 +78,7 @@ final class StreamRequests {
       boolean writes,
       Wanted ticket,
       Consumer<Ticket> mayAct,
-      @Nullable Duration maxSilence,
+      @Nullable Duration probeTimeout,
       Consumer<Object> late,
       @Nullable ActorRef<AttemptReply.Reserved> reservedTo) {
     Write(Call call, int events, boolean writes, Wanted ticket, Consumer<Ticket> mayAct) {
@@ -88,7 +88,7 @@ final class StreamRequests {
           writes,
           ticket,
           mayAct,
-          /* maxSilence= */ null,
+          /* probeTimeout= */ null,
           /* late= */ reply -> {},
           /* reservedTo= */ null);
     }
@@ -273,7 +273,7 @@ final class StreamRequests {
               replyTo -> new Attempt(command.apply(replyTo.narrow()), stamp, write.reservedTo());
           send(
               request,
-              () -> askOnRoute(request, message, write.maxSilence(), timeLeft(deadline)),
+              () -> askOnRoute(request, message, write.probeTimeout(), timeLeft(deadline)),
               reply -> onReply(request, sent, write, reply));
         };
     Unanswered earlier = write.call().unanswered(streamId);
@@ -289,10 +289,10 @@ final class StreamRequests {
     return request
         .reply()
         .thenApply(type::cast)
-        .whenComplete((reply, failure) -> noteOutcome(entry, write, reply, hasOldNodes));
+        .whenComplete((reply, failure) -> recordOutcome(entry, write, reply, hasOldNodes));
   }
 
-  private static void noteOutcome(
+  private static void recordOutcome(
       AttemptSender.Entry entry, Write write, @Nullable StreamReply reply, boolean hasOldNodes) {
     // Closing records a doubt if needed, and lets the stream's next attempts go.
     Optional<Ticket> usedTicket = entry.close(reply, write.events());
@@ -410,12 +410,12 @@ final class StreamRequests {
   private Future<Object> askOnRoute(
       Request request,
       Function<ActorRef<Object>, Object> message,
-      @Nullable Duration maxSilence,
+      @Nullable Duration probeTimeout,
       Duration timeout) {
     Function<ActorRef<Object>, ShardingEnvelope<Object>> envelope =
         replyTo -> new ShardingEnvelope<>(request.streamId(), message.apply(replyTo));
     return request.route().equals(Route.SHARDING)
-        ? ask(handoffs.regionFor(request, maxSilence), envelope, timeout)
+        ? ask(handoffs.regionFor(request, probeTimeout), envelope, timeout)
         : ask(
             failover.diversion(),
             replyTo -> new Failover.Diverted(request.route(), envelope.apply(replyTo)),

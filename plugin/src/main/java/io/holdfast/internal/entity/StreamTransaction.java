@@ -207,7 +207,7 @@ final class StreamTransaction {
             failure -> {
               Throwable cause = Stages.unwrap(failure);
               return cause instanceof TimeoutException
-                  ? Streams.SILENT_PART
+                  ? Streams.UNANSWERED_PART
                   : new StreamReply.Unavailable("it gave no answer: " + cause.getMessage());
             });
   }

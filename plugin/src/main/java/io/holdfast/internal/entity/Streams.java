@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Streams {
   /** Stands for the missing answer to a part of a transaction, which is then never committed. */
-  StreamReply.Unavailable SILENT_PART = new StreamReply.Unavailable("it gave no answer in time");
+  StreamReply.Unavailable UNANSWERED_PART =
+      new StreamReply.Unavailable("it gave no answer in time");
 
   /**
    * See {@link io.holdfast.eventstore.protocol.StreamCommand.AppendBatch}. The stream checks the

@@ -13,8 +13,8 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
 /**
- * Passes everything on. {@link Subscriptions} restarts a failed feed, so its reader sees only
- * silence. This stage sees the failure before the restart, and tells the reader's {@link
+ * Passes everything on. {@link Subscriptions} restarts a failed feed, so its reader sees only a
+ * pause. This stage sees the failure before the restart, and tells the reader's {@link
  * WaitListener}.
  */
 final class RetryNotice<T> extends GraphStage<FlowShape<T, T>> {

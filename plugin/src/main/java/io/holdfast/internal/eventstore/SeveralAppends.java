@@ -115,8 +115,8 @@ record SeveralAppends(StreamAppends appends) {
   }
 
   /**
-   * Retries while a stream is silent and the call has time. Such a try stores nothing, so it leaves
-   * no doubt.
+   * Retries while a stream is unresponsive and the call has time. Such a try stores nothing, so it
+   * leaves no doubt.
    */
   private CompletionStage<Try> tryUntilAnswered(
       List<Part> parts, boolean freshIds, Call call, Moment began) {
@@ -127,7 +127,7 @@ record SeveralAppends(StreamAppends appends) {
             tried -> {
               Duration backoff = Backoff.OF_WRITES.jittered(1);
               boolean retries =
-                  Set.copyOf(tried.replies().values()).equals(Set.of(Streams.SILENT_PART))
+                  Set.copyOf(tried.replies().values()).equals(Set.of(Streams.UNANSWERED_PART))
                       && window.clocks().remaining(window.timeout(), began).compareTo(backoff) > 0
                       && !window.streams().hasEnded();
               return retries

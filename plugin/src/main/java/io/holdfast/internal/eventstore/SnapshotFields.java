@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * whose JSON lacks a field of its class ({@link #requireWhole}).
  *
  * <p>But a field may be missing for a good reason, as when a constructor computes it. The
- * serializer now refuses to lose a value, so such a snapshot is {@link #marked} when it is saved,
+ * serializer now refuses to lose a value, so such a snapshot is {@link #flagged} when it is saved,
  * and trusted.
  */
 final class SnapshotFields {
@@ -39,8 +39,8 @@ final class SnapshotFields {
 
   private SnapshotFields() {}
 
-  /** Reads a state back that was just written, and marks it if its JSON lacks a field. */
-  static SerializedPayload marked(
+  /** Reads a state back that was just written, and flags it if its JSON lacks a field. */
+  static SerializedPayload flagged(
       EventSerializer serializer, String type, SerializedPayload state) {
     try {
       return serializer.deserialize(type, state).stream()
@@ -53,7 +53,7 @@ final class SnapshotFields {
   }
 
   /** The state as the serializer has written it. */
-  static SerializedPayload unmarked(SerializedPayload stored) {
+  static SerializedPayload unflagged(SerializedPayload stored) {
     String mime = stored.contentType();
     return mime.endsWith(CHECKED)
         ? new SerializedPayload(mime.substring(0, mime.length() - CHECKED.length()), stored.bytes())

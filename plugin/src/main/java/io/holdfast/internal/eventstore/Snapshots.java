@@ -99,7 +99,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
             snapshot.schemaVersion()),
         snapshot.version(),
         type,
-        SnapshotFields.marked(serializer, type, serializer.serialize(type, snapshot.state())));
+        SnapshotFields.flagged(serializer, type, serializer.serialize(type, snapshot.state())));
   }
 
   /** Calls the serializer, and tells it to fail rather than lose a field. A failure rejects. */
@@ -159,7 +159,7 @@ record Snapshots(Streams streams, EventCodec codec, StreamLimits limits) {
     try {
       List<TypedPayload> read =
           ErrorsAsExceptions.call(
-              () -> withKeys.deserialize(data.type(), SnapshotFields.unmarked(data.state())));
+              () -> withKeys.deserialize(data.type(), SnapshotFields.unflagged(data.state())));
       if (read.size() != 1) {
         reason = "it is read as %s objects".formatted(read.size());
       } else if (read.get(0).payload() instanceof ErasedPayload erased) {

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Normal: the nodes exchange only {@link Pings}.
- *   <li>C is silent, and becomes a <em>suspect</em>. At each tick, A asks B and itself for a
+ *   <li>C is unresponsive, and becomes a <em>suspect</em>. At each tick, A asks B and itself for a
  *       <em>report</em>: whom they reach, and which shards they host.
  *   <li>The {@link RoutingRule} <em>diverts</em>: C's streams get temporary actors, {@link
  *       StandIns}, on A and B. Requests in flight on a former route are retried.

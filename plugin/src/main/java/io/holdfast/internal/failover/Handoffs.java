@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * of a shard to another node. Their callers then retry them long before the timeout. Thread-safe.
  *
  * <ol>
- *   <li>{@link #regionFor} notes in which {@link ShardStay}, one life of the shard's actor, a
+ *   <li>{@link #regionFor} records in which {@link ShardStay}, one life of the shard's actor, a
  *       request is sent. A stay begins with a first <em>probe</em>, which finds that actor.
  *   <li>While the request has no answer, the {@link Watcher} sends further probes. All probes are
  *       Pekko's own messages, so nodes of any release answer.
@@ -83,13 +83,13 @@ public final class Handoffs {
   /**
    * Must be called right before each message of a request. Returns the region that takes it.
    *
-   * @param maxSilence after which a shard that answers no probe fails the request, because the
+   * @param probeTimeout after which a shard that answers no probe fails the request, because the
    *     hand-off may wait for its caller; {@code null} to wait for the shard
    */
   public org.apache.pekko.actor.typed.ActorRef<ShardingEnvelope<Object>> regionFor(
-      Request request, @Nullable Duration maxSilence) {
+      Request request, @Nullable Duration probeTimeout) {
     ShardStay stay = findOrBeginStay(request.streamId());
-    request.sent = new ShardStay.Sent(stay, System.nanoTime(), maxSilence);
+    request.sent = new ShardStay.Sent(stay, System.nanoTime(), probeTimeout);
     return Adapter.toTyped((ActorRef) stay.region);
   }
 
@@ -206,7 +206,7 @@ public final class Handoffs {
         return;
       }
       ShardStay stay = findOrBeginStay(request.streamId());
-      // Gives up if the stay is newer than the request and has found its actor, or at maxSilence.
+      // Gives up if the stay is newer than the request and has found its actor, or at probeTimeout.
       ShardStay.Step step = stay.next(sent, System.nanoTime());
       if (step == ShardStay.Step.PROBE) {
         // Probe with Identify: an actor that only StartEntity has started would never be evicted.

@@ -15,7 +15,7 @@ import org.apache.pekko.cluster.MemberStatus;
 
 /**
  * The members of this node's data centre, for {@link FailoverActor}. A <em>suspect</em> is a member
- * that is down, or silent by {@link Pings} or Pekko's failure detector. Not thread-safe.
+ * that is down, or unresponsive by {@link Pings} or Pekko's failure detector. Not thread-safe.
  */
 final class Membership {
   private static final long RETURN_MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
@@ -25,7 +25,7 @@ final class Membership {
 
   private final Cluster cluster;
   private final Pings pings;
-  private final Map<String, Long> silentSince = new HashMap<>();
+  private final Map<String, Long> unresponsiveSince = new HashMap<>();
   private final Map<String, List<Long>> returnTimes = new HashMap<>();
   private final Set<String> seenLeaving = new HashSet<>();
   private List<Node> members = List.of();
@@ -60,7 +60,7 @@ final class Membership {
     return members.stream().map(Node::id).filter(id -> !suspects.contains(id)).toList();
   }
 
-  /** Notes that a member has returned after a failover. A slow member returns repeatedly. */
+  /** Records that a member has returned after a failover. A slow member returns repeatedly. */
   void returned(String id, long now) {
     returnTimes.computeIfAbsent(id, added -> new ArrayList<>()).add(now);
   }
@@ -82,8 +82,8 @@ final class Membership {
         if (cluster.failureDetector().isMonitoring(member.address())) {
           watched.add(node.id());
         }
-        boolean isSilent = isUnreachable(member, state) || pings.isSilent(node.id());
-        if (updateSuspicion(node, isSilent, now)) {
+        boolean isUnresponsive = isUnreachable(member, state) || pings.isUnresponsive(node.id());
+        if (updateSuspicion(node, isUnresponsive, now)) {
           suspected.add(node.id());
         }
       }
@@ -102,7 +102,7 @@ final class Membership {
         leftInOrder.put(node.id(), seenLeaving.remove(node.id()) || wasJoiningOrExiting);
       }
     }
-    silentSince.keySet().retainAll(present);
+    unresponsiveSince.keySet().retainAll(present);
     returnTimes.keySet().retainAll(present);
     members = found;
     return leftInOrder;
@@ -118,15 +118,15 @@ final class Membership {
         : state.unreachable().contains(member);
   }
 
-  /** Notes since when a member is silent, and returns whether it is a suspect now. */
-  private boolean updateSuspicion(Node node, boolean isSilent, long now) {
-    if (node.status() != Node.Status.UP || !isSilent) {
-      silentSince.remove(node.id());
+  /** Records since when a member is unresponsive, and returns whether it is a suspect now. */
+  private boolean updateSuspicion(Node node, boolean isUnresponsive, long now) {
+    if (node.status() != Node.Status.UP || !isUnresponsive) {
+      unresponsiveSince.remove(node.id());
       return node.status() == Node.Status.DOWN;
     }
     int recentReturns = returnTimes.getOrDefault(node.id(), List.of()).size();
-    long silentNanos = now - silentSince.computeIfAbsent(node.id(), added -> now);
-    return silentNanos >= (recentReturns - 1) * GRACE_NANOS;
+    long unresponsiveNanos = now - unresponsiveSince.computeIfAbsent(node.id(), added -> now);
+    return unresponsiveNanos >= (recentReturns - 1) * GRACE_NANOS;
   }
 
   private static Node.Status statusOf(Member member) {

@@ -42,7 +42,9 @@ public final class OpenRequests {
       return reply;
     }
 
-    /** Notes that the stream has sent the message back for lack of a ticket, so it is not lost. */
+    /**
+     * Records that the stream has sent the message back for lack of a ticket, so it is not lost.
+     */
     public void returned() {
       sent = null;
     }
@@ -82,7 +84,7 @@ public final class OpenRequests {
     open.forEach(action);
   }
 
-  /** Notes that these requests may never be answered, whatever happens to their routes later. */
+  /** Records that these requests may never be answered, whatever happens to their routes later. */
   void doubt(Predicate<Request> mayBeLost) {
     open.stream().filter(mayBeLost).forEach(request -> request.mayBeLost = true);
   }

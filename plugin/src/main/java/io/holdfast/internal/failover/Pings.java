@@ -8,14 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Finds silent peers in half the time of Pekko's failure detector, because a false suspicion costs
- * only claims. Time is counted in rounds of pings, so a pause of this node blames nobody. Any
- * answer counts, so a slow peer is not silent. Not thread-safe.
+ * Finds unresponsive peers in half the time of Pekko's failure detector, because a false suspicion
+ * costs only claims. Time is counted in rounds of pings, so a pause of this node blames nobody. Any
+ * answer counts, so a slow peer is not unresponsive. Not thread-safe.
  */
 final class Pings {
-  private static final Duration LEAST_SILENCE = Duration.ofSeconds(2);
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
 
-  private final long roundsOfSilence;
+  private final long timeoutRounds;
   private final Map<String, Long> unansweredByPeer = new HashMap<>();
 
   Pings(Config config, Duration pingInterval) {
@@ -25,10 +25,10 @@ final class Pings {
             .getDuration("heartbeat-interval")
             .plus(detector.getDuration("acceptable-heartbeat-pause"))
             .dividedBy(2);
-    roundsOfSilence = Math.max(half.dividedBy(pingInterval), LEAST_SILENCE.dividedBy(pingInterval));
+    timeoutRounds = Math.max(half.dividedBy(pingInterval), MIN_TIMEOUT.dividedBy(pingInterval));
   }
 
-  /** Notes a round of pings, and forgets all other peers. */
+  /** Records a round of pings, and forgets all other peers. */
   void sent(Collection<String> peers) {
     unansweredByPeer.keySet().retainAll(peers);
     peers.forEach(peer -> unansweredByPeer.merge(peer, 1L, Long::sum));
@@ -38,7 +38,7 @@ final class Pings {
     unansweredByPeer.remove(peer);
   }
 
-  boolean isSilent(String peer) {
-    return unansweredByPeer.getOrDefault(peer, 0L) >= roundsOfSilence;
+  boolean isUnresponsive(String peer) {
+    return unansweredByPeer.getOrDefault(peer, 0L) >= timeoutRounds;
   }
 }

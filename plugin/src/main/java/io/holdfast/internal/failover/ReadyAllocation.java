@@ -128,7 +128,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     Map<ActorRef, IndexedSeq<String>> regions = CollectionConverters.asJava(current);
     askReadiness(regions, /* alsoReady= */ false);
     openAllocations++;
-    return choose(requester, shard, regions).transform(home -> noteHome(shard, home), DIRECT);
+    return choose(requester, shard, regions).transform(home -> recordHome(shard, home), DIRECT);
   }
 
   /** Lets the usual strategy choose among the most ready regions, with their promised shards. */
@@ -151,7 +151,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     return request == null || hasAnswered ? Future.successful(region) : after(request, chooseAgain);
   }
 
-  private synchronized Try<ActorRef> noteHome(String shard, Try<ActorRef> home) {
+  private synchronized Try<ActorRef> recordHome(String shard, Try<ActorRef> home) {
     openAllocations--;
     if (openAllocations == 0) {
       promised.clear();
@@ -223,7 +223,7 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
         (region, goesOn) -> {
           boolean wasWaiting = goesOn.complete(hasMore);
           if (wasWaiting && !hasMore && region.path().address().hasLocalScope()) {
-            // This node's coordinator moves next, and is silent for about a second. Let all
+            // This node's coordinator moves next, and does not answer for about a second. Let all
             // regions learn the homes of the shards before that.
             hosts.forEach(host -> placed.forEach(shard -> locate.accept(host, shard)));
           }
@@ -269,13 +269,13 @@ final class ReadyAllocation implements ActorSystemDependentAllocationStrategy {
     for (ActorRef region : regions.keySet()) {
       if ((alsoReady || states.get(region) != State.READY)
           && !readinessRequests.containsKey(region)) {
-        var noted = readiness.apply(region).thenAccept(state -> noteState(region, state));
-        readinessRequests.put(region, noted.toCompletableFuture());
+        var recorded = readiness.apply(region).thenAccept(state -> recordState(region, state));
+        readinessRequests.put(region, recorded.toCompletableFuture());
       }
     }
   }
 
-  private synchronized void noteState(ActorRef region, State state) {
+  private synchronized void recordState(ActorRef region, State state) {
     states.put(region, state);
   }
 

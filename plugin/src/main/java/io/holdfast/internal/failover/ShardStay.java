@@ -24,8 +24,8 @@ final class ShardStay {
 
   private static final Backoff PROBES = Backoff.ofMillis(200, 2_000);
 
-  /** An unanswered message. {@code maxSilence} limits how long its shard may ignore a probe. */
-  record Sent(ShardStay stay, long nanos, @Nullable Duration maxSilence) {}
+  /** An unanswered message. {@code probeTimeout} limits how long its shard may ignore a probe. */
+  record Sent(ShardStay stay, long nanos, @Nullable Duration probeTimeout) {}
 
   enum Step {
     WAIT,
@@ -43,17 +43,17 @@ final class ShardStay {
   private long probedNanos;
 
   private int unansweredProbes = 1; // the first probe
-  private long silentSinceNanos; // when the oldest unanswered probe was sent
+  private long unansweredSinceNanos; // when the oldest unanswered probe was sent
 
   /** Must be called when the first probe is sent. */
   ShardStay(Object region, long now) {
     this.region = region;
     this.beganNanos = now;
     this.probedNanos = now;
-    this.silentSinceNanos = now;
+    this.unansweredSinceNanos = now;
   }
 
-  /** Notes the answer to the first probe. */
+  /** Records the answer to the first probe. */
   void found(Object shard, Object onNode, long now) {
     if (shardActor == null) {
       shardActor = shard;
@@ -63,7 +63,7 @@ final class ShardStay {
     unansweredProbes = 0;
   }
 
-  /** Notes the answer to a further probe, and returns whether it ends the stay. */
+  /** Records the answer to a further probe, and returns whether it ends the stay. */
   boolean endsWithAnswerOf(Object answeringNode) {
     unansweredProbes = 0;
     return !answeringNode.equals(node); // The node is null until the first probe is answered.
@@ -77,19 +77,19 @@ final class ShardStay {
   Step next(Sent sent, long now) {
     boolean hasNewActor = sent.stay() != this && shardActor != null;
     boolean isLost = hasNewActor && now - foundNanos >= GRACE_NANOS;
-    Duration maxSilence = sent.maxSilence();
+    Duration probeTimeout = sent.probeTimeout();
     long waited = now - sent.nanos();
-    long silence = Math.min(waited, now - silentSinceNanos);
-    boolean isSilentTooLong =
-        maxSilence != null && unansweredProbes > 0 && silence >= maxSilence.toNanos();
-    if (isLost || isSilentTooLong) {
+    long unansweredNanos = Math.min(waited, now - unansweredSinceNanos);
+    boolean hasTimedOut =
+        probeTimeout != null && unansweredProbes > 0 && unansweredNanos >= probeTimeout.toNanos();
+    if (isLost || hasTimedOut) {
       return Step.GIVE_UP;
     }
     long probeInterval = PROBES.after(Math.max(1, unansweredProbes)).toNanos();
     if (Math.min(waited, now - probedNanos) < probeInterval) {
       return Step.WAIT;
     }
-    silentSinceNanos = unansweredProbes == 0 ? now : silentSinceNanos;
+    unansweredSinceNanos = unansweredProbes == 0 ? now : unansweredSinceNanos;
     probedNanos = now;
     unansweredProbes++;
     return Step.PROBE;

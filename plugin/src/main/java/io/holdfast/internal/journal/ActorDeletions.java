@@ -20,11 +20,11 @@ import java.util.function.Supplier;
  * Deletes the events of persistent actors. Thread-safe.
  *
  * <p>An actor may delete events that readers of the feed still need. So with {@code
- * feed.keep-deleted-events}, a deletion only stores a <em>mark</em> in the stream's properties,
- * such as "up to event 40, at noon" ({@link KeptDeletions}). The mark hides the events from the
- * actor. Later they are <em>erased</em>: their rows go, and then the mark. No key is involved.
+ * feed.keep-deleted-events}, a deletion is at first only <em>kept</em> in the stream's properties,
+ * such as "up to event 40, at noon" ({@link KeptDeletions}). That hides the events from the actor.
+ * Later they are <em>purged</em>: their rows go, and then the kept deletion.
  *
- * @param own remembers this node's streams that have marks, for their later erasure
+ * @param own remembers this node's streams that have kept deletions, for their later purge
  * @param temporaryWriters creates writers that nobody else uses
  */
 public record ActorDeletions(
@@ -33,24 +33,24 @@ public record ActorDeletions(
     Clocks clocks,
     OwnDeletions own,
     Supplier<Writer<EventRow>> temporaryWriters) {
-  private static final long ERASE_NOTHING = 0; // A Writer.Change removes rows up to this number.
+  private static final long PURGE_NOTHING = 0; // A Writer.Change removes rows up to this number.
 
-  /** Deletes events, and erases them unless the feed keeps them. */
+  /** Deletes events, and purges them unless the feed keeps them. */
   public CompletionStage<Void> delete(Writer<?> owner, String persistenceId, long toSequenceNr) {
     return settings.keeps()
         ? owner
-            .change(persistenceId, stream -> addMark(stream, toSequenceNr))
-            .thenAccept(changed -> own.note(persistenceId, changed))
+            .change(persistenceId, stream -> keepDeletion(stream, toSequenceNr))
+            .thenAccept(changed -> own.remember(persistenceId, changed))
         : owner.deleteTo(persistenceId, toSequenceNr);
   }
 
-  private CompletionStage<Writer.Change> addMark(RecoveredStream stream, long toSequenceNr) {
+  private CompletionStage<Writer.Change> keepDeletion(RecoveredStream stream, long toSequenceNr) {
     long to = Math.min(toSequenceNr, stream.highestSequenceNr());
-    if (to <= KeptDeletions.applyTo(stream).deletedTo()) { // already erased or marked
-      return completedFuture(new Writer.Change(ERASE_NOTHING, Optional.empty()));
+    if (to <= KeptDeletions.applyTo(stream).deletedTo()) { // already deleted
+      return completedFuture(new Writer.Change(PURGE_NOTHING, Optional.empty()));
     }
-    KeptDeletions marks = KeptDeletions.in(stream.properties()); // at most one in each time step
-    String properties = marks.with(to, clocks.wall().millis(), settings.step());
+    KeptDeletions kept = KeptDeletions.in(stream.properties()); // at most one in each time step
+    String properties = kept.with(to, clocks.wall().millis(), settings.step());
     return StorageException.withoutEffect(
             storage.with(tables -> tables.allows(SchemaVersion::keepsDeletions)))
         .thenApply(
@@ -61,45 +61,46 @@ public record ActorDeletions(
                         .formatted(settings.path(), storage.keyspace()),
                     StorageException.Effect.NONE);
               }
-              return new Writer.Change(ERASE_NOTHING, Optional.of(properties));
+              return new Writer.Change(PURGE_NOTHING, Optional.of(properties));
             });
   }
 
   /**
-   * Erases the events that were deleted by a time, in milliseconds since 1970. Their marks go last,
-   * so that an interrupted erasure is found again. A failure after the first step is "unknown".
+   * Purges the events that were deleted by a time, in milliseconds since 1970. The kept deletions
+   * go last, so that an interrupted purge is found again. A failure after the first step is
+   * "unknown".
    */
-  public CompletionStage<Void> eraseDeleted(Writer<?> owner, String persistenceId, long millis) {
+  public CompletionStage<Void> purgeDeleted(Writer<?> owner, String persistenceId, long millis) {
     return owner
-        .change(persistenceId, stream -> eraseDue(stream, millis))
-        .thenCompose(erased -> skipLost(owner, persistenceId, erased, millis))
+        .change(persistenceId, stream -> purgeDue(stream, millis))
+        .thenCompose(purged -> skipLost(owner, persistenceId, purged, millis))
         .thenCompose(
-            erased ->
+            purged ->
                 StorageException.ofUnknownEffect(
-                    owner.change(persistenceId, ActorDeletions::removeMarks)))
-        .thenAccept(changed -> own.note(persistenceId, changed));
+                    owner.change(persistenceId, ActorDeletions::forgetPurged)))
+        .thenAccept(changed -> own.remember(persistenceId, changed));
   }
 
-  private static CompletionStage<Writer.Change> eraseDue(RecoveredStream stream, long millis) {
+  private static CompletionStage<Writer.Change> purgeDue(RecoveredStream stream, long millis) {
     long lastDueSequenceNr = KeptDeletions.in(stream.properties()).madeBy(millis);
     return completedFuture(new Writer.Change(lastDueSequenceNr, Optional.empty()));
   }
 
-  private static CompletionStage<Writer.Change> removeMarks(RecoveredStream stream) {
+  private static CompletionStage<Writer.Change> forgetPurged(RecoveredStream stream) {
     KeptDeletions kept = KeptDeletions.in(stream.properties());
-    return completedFuture(new Writer.Change(ERASE_NOTHING, kept.without(stream.deletedTo())));
+    return completedFuture(new Writer.Change(PURGE_NOTHING, kept.without(stream.deletedTo())));
   }
 
   /**
-   * After a restore, a mark may reach beyond the last stored event. The actor must not use those
-   * sequence numbers again, so the stream skips them before the mark is removed.
+   * After a restore, a kept deletion may reach beyond the last stored event. The actor must not use
+   * those sequence numbers again, so the stream skips them before the deletion is forgotten.
    */
   private static CompletionStage<RecoveredStream> skipLost(
-      Writer<?> owner, String persistenceId, RecoveredStream erased, long millis) {
-    long to = KeptDeletions.in(erased.properties()).madeBy(millis);
-    return to > erased.highestSequenceNr()
+      Writer<?> owner, String persistenceId, RecoveredStream purged, long millis) {
+    long to = KeptDeletions.in(purged.properties()).madeBy(millis);
+    return to > purged.highestSequenceNr()
         ? StorageException.ofUnknownEffect(owner.skipTo(persistenceId, to))
-        : completedFuture(erased);
+        : completedFuture(purged);
   }
 
   /**

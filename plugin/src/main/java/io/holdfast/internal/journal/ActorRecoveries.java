@@ -60,7 +60,7 @@ public record ActorRecoveries(
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> toActor) {
-    // Even an empty replay must remove the actor that recover() has noted.
+    // Even an empty replay must remove the actor that recover() has recorded.
     ReplayBackpressure.Replay pace = replays.begin(persistenceId);
     if (max <= 0) {
       return completedFuture(null);
@@ -119,7 +119,7 @@ public record ActorRecoveries(
   private CompletionStage<Long> recoverStream(String persistenceId) {
     return writer
         .use(w -> w.recover(persistenceId))
-        .thenApply(stream -> deletions.note(persistenceId, stream)) // for DeletionExpiry
+        .thenApply(stream -> deletions.remember(persistenceId, stream)) // for DeletionExpiry
         .thenApply(KeptDeletions::applyTo)
         .thenApply(RecoveredStream::highestSequenceNr);
   }

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The steps of the public {@code Cleanup}, each for one id. <em>Deleted</em> events may stay in the
- * feed for a time. To <em>erase</em> them here means to remove their rows, not to destroy a key. In
- * a dry run, a step only logs its change. Thread-safe.
+ * feed for a time. To <em>purge</em> them is to remove their rows. In a dry run, a step only logs
+ * its change. Thread-safe.
  */
 public final class CleanupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CleanupSteps.class);
@@ -66,22 +66,22 @@ public final class CleanupSteps {
         (deletions, owner) -> deletions.delete(owner, id, to));
   }
 
-  public CompletionStage<Void> eraseDeletedEvents(String id) {
+  public CompletionStage<Void> purgeDeletedEvents(String id) {
     return asTemporaryOwner(
         id,
         "the deleted events that the feed keeps",
-        (deletions, owner) -> deletions.eraseDeleted(owner, id, ANY_TIME));
+        (deletions, owner) -> deletions.purgeDeleted(owner, id, ANY_TIME));
   }
 
   /** Removes all rows, and then the records of deletions whose events the feed has kept. */
-  public CompletionStage<Void> eraseAllEvents(String id) {
+  public CompletionStage<Void> purgeAllEvents(String id) {
     return asTemporaryOwner(
         id,
         "all events, also from the feed",
         (deletions, owner) ->
             owner
                 .deleteTo(id, Long.MAX_VALUE)
-                .thenCompose(erased -> deletions.eraseDeleted(owner, id, ANY_TIME)));
+                .thenCompose(purged -> deletions.purgeDeleted(owner, id, ANY_TIME)));
   }
 
   public CompletionStage<Void> deleteSnapshots(String id, long to) {

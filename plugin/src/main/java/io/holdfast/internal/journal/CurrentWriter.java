@@ -140,8 +140,9 @@ public final class CurrentWriter {
   }
 
   /**
-   * Forgets a writer, even if its end has failed: it falls silent, and other nodes then sweep its
-   * streams. But if they have closed its log already, that sweep is over, so the end is retried.
+   * Forgets a writer, even if its end has failed: its heartbeat stops, and other nodes then sweep
+   * its streams. But if they have closed its log already, that sweep is over, so the end is
+   * retried.
    */
   private synchronized void forget(TrackedWriter used, @Nullable Throwable failure) {
     used.mustEndAgain = failure != null && used.writer.isLogClosed();

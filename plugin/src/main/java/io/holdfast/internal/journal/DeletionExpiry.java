@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes (<em>erases</em>) the rows of {@linkplain ActorDeletions deleted events} when {@code
+ * Removes (<em>purges</em>) the rows of {@linkplain ActorDeletions deleted events} when {@code
  * feed.keep-deleted-events} has passed. Only a stream's owner can do that. Suppose that an actor on
  * node A deletes events on Monday, and they are kept for two days:
  *
  * <ul>
- *   <li>If A still owns and remembers the stream on Wednesday, it erases them. No actor notices.
+ *   <li>If A still owns and remembers the stream on Wednesday, it purges them. No actor notices.
  *   <li>If A has restarted, and the actor has not run since, nobody remembers the stream. So one
- *       node in each {@link #SCAN_INTERVAL} scans all streams, and takes those over whose erasure
- *       is overdue. That is safe at any time; at worst it costs a live owner a recovery.
+ *       node in each {@link #SCAN_INTERVAL} scans all streams, and takes those over whose purge is
+ *       overdue. That is safe at any time; at worst it costs a live owner a recovery.
  * </ul>
  *
  * <p>Thread-safe.
@@ -44,7 +44,7 @@ public final class DeletionExpiry {
   private static final Duration SCAN_POLL_INTERVAL = Duration.ofHours(1);
   private static final TokenRange ALL_STREAMS = TokenRange.part(0, 1);
 
-  /** An erasure is overdue after two intervals of the owner's task, plus this time. */
+  /** A purge is overdue after two intervals of the owner's task, plus this time. */
   private static final Duration GRACE = Duration.ofHours(1);
 
   private final ActorDeletions deletions;
@@ -61,7 +61,7 @@ public final class DeletionExpiry {
     this.clocks = deletions.clocks();
     this.tasks =
         List.of(
-            new Task(deletions.settings().interval(), Pass::eraseInOwnStreams),
+            new Task(deletions.settings().interval(), Pass::purgeInOwnStreams),
             new Task(SCAN_POLL_INTERVAL, Pass::scanIfChosen));
   }
 
@@ -87,7 +87,7 @@ public final class DeletionExpiry {
       this.work = work;
     }
 
-    /** Goes by the earlier of this node's and Cassandra's time, so no fast clock erases early. */
+    /** Goes by the earlier of this node's and Cassandra's time, so no fast clock purges early. */
     synchronized void runIfDue(Duration retention) {
       if (running || (lastRun != null && !clocks.remaining(pause, lastRun).isZero())) {
         return;
@@ -106,7 +106,7 @@ public final class DeletionExpiry {
       running = false;
       if (failure != null && !closed) {
         LOG.warn(
-            "Some deleted events may be kept longer than {} says; their erasure is retried later: {}",
+            "Some deleted events may be kept longer than {} says; their purge is retried later: {}",
             deletions.settings().path(),
             Stages.unwrap(failure).toString());
       }
@@ -125,16 +125,16 @@ public final class DeletionExpiry {
     }
 
     /** Takes the due streams out of this node's memory. Those that fail are put back. */
-    CompletionStage<Void> eraseInOwnStreams() {
-      return Stages.tryEach(deletions.own().take(cutoffMillis), this::eraseOrRemember);
+    CompletionStage<Void> purgeInOwnStreams() {
+      return Stages.tryEach(deletions.own().take(cutoffMillis), this::purgeOrRemember);
     }
 
-    private CompletionStage<Boolean> eraseOrRemember(String id) {
+    private CompletionStage<Boolean> purgeOrRemember(String id) {
       return storage
           .readOwnership(id)
-          .thenCompose(row -> eraseIfOwn(new StoredStream(id, row)))
+          .thenCompose(row -> purgeIfOwn(new StoredStream(id, row)))
           .whenComplete(
-              (erased, failed) -> {
+              (purged, failed) -> {
                 if (failed != null) {
                   deletions.own().add(id, cutoffMillis);
                 }
@@ -154,10 +154,10 @@ public final class DeletionExpiry {
     }
 
     private CompletionStage<Void> scan(TableScan<StoredStream> streams) {
-      return streams.next().thenCompose(page -> eraseAndScanOn(page, streams));
+      return streams.next().thenCompose(page -> purgeAndScanOn(page, streams));
     }
 
-    private CompletionStage<Void> eraseAndScanOn(
+    private CompletionStage<Void> purgeAndScanOn(
         List<StoredStream> page, TableScan<StoredStream> rest) {
       if (page.isEmpty() || closed) {
         Throwable failed = lastFailure;
@@ -165,7 +165,7 @@ public final class DeletionExpiry {
       }
       List<StoredStream> overdue =
           page.stream().filter(one -> one.owner().filter(this::isOverdue).isPresent()).toList();
-      return Stages.tryEach(overdue, this::eraseOrTakeOver)
+      return Stages.tryEach(overdue, this::purgeOrTakeOver)
           .exceptionally(
               failed -> {
                 lastFailure = failed;
@@ -183,25 +183,25 @@ public final class DeletionExpiry {
           && KeptDeletions.in(row.properties()).madeBy(cutoffMillis - allowanceMillis) > 0;
     }
 
-    private CompletionStage<Void> eraseOrTakeOver(StoredStream stream) {
+    private CompletionStage<Void> purgeOrTakeOver(StoredStream stream) {
       String id = stream.persistenceId();
-      return eraseIfOwn(stream)
+      return purgeIfOwn(stream)
           .exceptionally(failed -> false) // The takeover tries again.
           .thenCompose(
-              erased ->
-                  erased || closed
+              purged ->
+                  purged || closed
                       ? completedFuture(null)
                       : deletions.takeOver(
-                          id, owner -> deletions.eraseDeleted(owner, id, cutoffMillis)));
+                          id, owner -> deletions.purgeDeleted(owner, id, cutoffMillis)));
     }
 
-    /** Returns false, and erases nothing, unless the row names this node's writer. */
-    private CompletionStage<Boolean> eraseIfOwn(StoredStream stream) {
+    /** Returns false, and purges nothing, unless the row names this node's writer. */
+    private CompletionStage<Boolean> purgeIfOwn(StoredStream stream) {
       return writer.change(
           current ->
               !closed && stream.owner().filter(current::isNamedIn).isPresent()
                   ? deletions
-                      .eraseDeleted(current, stream.persistenceId(), cutoffMillis)
+                      .purgeDeleted(current, stream.persistenceId(), cutoffMillis)
                       .thenApply(done -> true)
                   : completedFuture(false));
     }

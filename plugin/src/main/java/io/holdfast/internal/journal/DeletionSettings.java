@@ -17,7 +17,7 @@ import java.util.Optional;
 public record DeletionSettings(boolean keeps, Optional<Duration> time, String path) {
   private static final String KEY = "feed.keep-deleted-events";
   private static final Duration LONGEST_INTERVAL = Duration.ofHours(6);
-  private static final int STEPS = 24; // Fewer than the marks that KeptDeletions can hold.
+  private static final int STEPS = 24; // Fewer than the deletions that KeptDeletions can hold.
 
   public static DeletionSettings of(Section store) {
     String value = store.text(KEY);

@@ -9,7 +9,7 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.fence.Adoption;
 import io.holdfast.internal.fence.Doubt;
 import io.holdfast.internal.fence.Writer;
-import io.holdfast.internal.writerlog.SilentWriters;
+import io.holdfast.internal.writerlog.SuspectedWriters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The write of events 5–7 times out, but Cassandra stores them. The feed does not get them,
  *       and the writer lists the stream as a {@link Doubt}.
  *   <li>Usually the actor recovers soon. That claims the stream, which logs or clears the batch.
- *   <li>If the doubt lasts for {@link SilentWriters#TIMEOUT}, or the writer ends, this class has an
- *       {@link Adoption} make the claim.
+ *   <li>If the doubt lasts for {@link SuspectedWriters#TIMEOUT}, or the writer ends, this class has
+ *       an {@link Adoption} make the claim.
  * </ol>
  */
 public final class FailedWriteAdoption {
@@ -71,7 +71,7 @@ public final class FailedWriteAdoption {
         continue;
       }
       Moment since = firstSeen.computeIfAbsent(doubt, unseen -> now);
-      if (clocks.remaining(SilentWriters.TIMEOUT, since).isZero()) {
+      if (clocks.remaining(SuspectedWriters.TIMEOUT, since).isZero()) {
         due.add(doubt);
       }
     }
@@ -91,8 +91,8 @@ public final class FailedWriteAdoption {
   /**
    * Ends a writer: stores its seal (the record of an orderly end), and then adopts its streams in
    * doubt. The seal may go first because it lists those streams; their claims may take longer than
-   * the node has left. If the adoption fails, the writer is not retired. It falls silent, and other
-   * nodes {@linkplain StreamSweep sweep}.
+   * the node has left. If the adoption fails, the writer is not retired. Its heartbeat stops, and
+   * other nodes {@linkplain StreamSweep sweep}.
    */
   CompletionStage<Void> end(Writer<?> writer) {
     return writer.end(doubts -> writer.seal().thenCompose(stored -> adopt(writer, doubts)));

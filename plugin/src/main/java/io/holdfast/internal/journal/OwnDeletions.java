@@ -21,7 +21,7 @@ public final class OwnDeletions {
   }
 
   /** Remembers the stream if it has kept deletions, and returns it. */
-  RecoveredStream note(String persistenceId, RecoveredStream stream) {
+  RecoveredStream remember(String persistenceId, RecoveredStream stream) {
     KeptDeletions.in(stream.properties())
         .firstMillis()
         .ifPresent(millis -> add(persistenceId, millis));

@@ -18,8 +18,8 @@ import io.holdfast.internal.fence.LogClosing;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.SilentWriters;
-import io.holdfast.internal.writerlog.SilentWriters.Silence;
+import io.holdfast.internal.writerlog.SuspectedWriters;
+import io.holdfast.internal.writerlog.SuspectedWriters.Suspicion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Writer A stores events 5–7, and dies before it logs them. The feed reads only the logs.
- *   <li>After 30 s without a heartbeat, {@link SilentWriters} reports a {@link Silence}.
+ *   <li>After 30 s without a heartbeat, {@link SuspectedWriters} reports a {@link Suspicion}.
  *   <li>Nothing lists A's batches in flight, because each append would pay for that. So a
  *       <em>sweep</em> scans the table {@code streams}, and an {@link Adoption} logs or clears
  *       them.
@@ -71,22 +71,22 @@ public final class StreamSweep {
 
   private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(30));
 
-  private record FailedSweep(Set<Silence> due, Moment at, int attempts) {}
+  private record FailedSweep(Set<Suspicion> due, Moment at, int attempts) {}
 
   private final CassandraStorage storage;
   private final Clocks clocks;
   private final Function<Predicate<UUID>, Adoption> newAdoption;
-  private final SilentWriters writers;
+  private final SuspectedWriters writers;
   private final AtomicBoolean isReadingWriters = new AtomicBoolean();
 
   @GuardedBy("this")
-  private final Set<Silence> swept = new HashSet<>();
+  private final Set<Suspicion> swept = new HashSet<>();
 
   @GuardedBy("this")
   private boolean sweeping;
 
   @GuardedBy("this")
-  private final Map<Silence, FailedSweep> failed = new HashMap<>();
+  private final Map<Suspicion, FailedSweep> failed = new HashMap<>();
 
   private volatile boolean isStopped;
 
@@ -96,7 +96,7 @@ public final class StreamSweep {
     this.storage = storage;
     this.clocks = clocks;
     this.newAdoption = newAdoption;
-    this.writers = new SilentWriters(storage, clocks);
+    this.writers = new SuspectedWriters(storage, clocks);
   }
 
   /** Must be called every few seconds. */
@@ -115,22 +115,22 @@ public final class StreamSweep {
     isStopped = true;
   }
 
-  /** New silences go first, so that a sweep that keeps failing does not hold them up. */
-  private synchronized void sweepIfDue(Set<Silence> silent) {
-    swept.retainAll(silent);
-    failed.keySet().retainAll(silent);
-    Set<Silence> untried = new HashSet<>(silent);
+  /** New suspicions go first, so that a sweep that keeps failing does not hold them up. */
+  private synchronized void sweepIfDue(Set<Suspicion> suspected) {
+    swept.retainAll(suspected);
+    failed.keySet().retainAll(suspected);
+    Set<Suspicion> untried = new HashSet<>(suspected);
     untried.removeAll(swept);
     untried.removeAll(failed.keySet());
     if (untried.isEmpty()) {
-      retryAfterBackoff(silent);
+      retryAfterBackoff(suspected);
     } else {
       beginUnlessSweeping(untried, /* attempt= */ 1);
     }
   }
 
   @GuardedBy("this")
-  private void beginUnlessSweeping(Set<Silence> due, int attempt) {
+  private void beginUnlessSweeping(Set<Suspicion> due, int attempt) {
     if (sweeping || due.isEmpty()) {
       return;
     }
@@ -143,44 +143,45 @@ public final class StreamSweep {
   }
 
   @GuardedBy("this")
-  private void retryAfterBackoff(Set<Silence> silent) {
+  private void retryAfterBackoff(Set<Suspicion> suspected) {
     for (FailedSweep sweep : failed.values()) {
       if (clocks.remaining(BACKOFF.after(sweep.attempts()), sweep.at()).isZero()) {
-        Set<Silence> due = new HashSet<>(sweep.due());
-        due.retainAll(silent);
+        Set<Suspicion> due = new HashSet<>(sweep.due());
+        due.retainAll(suspected);
         beginUnlessSweeping(due, sweep.attempts() + 1);
         return;
       }
     }
   }
 
-  private synchronized void end(Set<Silence> due, int attempt, @Nullable Throwable failure) {
+  private synchronized void end(Set<Suspicion> due, int attempt, @Nullable Throwable failure) {
     sweeping = false;
     if (failure == null) {
       failed.keySet().removeAll(due);
       swept.addAll(due);
     } else if (!isStopped) {
       FailedSweep retry = new FailedSweep(due, clocks.now(), attempt);
-      due.forEach(silence -> failed.put(silence, retry));
+      due.forEach(suspicion -> failed.put(suspicion, retry));
       LOG.warn(
-          "The feed may lack the last events of the silent writers {}; next attempt in {} s: {}",
-          due.stream().map(Silence::writer).toList(),
+          "The feed may lack the last events of the suspected writers {}; next attempt in {} s: {}",
+          due.stream().map(Suspicion::writer).toList(),
           BACKOFF.after(attempt).toSeconds(),
           Stages.unwrap(failure).toString());
     }
   }
 
-  private CompletionStage<Void> sweepAndClose(Set<Silence> due, boolean mayCloseLogs) {
+  private CompletionStage<Void> sweepAndClose(Set<Suspicion> due, boolean mayCloseLogs) {
     List<RegisteredWriter> toClose = new ArrayList<>();
-    Set<Silence> toSweep = new HashSet<>();
-    for (Silence silence : due) {
+    Set<Suspicion> toSweep = new HashSet<>();
+    for (Suspicion suspicion : due) {
       // Only a writer whose build would notice a closing allows one.
-      var closable = writers.entryOf(silence).filter(entry -> entry.closing() == Closing.POSSIBLE);
-      if (mayCloseLogs && silence.isLong() && closable.isPresent()) { // long: stage 2 or 3
+      var closable =
+          writers.entryOf(suspicion).filter(entry -> entry.closing() == Closing.POSSIBLE);
+      if (mayCloseLogs && suspicion.isSilent() && closable.isPresent()) { // stage 2 or 3
         toClose.add(closable.get());
-        toSweep.add(new Silence(silence.writer(), silence.heartbeat(), CLOSING_STAGE));
+        toSweep.add(new Suspicion(suspicion.writer(), suspicion.heartbeat(), CLOSING_STAGE));
       } else {
-        toSweep.add(silence);
+        toSweep.add(suspicion);
       }
     }
     // In streams that these writers have lost, only log batches: a claim would disturb the owner.
@@ -189,21 +190,26 @@ public final class StreamSweep {
   }
 
   /** Marks closed logs as finished after stage 3. Polling skips them, so this rereads them. */
-  private CompletionStage<Void> recordLastSweeps(Set<Silence> due) {
+  private CompletionStage<Void> recordLastSweeps(Set<Suspicion> due) {
     List<RegisteredWriter> last =
-        due.stream().filter(Silence::isLast).flatMap(one -> writers.entryOf(one).stream()).toList();
+        due.stream()
+            .filter(Suspicion::isLast)
+            .flatMap(one -> writers.entryOf(one).stream())
+            .toList();
     Set<Long> numbers = last.stream().map(RegisteredWriter::number).collect(Collectors.toSet());
     return Stages.tryEach(last, one -> storage.with(tables -> tables.writers().recordSwept(one)))
         .thenCompose(done -> writers.readAgain(numbers));
   }
 
-  /** A sweep is due while its writer stays silent. A closing needs the whole sweep in any case. */
-  private boolean isDue(Silence silence) {
-    return silence.stage() == CLOSING_STAGE || writers.lasts(silence);
+  /**
+   * A sweep is due until its writer sends a heartbeat. A closing needs the whole sweep in any case.
+   */
+  private boolean isDue(Suspicion suspicion) {
+    return suspicion.stage() == CLOSING_STAGE || writers.lasts(suspicion);
   }
 
   /** Sweeps one part after the other, also after a failure. */
-  private CompletionStage<Void> sweep(Set<Silence> due) {
+  private CompletionStage<Void> sweep(Set<Suspicion> due) {
     List<Integer> parts = new ArrayList<>(IntStream.range(0, PARTS).boxed().toList());
     Collections.shuffle(parts);
     CompletableFuture<?>[] outcomes = new CompletableFuture<?>[PARTS];
@@ -220,32 +226,33 @@ public final class StreamSweep {
   }
 
   /**
-   * The silences for which a part must still be scanned. Once one needs the scan, the others join
+   * The suspicions for which a part must still be scanned. Once one needs the scan, the others join
    * it without a request for their records.
    */
-  private CompletionStage<Set<Silence>> needingPart(Set<Silence> due, int part) {
-    Set<Silence> pending = ConcurrentHashMap.newKeySet();
-    List<Silence> stillDue = due.stream().filter(this::isDue).toList();
-    return Stages.tryEach(stillDue, silence -> addUnlessSwept(silence, part, pending))
+  private CompletionStage<Set<Suspicion>> needingPart(Set<Suspicion> due, int part) {
+    Set<Suspicion> pending = ConcurrentHashMap.newKeySet();
+    List<Suspicion> stillDue = due.stream().filter(this::isDue).toList();
+    return Stages.tryEach(stillDue, suspicion -> addUnlessSwept(suspicion, part, pending))
         .thenApply(done -> pending);
   }
 
-  private CompletionStage<Void> addUnlessSwept(Silence silence, int part, Set<Silence> pending) {
+  private CompletionStage<Void> addUnlessSwept(
+      Suspicion suspicion, int part, Set<Suspicion> pending) {
     CompletionStage<Boolean> isSwept =
         pending.isEmpty() && !isStopped // After a stop, inspect() fails the sweep.
-            ? storage.with(tables -> tables.commitLog().isSwept(silence, part))
+            ? storage.with(tables -> tables.commitLog().isSwept(suspicion, part))
             : completedFuture(false);
     return isSwept.thenAccept(
         wasSwept -> {
           if (!wasSwept) {
-            pending.add(silence);
+            pending.add(suspicion);
           }
         });
   }
 
-  private CompletionStage<Void> sweepPart(Set<Silence> pending, int part) {
-    Map<UUID, Silence> byWriter =
-        pending.stream().collect(Collectors.toMap(Silence::writer, one -> one));
+  private CompletionStage<Void> sweepPart(Set<Suspicion> pending, int part) {
+    Map<UUID, Suspicion> byWriter =
+        pending.stream().collect(Collectors.toMap(Suspicion::writer, one -> one));
     Adoption adoption =
         newAdoption.apply(writer -> byWriter.containsKey(writer) && isDue(byWriter.get(writer)));
     return storage.with(
@@ -255,12 +262,15 @@ public final class StreamSweep {
                 .thenCompose(
                     done ->
                         Stages.tryEach(
-                            pending, silence -> tables.commitLog().recordSwept(silence, part))));
+                            pending,
+                            suspicion -> tables.commitLog().recordSwept(suspicion, part))));
   }
 
-  /** Ends early if all writers are back. The part is still recorded, but only for past silences. */
+  /**
+   * Ends early if all writers are back. The part is still recorded, but only for past suspicions.
+   */
   private CompletionStage<Void> inspect(
-      TableScan<StoredStream> scan, Set<Silence> pending, Adoption adoption) {
+      TableScan<StoredStream> scan, Set<Suspicion> pending, Adoption adoption) {
     if (isStopped) {
       return CompletableFuture.failedFuture(new IllegalStateException("the journal has stopped"));
     }

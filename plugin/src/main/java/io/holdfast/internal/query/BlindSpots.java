@@ -46,7 +46,7 @@ final class BlindSpots {
     return names;
   }
 
-  /** Tests whether this reader takes a filter's row, and notes that in {@link #wasAnyTaken}. */
+  /** Tests whether this reader takes a filter's row, and records that in {@link #wasAnyTaken}. */
   Predicate<FeedRow> taking(FeedFilter filter) {
     Set<String> names = entityTypesAndCategories(filter);
     if (names.isEmpty() || wasAnyTaken.getOrDefault(names, false)) {

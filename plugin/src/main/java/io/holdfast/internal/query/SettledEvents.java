@@ -274,7 +274,7 @@ public final class SettledEvents {
    */
   private record SequenceNrRange(long from, long to) {
     static SequenceNrRange undeleted(long from, long to, SettledStream settled) {
-      long firstUndeleted = KeptDeletions.deletedTo(/* erasedTo= */ 0, settled.properties()) + 1;
+      long firstUndeleted = KeptDeletions.deletedTo(/* purgedTo= */ 0, settled.properties()) + 1;
       return stored(Math.max(from, firstUndeleted), to, settled);
     }
 

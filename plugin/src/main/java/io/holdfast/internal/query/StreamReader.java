@@ -347,7 +347,7 @@ public final class StreamReader implements StoredStreams {
   }
 
   private Source<FeedItem, NotUsed> items(FeedFilter filter, Source<FeedRow, NotUsed> rows) {
-    // The feed has the rows of both actors and event stores. blindSpots notes which it meets.
+    // The feed has the rows of both actors and event stores. blindSpots records which it meets.
     Predicate<FeedRow> isOfOwnKind = blindSpots.taking(filter);
     return rows.via(
         new MapConcat<FeedRow, FeedItem>(

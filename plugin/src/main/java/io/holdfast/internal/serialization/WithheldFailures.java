@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@linkplain SerializationException#summary summary} is kept.
  */
 public final class WithheldFailures {
-  private static final String NOTE =
+  private static final String EXPLANATION =
       "messages are withheld, because they may quote a subject's data";
   private static final int MAX_CAUSES = 5;
   private static final List<String> LIBRARIES =
@@ -50,12 +50,12 @@ public final class WithheldFailures {
 
   /** An exception that has the description of a failure, and no cause. */
   public static SerializationException replace(Throwable failure) {
-    return SerializationException.withSummary(summary(failure), NOTE, null);
+    return SerializationException.withSummary(summary(failure), EXPLANATION, null);
   }
 
   /** The description of a failure and its causes. Never throws. */
   public static String describe(Throwable failure) {
-    return summary(failure) + ": " + NOTE;
+    return summary(failure) + ": " + EXPLANATION;
   }
 
   private static String summary(Throwable failure) {

@@ -108,7 +108,7 @@ public final class CommitLog {
 
   /** The void entries that the next row publishes. */
   @GuardedBy("this")
-  private final List<BatchNote> voids = new ArrayList<>();
+  private final List<BatchPointer> voids = new ArrayList<>();
 
   /** The expected duration of a write: twice that of the last row, within limits. */
   private volatile Duration writeTime = MARKER_DELAY;
@@ -285,7 +285,7 @@ public final class CommitLog {
     return batch.answer;
   }
 
-  /** Notes that the events of an early entry are stored. Returns false if it is void already. */
+  /** Records that the events of an early entry are stored. Returns false if it is void already. */
   private synchronized boolean keepEarlyEntry(Pending batch) {
     batch.awaitsRows = false;
     return !batch.decided;
@@ -452,11 +452,13 @@ public final class CommitLog {
           "writer %s was cut off for so long that its log has been ended".formatted(writer);
       return failedFuture(new StorageException(message, Effect.UNKNOWN));
     }
-    // The notes go first, so that a reader that has passed the row finds them.
-    List<BatchNote> notes = row.notes(writer);
-    return notes.isEmpty()
+    // The pointers go first, so that a reader that has passed the row finds them.
+    List<BatchPointer> pointers = row.pointers(writer);
+    return pointers.isEmpty()
         ? storage.insertLogRow(writer, row.row)
-        : storage.insertNotes(notes).thenCompose(noted -> storage.insertLogRow(writer, row.row));
+        : storage
+            .insertPointers(pointers)
+            .thenCompose(inserted -> storage.insertLogRow(writer, row.row));
   }
 
   private synchronized boolean emptyIfRefused(OpenRow row, Throwable failure) {
@@ -647,7 +649,7 @@ public final class CommitLog {
         }
         if (!row.row.entries().isEmpty()) {
           for (int index : row.voided) {
-            voids.add(BatchNote.ofVoid(writer, row.row, index));
+            voids.add(BatchPointer.ofVoid(writer, row.row, index));
           }
         }
         next.decide(row);
@@ -671,7 +673,7 @@ public final class CommitLog {
         .thenAccept(paused -> sendMarker());
   }
 
-  /** Notes that a batch will probably follow a write. This affects only the timing of markers. */
+  /** Records that a batch will probably follow a write. This affects only the timing of markers. */
   public void expectBatch() {
     expectsBatch = true;
   }

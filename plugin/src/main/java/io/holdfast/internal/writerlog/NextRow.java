@@ -62,7 +62,7 @@ final class NextRow {
     return after.size() <= MAX_AFTER;
   }
 
-  /** Notes the outcome of a row whose batches have all ended. Rows must come in order. */
+  /** Records the outcome of a row whose batches have all ended. Rows must come in order. */
   void decide(OpenRow open) {
     assert open.isDecided() && open.row.position() >= decidedTo
         : WHOLE_FEED.violated(

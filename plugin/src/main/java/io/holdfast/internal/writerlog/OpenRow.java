@@ -21,7 +21,7 @@ final class OpenRow {
   final Moment made;
   final List<Pending> waiting;
   final Set<Integer> voided = new TreeSet<>();
-  List<BatchNote> publishedVoids = List.of(); // entries of earlier rows
+  List<BatchPointer> publishedVoids = List.of(); // entries of earlier rows
   boolean stored;
 
   /** Whether this row and all earlier ones are stored, so that readers can reach it. */
@@ -47,15 +47,15 @@ final class OpenRow {
     return waiting.stream().filter(one -> one.awaitsRows && !one.decided).toList();
   }
 
-  /** The notes that must be stored before this row. */
-  List<BatchNote> notes(UUID log) {
+  /** The pointers that must be stored before this row. */
+  List<BatchPointer> pointers(UUID log) {
     if (row.adopted().isEmpty()) {
       return publishedVoids;
     }
-    Stream<BatchNote> adoptions =
+    Stream<BatchPointer> adoptions =
         waiting.stream()
             .flatMap(one -> one.adopted.stream())
-            .map(batch -> BatchNote.ofAdoption(batch, log, row.position()));
+            .map(batch -> BatchPointer.ofAdoption(batch, log, row.position()));
     return Stream.concat(publishedVoids.stream(), adoptions).toList();
   }
 
@@ -64,9 +64,9 @@ final class OpenRow {
   }
 
   /**
-   * Notes a failed attempt. If no attempt can take effect, as when the row is too large or replicas
-   * are lacking, empties the row and returns true. Its batches then fail. Their events are stored,
-   * and the next claim of their streams adopts them.
+   * Records a failed attempt. If no attempt can take effect, as when the row is too large or
+   * replicas are lacking, empties the row and returns true. Its batches then fail. Their events are
+   * stored, and the next claim of their streams adopts them.
    */
   boolean replaceIfRefused(Throwable failure) {
     perhapsStored |= !StorageException.hasNoEffect(failure);

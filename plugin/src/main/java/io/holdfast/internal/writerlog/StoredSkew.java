@@ -37,10 +37,10 @@ final class StoredSkew {
     synchronized (this) {
       skew = wanted;
     }
-    return storage.storeSkew(writer, number, skew).thenRun(() -> noteStored(skew));
+    return storage.storeSkew(writer, number, skew).thenRun(() -> recordStored(skew));
   }
 
-  private synchronized void noteStored(TimeSkew skew) {
+  private synchronized void recordStored(TimeSkew skew) {
     stored = stored.union(skew);
   }
 

@@ -122,16 +122,16 @@ final class WriterRegistration {
   private CompletionStage<Long> findSearchStart() {
     return searchStart > 0
         ? completedFuture(searchStart)
-        : storage.readSummary().thenApply(this::noteSearchStart);
+        : storage.readSummary().thenApply(this::recordSearchStart);
   }
 
-  private long noteSearchStart(List<RegisteredWriter> earlier) {
+  private long recordSearchStart(List<RegisteredWriter> earlier) {
     int last = earlier.size() - 1;
     searchStart = earlier.isEmpty() ? RegisteredWriter.FIRST_NUMBER : earlier.get(last).number();
     return searchStart;
   }
 
-  /** Notes a stored row. If readers take the log for idle, they are told at once. */
+  /** Records a stored row. If readers take the log for idle, they are told at once. */
   void stored(long position) {
     CompletableFuture<Long> numberIfIdle;
     synchronized (this) {
@@ -152,7 +152,7 @@ final class WriterRegistration {
     return registration != null && clocks.hasPassed(MAX_OWN_SILENCE, lastSuccess);
   }
 
-  /** Grows even if the clock stands still, because {@link SilentWriters} looks for a change. */
+  /** Grows even if the clock stands still, because {@link SuspectedWriters} looks for a change. */
   private synchronized Instant nextHeartbeatTime() {
     Instant now = clocks.wall().instant();
     Instant least = timeInEntry.plusMillis(1);
@@ -160,7 +160,7 @@ final class WriterRegistration {
     return timeInEntry;
   }
 
-  private synchronized void noteSuccess(Moment began) {
+  private synchronized void recordSuccess(Moment began) {
     if (began.nanoTime() - lastSuccess.nanoTime() > 0 && !isExpired()) { // Expiry is final.
       lastSuccess = began;
     }
@@ -176,7 +176,8 @@ final class WriterRegistration {
       if (registered == null || !registered.isDone()) {
         return completedFuture(null);
       }
-      boolean isHeartbeatDue = markIfNewlyIdle() || clocks.hasPassed(HEARTBEAT_INTERVAL, lastTried);
+      boolean isHeartbeatDue =
+          recordIfNewlyIdle() || clocks.hasPassed(HEARTBEAT_INTERVAL, lastTried);
       sendsHeartbeat = isHeartbeatDue && !isExpired();
       retiresDead = clocks.hasPassed(DEAD_CHECK_INTERVAL, lastDeadCheck);
       lastTried = sendsHeartbeat ? clocks.now() : lastTried;
@@ -189,7 +190,7 @@ final class WriterRegistration {
     return retiresDead ? recorded.thenCompose(done -> retireDeadWriters()) : recorded;
   }
 
-  private synchronized boolean markIfNewlyIdle() {
+  private synchronized boolean recordIfNewlyIdle() {
     boolean isNewlyIdle = idleAt == 0 && storedTo == storedToAtLastMaintain;
     storedToAtLastMaintain = storedTo;
     if (isNewlyIdle) {
@@ -207,7 +208,7 @@ final class WriterRegistration {
         .thenCompose(
             hasEntry -> {
               if (hasEntry) {
-                noteSuccess(began);
+                recordSuccess(began);
                 return completedFuture(null);
               }
               return registerAgain(registered).thenApply(own -> null);

@@ -31,8 +31,8 @@ public interface WriterStorage extends WriterListStorage {
    */
   CompletionStage<Void> recordUnlogged(LogEntry batch);
 
-  /** Stores notes for ever. Storing one again is harmless. */
-  default CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+  /** Stores pointers for ever. Storing one again is harmless. */
+  default CompletionStage<Void> insertPointers(List<BatchPointer> pointers) {
     return completedFuture(null);
   }
 

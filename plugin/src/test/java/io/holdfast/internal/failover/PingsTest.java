@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PingsTest {
   @ParameterizedTest
   @CsvSource({"3 s, 10", "1 s, 10", "19 s, 50"})
-  void aPeerIsSilentAfterHalfOfWhatPekkoAcceptsButNotBeforeTwoSeconds(String pause, int rounds) {
+  void aPeerIsUnresponsiveAfterHalfOfWhatPekkoAcceptsButNotBeforeTwoSeconds(
+      String pause, int rounds) {
     Pings pings =
         new Pings(
             ConfigFactory.parseString(
@@ -20,14 +21,14 @@ class PingsTest {
                     .formatted(pause)),
             Duration.ofMillis(200));
     for (int i = 0; i < rounds; i++) {
-      assertThat(pings.isSilent("dead")).isFalse();
+      assertThat(pings.isUnresponsive("dead")).isFalse();
       pings.answered("slow");
       pings.sent(List.of("dead", "slow"));
     }
-    assertThat(pings.isSilent("dead")).isTrue();
-    assertThat(pings.isSilent("slow")).isFalse();
+    assertThat(pings.isUnresponsive("dead")).isTrue();
+    assertThat(pings.isUnresponsive("slow")).isFalse();
 
     pings.answered("dead");
-    assertThat(pings.isSilent("dead")).isFalse();
+    assertThat(pings.isUnresponsive("dead")).isFalse();
   }
 }

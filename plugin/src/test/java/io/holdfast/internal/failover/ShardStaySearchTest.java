@@ -184,7 +184,7 @@ class ShardStaySearchTest {
   }
 
   @Test
-  void anImpatientRequestWaitsForAShardThatAnswersButNotForASilentOne() {
+  void anImpatientRequestWaitsForAShardThatAnswersButNotForAnUnresponsiveOne() {
     ShardStay stay = new ShardStay("region", 0);
     stay.found("shard", "node", 0);
     ShardStay.Sent sent = new ShardStay.Sent(stay, 0, Duration.ofNanos(4 * TICK));

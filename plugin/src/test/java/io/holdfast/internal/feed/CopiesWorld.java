@@ -344,8 +344,8 @@ final class CopiesWorld {
         case "copyOf" -> ByteBuffer.allocate(0);
         // Copies arrive at any later time here, so delaying them would add no case.
         case "logsEarly" -> false;
-        // FeedSimulationTest checks the notes.
-        case "insertNotes" -> completedFuture(null);
+        // FeedSimulationTest checks the pointers.
+        case "insertPointers" -> completedFuture(null);
         // No writer ends here.
         case "hasBids" -> false;
         case "admit", "contest" -> completedFuture(null);

@@ -11,7 +11,7 @@ import io.holdfast.internal.fence.LogClosing;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.fence.WriterListener;
 import io.holdfast.internal.fence.WriterSettings;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogDeletion;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
@@ -53,8 +53,8 @@ final class FeedWorld {
     ROWS_HAVE_NO_DEPENDENCIES,
     NOBODY_COMPLETES_A_CLAIM,
     OFFSETS_FORGET_DECIDED_ROWS,
-    ADOPTIONS_ARE_NOT_NOTED,
-    VOID_ENTRIES_ARE_NOT_NOTED,
+    ADOPTIONS_GET_NO_POINTER,
+    VOID_ENTRIES_GET_NO_POINTER,
     DECIDED_ROWS_HAVE_NO_EXCEPTIONS,
     AN_ORIGINAL_IGNORES_ITS_ADOPTION,
     SUMMARIES_LACK_DEPENDENCIES,
@@ -366,21 +366,21 @@ final class FeedWorld {
     private final Set<String> unsettled = new HashSet<>();
 
     @Override
-    public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
-      List<BatchNote> stored = new ArrayList<>(notes);
+    public CompletionStage<Void> insertPointers(List<BatchPointer> pointers) {
+      List<BatchPointer> stored = new ArrayList<>(pointers);
       stored.removeIf(
-          note ->
-              switch (note.kind()) {
-                case ADOPTING -> bug == Bug.ADOPTIONS_ARE_NOT_NOTED;
-                case VOID -> bug == Bug.VOID_ENTRIES_ARE_NOT_NOTED;
+          pointer ->
+              switch (pointer.kind()) {
+                case ADOPTING -> bug == Bug.ADOPTIONS_GET_NO_POINTER;
+                case VOID -> bug == Bug.VOID_ENTRIES_GET_NO_POINTER;
               });
-      return super.insertNotes(stored);
+      return super.insertPointers(stored);
     }
 
     @Override
-    public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+    public CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to) {
       boolean isHidden = bug == Bug.AN_ORIGINAL_IGNORES_ITS_ADOPTION && to == Long.MAX_VALUE;
-      return super.readNotes(writer, from, isHidden ? from : to);
+      return super.readPointers(writer, from, isHidden ? from : to);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.holdfast.internal.feed.selection.SeenStreams;
 import io.holdfast.internal.feed.selection.WantedRow;
 import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -67,10 +67,10 @@ class MissingRowsTest {
     keyspace.enter(FIRST, 1, Instant.EPOCH);
     keyspace.insertLogRow(FIRST, row(2, List.of(), Map.of(1L, Set.of(0, 1)), List.of()));
     for (int i = 0; i < batches.size(); i++) {
-      keyspace.insertNotes(
+      keyspace.insertPointers(
           List.of(
-              new BatchNote(
-                  FIRST, 1, BatchNote.keyOf(batches.get(i)), BatchNote.Kind.VOID, FIRST, i)));
+              new BatchPointer(
+                  FIRST, 1, BatchPointer.keyOf(batches.get(i)), BatchPointer.Kind.VOID, FIRST, i)));
       keyspace.recordUnlogged(batches.get(i));
     }
     keyspace.beginLogAt(FIRST, 2);

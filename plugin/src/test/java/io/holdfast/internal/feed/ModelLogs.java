@@ -7,7 +7,7 @@ import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.cassandra.log.StoredSummary;
 import io.holdfast.internal.feed.logs.LogQueries;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.LogBegin;
@@ -49,7 +49,7 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   final List<RegisteredWriter> writers = new ArrayList<>();
   private final Map<UUID, Log> logs = new HashMap<>();
   private final List<LogEntry> unlogged = new ArrayList<>();
-  private final Set<BatchNote> notes = new LinkedHashSet<>();
+  private final Set<BatchPointer> pointers = new LinkedHashSet<>();
 
   private Log log(UUID writer) {
     return logs.computeIfAbsent(writer, first -> new Log());
@@ -252,20 +252,20 @@ abstract class ModelLogs implements LogStorage, LogQueries {
   }
 
   @Override
-  public CompletionStage<Void> insertNotes(List<BatchNote> more) {
-    notes.addAll(more);
+  public CompletionStage<Void> insertPointers(List<BatchPointer> more) {
+    pointers.addAll(more);
     return completedFuture(null);
   }
 
   @Override
-  public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
+  public CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to) {
     return completedFuture(
-        notes.stream()
+        pointers.stream()
             .filter(
-                note ->
-                    note.writer().equals(writer)
-                        && note.logPosition() >= from
-                        && note.logPosition() < to)
+                pointer ->
+                    pointer.writer().equals(writer)
+                        && pointer.logPosition() >= from
+                        && pointer.logPosition() < to)
             .toList());
   }
 

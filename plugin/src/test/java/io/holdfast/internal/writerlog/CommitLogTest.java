@@ -11,7 +11,7 @@ import io.holdfast.internal.DeferredActions;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
 import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.writerlog.SilentWriters.Silence;
+import io.holdfast.internal.writerlog.SuspectedWriters.Suspicion;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -620,29 +620,29 @@ class CommitLogTest {
   }
 
   /** Lets time pass before each of some looks, and returns the last result. */
-  private Set<Silence> look(SilentWriters writers, int looks, int seconds) {
-    Set<Silence> silent = Set.of();
+  private Set<Suspicion> look(SuspectedWriters writers, int looks, int seconds) {
+    Set<Suspicion> suspected = Set.of();
     for (int i = 0; i < looks; i++) {
       time.addAndGet(Duration.ofSeconds(seconds).toNanos());
-      silent = writers.look().toCompletableFuture().join();
+      suspected = writers.look().toCompletableFuture().join();
     }
-    return silent;
+    return suspected;
   }
 
   @Test
-  void noticesSilenceWhateverTheHeartbeatsSay() {
+  void suspectsAWriterWhateverTheHeartbeatsSay() {
     Instant future = Instant.EPOCH.plus(Duration.ofDays(1));
     RegisteredWriter dead = writer(2, future, OptionalLong.empty());
     storage.writers.addAll(List.of(writer(1, Instant.EPOCH, OptionalLong.of(5)), dead));
-    SilentWriters writers =
-        new SilentWriters(
+    SuspectedWriters writers =
+        new SuspectedWriters(
             storage, new Clocks(() -> Instant.EPOCH, time::get, pause -> completedFuture(null)));
 
     assertThat(look(writers, 2, 600)).as("after an outage").isEmpty();
     assertThat(look(writers, 3, 5)).isEmpty();
-    Silence first = new Silence(dead.id(), future, 1);
+    Suspicion first = new Suspicion(dead.id(), future, 1);
     assertThat(look(writers, 1, 5)).containsExactly(first);
-    assertThat(look(writers, 30, 5)).containsExactly(new Silence(dead.id(), future, 2));
+    assertThat(look(writers, 30, 5)).containsExactly(new Suspicion(dead.id(), future, 2));
     assertThat(writers.lasts(first)).isTrue();
 
     storage.writers.set(1, writer(2, future.plusMillis(1), OptionalLong.empty()));
@@ -651,16 +651,16 @@ class CommitLogTest {
   }
 
   @Test
-  void writersThatDieBetweenTwoHeartbeatsFallSilentTogether() {
-    SilentWriters writers =
-        new SilentWriters(
+  void writersThatDieBetweenTwoHeartbeatsAreSuspectedTogether() {
+    SuspectedWriters writers =
+        new SuspectedWriters(
             storage, new Clocks(() -> Instant.EPOCH, time::get, pause -> completedFuture(null)));
     for (int number = 1; number <= 3; number++) {
       storage.writers.add(writer(number, Instant.EPOCH, OptionalLong.empty()));
       assertThat(look(writers, 2, 5)).isEmpty();
     }
     assertThat(look(writers, 1, 5))
-        .extracting(Silence::writer)
+        .extracting(Suspicion::writer)
         .containsExactlyInAnyOrder(storage.writers.get(0).id(), storage.writers.get(1).id());
   }
 

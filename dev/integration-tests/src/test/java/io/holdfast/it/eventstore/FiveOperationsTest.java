@@ -5,13 +5,17 @@ import static io.holdfast.eventstore.Blocking.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.testkit.CassandraExtension;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -48,14 +52,17 @@ class FiveOperationsTest {
 
   @Test
   void appendsAnEvent() {
-    await(orders.append("17", new OrderPlaced("book", 2)));
+    await(store.append(AppendEventInput.of("Order|17", new OrderPlaced("book", 2))));
 
     assertThat(await(orders.read("17")).payloads()).containsExactly(new OrderPlaced("book", 2));
   }
 
   @Test
   void appendsABatch() {
-    var batch = await(orders.append("18", new OrderPlaced("pen", 3), new OrderShipped("bike")));
+    List<NewEvent<?>> events =
+        List.of(NewEvent.of(new OrderPlaced("pen", 3)), NewEvent.of(new OrderShipped("bike")));
+
+    var batch = await(store.appendBatch(AppendBatchInput.of("Order|18", events)));
 
     assertThat(batch.events()).map(StreamDomainEvent::version).containsExactly(1L, 2L);
   }
@@ -65,7 +72,8 @@ class FiveOperationsTest {
     await(orders.append("19", new OrderPlaced("lamp", 1)));
     await(orders.append("19", new OrderShipped("van")));
 
-    assertThat(await(orders.read("19")).payloads())
+    assertThat(await(store.readStream("Order|19")).events())
+        .<Object>map(StreamDomainEvent::payload)
         .containsExactly(new OrderPlaced("lamp", 1), new OrderShipped("van"));
   }
 

@@ -20,7 +20,7 @@ import io.holdfast.internal.writerlog.Closing;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.SilentWriters.Silence;
+import io.holdfast.internal.writerlog.SuspectedWriters.Suspicion;
 import io.holdfast.internal.writerlog.WriterList;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.CqlRequest;
@@ -198,12 +198,12 @@ class ClosedLogsTest {
         .execute(
             "UPDATE %s.settings SET value = '8' WHERE name = 'schema-version' IF EXISTS"
                 .formatted(keyspace));
-    Silence silence = new Silence(writer, entry(1).lastHeartbeat(), 2);
+    Suspicion suspicion = new Suspicion(writer, entry(1).lastHeartbeat(), 2);
     try (JournalSystem mixed = JournalSystem.start(CASSANDRA, keyspace, "")) {
       Sweeper.sweepUntil(
           new CassandraStorage(mixed.system()),
           Duration.ofHours(1),
-          () -> get(storage.with(tables -> tables.commitLog().isSwept(silence, 0))));
+          () -> get(storage.with(tables -> tables.commitLog().isSwept(suspicion, 0))));
     }
 
     assertThat(get(storage.readRevocations(writer))).isEmpty();

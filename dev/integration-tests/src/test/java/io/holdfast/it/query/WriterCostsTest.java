@@ -18,7 +18,7 @@ import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.SilentWriters;
+import io.holdfast.internal.writerlog.SuspectedWriters;
 import io.holdfast.internal.writerlog.WriterListReader;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -136,7 +136,7 @@ class WriterCostsTest {
     journal.stop();
     await().until(this::haveAllEnded);
     new RetiredWriters(CASSANDRA.session(), keyspace).addEmpty(120);
-    get(new SilentWriters(storage, Clocks.system()).look());
+    get(new SuspectedWriters(storage, Clocks.system()).look());
     try (JournalSystem later = JournalSystem.start(CASSANDRA, keyspace, "")) {
       FeedOffset now = get(Feed.get(later.system(), "holdfast").find(FeedOffset.now()));
       later.replay("a");

@@ -118,7 +118,7 @@ public final class StoppedNodes implements AutoCloseable {
     isHalfChanged = true;
   }
 
-  /** Notes that the command has done its work. */
+  /** Records that the command has done its work. */
   public void finish() {
     isHalfChanged = false;
   }

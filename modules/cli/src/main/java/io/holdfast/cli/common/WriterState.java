@@ -12,7 +12,7 @@ public enum WriterState {
   SILENT,
   ENDED;
 
-  /** A writer reports each minute. */
+  /** A running writer sends a heartbeat every 10 s. */
   private static final Duration SILENCE = Duration.ofMinutes(3);
 
   public static WriterState of(RegisteredWriter writer, Instant now) {

@@ -130,7 +130,7 @@ final class KeyspaceCopy {
   /** An erased subject is erased in the target as well, which may have its key from before. */
   private void copyKey(SubjectKeyStore keys, ErasureLog erasures, StoredKey key) {
     String id = "subject " + key.subject();
-    retryOrNote(
+    retryOrReport(
         id,
         () -> {
           if (key.subject().startsWith(ErasureLog.PREFIX)) {
@@ -157,7 +157,7 @@ final class KeyspaceCopy {
       return; // The stream has a row, but was never created.
     }
     String id = stream.persistenceId();
-    retryOrNote(
+    retryOrReport(
         id,
         () -> {
           Outcome outcome = copy.run(id);
@@ -171,7 +171,7 @@ final class KeyspaceCopy {
   }
 
   /** Retries after a failure. The last failure becomes the id's problem, and other ids go on. */
-  private void retryOrNote(String id, Runnable copy) {
+  private void retryOrReport(String id, Runnable copy) {
     for (int attempt = 1; ; attempt++) {
       try {
         copy.run();
@@ -207,7 +207,7 @@ final class KeyspaceCopy {
     if (problems.containsKey(id) || source.owner(id).isEmpty()) {
       return; // The target's stream is no copy of one in the source.
     }
-    retryOrNote(
+    retryOrReport(
         id,
         () -> {
           long latest = latestSnapshotNr(source, id);
@@ -227,7 +227,7 @@ final class KeyspaceCopy {
     if (problems.containsKey(id)) {
       return;
     }
-    retryOrNote(
+    retryOrReport(
         id,
         () -> {
           Optional<StreamOwnership> owner = target.owner(id);

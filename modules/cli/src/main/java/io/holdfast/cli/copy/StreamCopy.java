@@ -98,7 +98,7 @@ final class StreamCopy {
   /** Whether the original keeps deleted events for the feed, and the target cannot do that. */
   private boolean needsNewerSchema(SettledStream original) {
     // With feed.keep-deleted-events, only the properties record a deletion, and the rows stay.
-    long hiddenTo = KeptDeletions.deletedTo(/* erasedTo= */ 0, original.properties());
+    long hiddenTo = KeptDeletions.deletedTo(/* purgedTo= */ 0, original.properties());
     return hiddenTo > original.deletedTo()
         && !Answers.get(target.storage().connect()).version().keepsDeletions();
   }

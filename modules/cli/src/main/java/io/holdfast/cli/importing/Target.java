@@ -42,8 +42,9 @@ import java.util.stream.Collectors;
  * run has a writer of its own. Thread-safe.
  *
  * <p><b>Has anybody else used a stream?</b> The ids of all writers that import one source end with
- * the same <em>mark</em>, a hash of the source's name. Nobody changes a stream without becoming its
- * owner. So if the owner has the mark, nobody else has changed the stream since it was imported.
+ * the same <em>source hash</em>, computed from the source's name. Nobody changes a stream without
+ * becoming its owner. So if the owner has that hash, nobody else has changed the stream since it
+ * was imported.
  *
  * <p><b>Does the feed have all its events?</b> That is certain if the owner is <em>finished</em>:
  * it has ended its writer log itself. Otherwise this may have happened:
@@ -61,19 +62,19 @@ import java.util.stream.Collectors;
  * the id only if {@link #ownerHash} still gives that hash.
  */
 final class Target implements AutoCloseable {
-  /** The mark replaces the last 48 bits of a time UUID, its field "node". */
-  private static final long MARK_BITS = (1L << 48) - 1;
+  /** The source hash replaces the last 48 bits of a time UUID, its field "node". */
+  private static final long SOURCE_HASH_BITS = (1L << 48) - 1;
 
   /**
-   * Tells who has ended a log. Other nodes either mark it as closed, or wait for days of silence.
-   * So if it is not closed, and has ended this soon after a heartbeat, its writer has ended it.
+   * Tells who has ended a log. Other nodes either close it, or wait for days of silence. So if it
+   * is not closed, and has ended this soon after a heartbeat, its writer has ended it.
    */
   private static final Duration MAX_DELAY_OF_OWN_END = Duration.ofHours(1);
 
   private final WritingNode node;
   private final Reads reads;
   private final EventReads events;
-  private final long mark;
+  private final long sourceHash;
 
   /** The writers that were finished at the start. All their batches are settled and logged. */
   private final Set<UUID> finished;
@@ -87,38 +88,38 @@ final class Target implements AutoCloseable {
       WritingNode node,
       Adoptions adoptions,
       Fingerprints fingerprints,
-      long mark,
+      long sourceHash,
       Set<UUID> finished) {
     this.node = node;
     this.adoptions = adoptions;
     this.fingerprints = fingerprints;
     this.reads = node.reads();
     this.events = new EventReads(node.storage(), reads);
-    this.mark = mark;
+    this.sourceHash = sourceHash;
     this.finished = finished;
   }
 
   static Target start(Reads reads, String source, Mode mode) {
     Fingerprints fingerprints = new Fingerprints(reads, /* createTable= */ mode == Mode.IMPORT);
-    long mark =
-        UUID.nameUUIDFromBytes(source.getBytes(UTF_8)).getLeastSignificantBits() & MARK_BITS;
+    long sourceHash =
+        UUID.nameUUIDFromBytes(source.getBytes(UTF_8)).getLeastSignificantBits() & SOURCE_HASH_BITS;
     Set<UUID> finished =
         reads.get(KeyspaceReader::readWriterRows).stream()
             .filter(Target::hasEndedItself)
             .map(writer -> writer.entry().id())
             .collect(Collectors.toSet());
-    UUID writer = newWriterIdWith(mark);
+    UUID writer = newWriterIdWith(sourceHash);
     Adoptions adoptions = new Adoptions();
     WritingNode node = WritingNode.start(reads, writer, adoptions);
     // Connects during the listing. The first request reports a failure.
     node.storage().connect().exceptionally(failure -> null);
-    return new Target(node, adoptions, fingerprints, mark, finished);
+    return new Target(node, adoptions, fingerprints, sourceHash, finished);
   }
 
-  private static UUID newWriterIdWith(long mark) {
+  private static UUID newWriterIdWith(long sourceHash) {
     UUID fresh = CassandraStorage.newWriterId();
-    long markedBits = (fresh.getLeastSignificantBits() & ~MARK_BITS) | mark;
-    return new UUID(fresh.getMostSignificantBits(), markedBits);
+    long lowBits = (fresh.getLeastSignificantBits() & ~SOURCE_HASH_BITS) | sourceHash;
+    return new UUID(fresh.getMostSignificantBits(), lowBits);
   }
 
   private static boolean hasEndedItself(WriterRow writer) {
@@ -138,7 +139,8 @@ final class Target implements AutoCloseable {
 
   private boolean isImported(StreamOwnership stream) {
     return stream.owners().stream()
-        .allMatch(owner -> (owner.writer().getLeastSignificantBits() & MARK_BITS) == mark);
+        .allMatch(
+            owner -> (owner.writer().getLeastSignificantBits() & SOURCE_HASH_BITS) == sourceHash);
   }
 
   /** Takes a stream over, which also logs its last batch. */

@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <p>For example, dc1 acknowledges event 8 of a stream, and fails before dc2 has it. After {@code
  * switch-datacenter --lost}, dc2 stores another event 8. If dc1 returned, Cassandra would merge the
- * two histories. So {@link #run} stores a setting that marks dc1 as lost.
+ * two histories. So {@link #run} stores a setting that records dc1 as lost.
  */
 public final class DatacenterSwitch {
   private final AllReplicas replicas;

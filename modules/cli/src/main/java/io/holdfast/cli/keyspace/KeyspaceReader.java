@@ -12,7 +12,7 @@ import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.events.StreamsTable;
-import io.holdfast.internal.cassandra.log.CommitLogTable;
+import io.holdfast.internal.cassandra.log.CommitLogKeys;
 import io.holdfast.internal.cassandra.log.CopyFormat;
 import io.holdfast.internal.cassandra.log.EventCopiesTable;
 import io.holdfast.internal.cassandra.log.LogPage;
@@ -83,7 +83,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyspaceReader implements AutoCloseable {
   /** The number of positions of a log in one partition of {@code commit_log}. */
-  public static final long LOG_PARTITION_SIZE = CommitLogTable.BUCKET_SIZE;
+  public static final long LOG_PARTITION_SIZE = CommitLogKeys.BUCKET_SIZE;
 
   private final KeyspaceSession connection;
   private final Requests requests;
@@ -144,7 +144,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return requests;
   }
 
-  /** Notes that the command has locked the store, so that its own nodes may start. */
+  /** Records that the command has locked the store, so that its own nodes may start. */
   public void holdLock(UUID generation) {
     heldLock = generation;
   }

@@ -227,7 +227,7 @@ public final class SchemaDiff {
     }
   }
 
-  /** Compares the stored settings as a start does, and notes its refusal. */
+  /** Compares the stored settings as a start does, and reports its refusal. */
   private boolean agrees(Map<String, String> storedValues, Optional<String> datacenter) {
     try {
       settingsTable.checkFound(storedValues, datacenter);

@@ -28,7 +28,7 @@ import java.util.Set;
  * <ol>
  *   <li>deletes the data that is derived from the events: the stream's snapshots, and the feed's
  *       copies;
- *   <li>marks the batch in the writer log, so that readers of the feed skip it;
+ *   <li>voids the batch in the writer log, so that readers of the feed skip it;
  *   <li>removes the rows 8 and 10. The next append gets version 8.
  * </ol>
  *

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Makes the changes that {@link Planner} has chosen, several at a time. Each goes from {@code
  * PLANNED} over {@code BEGUN} to {@code DONE}, {@code SKIPPED} or {@code FAILED}, and each step is
- * noted in the {@link ChangeRecord}. An instance can run only once.
+ * recorded in the {@link ChangeRecord}. An instance can run only once.
  */
 final class Repair {
   private final Reads reads;

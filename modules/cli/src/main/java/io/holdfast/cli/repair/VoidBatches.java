@@ -20,21 +20,21 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Marks lost batches as not acknowledged in the writer logs, so that readers of the feed skip them.
+ * Voids lost batches in the writer logs, so that readers of the feed skip them.
  *
  * <p>A backup of a running store may have the logs from a later moment than the events. After a
  * restore, a log then lists batches whose events do not exist.
  *
- * <p>A writer has a mark for a batch that it logged but did not acknowledge: {@link LogRow#voided}.
- * This repair adds the same mark. Readers look for it in the row that <em>settles</em> the batch's
- * row, which is the first one whose {@link LogRow#settledTo} is above that row's position. A row of
- * adopted batches settles itself. If no row settles the batch's row, no mark is needed, because
- * readers then ask the stream.
+ * <p>A writer stores a <em>void</em> for a batch that it logged but did not acknowledge: {@link
+ * LogRow#voided}. This repair adds the same void. Readers look for it in the row that
+ * <em>settles</em> the batch's row, which is the first one whose {@link LogRow#settledTo} is above
+ * that row's position. A row of adopted batches settles itself. If no row settles the batch's row,
+ * no void is needed, because readers then ask the stream.
  *
  * <p>For example, entry 2 of row 7 is lost. Row 8 has {@code settledTo} 7, and row 9 has {@code
- * settledTo} 9. So row 9 gets the mark {@code 7 → {2}}, and rows 7 and 8 stay as they are.
+ * settledTo} 9. So row 9 gets the void {@code 7 → {2}}, and rows 7 and 8 stay as they are.
  *
- * <p>Invariant: a row only gains marks, so an interrupted repair can run again. No node may run
+ * <p>Invariant: a row only gains voids, so an interrupted repair can run again. No node may run
  * meanwhile, because a reader may already have taken these batches.
  *
  * @param lost at least one
@@ -53,17 +53,17 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
 
   @Override
   public Optional<String> apply(WritingNode node) {
-    Map<UUID, SortedMap<Long, Set<Integer>>> marksByWriter = marksByWriter();
+    Map<UUID, SortedMap<Long, Set<Integer>>> voidsByWriter = voidsByWriter();
     // Two changes of one repair may rewrite the same row.
     synchronized (VoidBatches.class) {
-      marksByWriter.forEach((writer, marks) -> write(node, writer, marks));
-      marksByWriter.forEach((writer, marks) -> verify(node, writer, marks));
+      voidsByWriter.forEach((writer, voids) -> write(node, writer, voids));
+      voidsByWriter.forEach((writer, voids) -> verify(node, writer, voids));
     }
     return Optional.empty();
   }
 
   /** For each log, the indexes of the lost entries by the position of their row. */
-  private Map<UUID, SortedMap<Long, Set<Integer>>> marksByWriter() {
+  private Map<UUID, SortedMap<Long, Set<Integer>>> voidsByWriter() {
     Map<UUID, SortedMap<Long, Set<Integer>>> logs = new HashMap<>();
     for (LoggedBatch batch : lost) {
       logs.computeIfAbsent(batch.writer(), writer -> new TreeMap<>())
@@ -73,35 +73,35 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     return logs;
   }
 
-  private static void write(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks) {
+  private static void write(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> voids) {
     Consumer<LogRow> replace =
         row ->
             node.change(
                 () -> node.storage().with(tables -> tables.commitLog().replace(writer, row)));
-    forEachRowToWrite(node, writer, marks, replace);
+    forEachRowToWrite(node, writer, voids, replace);
   }
 
-  /** Reads the rows again, because a tombstone or cell with a later write time may hide a mark. */
-  private static void verify(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks) {
+  /** Reads the rows again, because a tombstone or cell with a later write time may hide a void. */
+  private static void verify(WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> voids) {
     forEachRowToWrite(
         node,
         writer,
-        marks,
+        voids,
         row -> {
           throw new HiddenChangeException(
-              "row %s of the log of writer %s still lacks a mark"
+              "row %s of the log of writer %s still does not void a lost batch"
                   .formatted(row.position(), writer));
         });
   }
 
-  /** Reads the log in pages, and passes on each row that lacks marks, with these marks added. */
+  /** Reads the log in pages, and passes on each row that lacks voids, with these voids added. */
   private static void forEachRowToWrite(
-      WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> marks, Consumer<LogRow> action) {
-    SortedMap<Long, Set<Integer>> unplaced = new TreeMap<>(marks);
+      WritingNode node, UUID writer, SortedMap<Long, Set<Integer>> voids, Consumer<LogRow> action) {
+    SortedMap<Long, Set<Integer>> unplaced = new TreeMap<>(voids);
     CassandraStorage storage = node.storage();
     long next = LogRow.FIRST_POSITION;
     while (!unplaced.isEmpty()) {
-      // A mark never belongs in a row before that of its batch.
+      // A void never belongs in a row before that of its batch.
       long from = Math.max(next, unplaced.firstKey());
       // change() also serves reads: it limits the rate, retries, and waits for the answer.
       List<LogRow> rows = node.change(() -> storage.readLog(writer, from));
@@ -109,7 +109,7 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
         return;
       }
       for (LogRow row : rows) {
-        LogRow replaced = withMarks(row, takeMarksFor(row, unplaced));
+        LogRow replaced = withVoids(row, takeVoidsFor(row, unplaced));
         if (!replaced.voided().equals(row.voided())) {
           action.accept(replaced);
         }
@@ -118,8 +118,8 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     }
   }
 
-  /** Removes the marks that belong in this row from {@code unplaced}, and returns them. */
-  private static Map<Long, Set<Integer>> takeMarksFor(
+  /** Removes the voids that belong in this row from {@code unplaced}, and returns them. */
+  private static Map<Long, Set<Integer>> takeVoidsFor(
       LogRow row, SortedMap<Long, Set<Integer>> unplaced) {
     SortedMap<Long, Set<Integer>> earlier = unplaced.headMap(row.settledTo());
     Map<Long, Set<Integer>> settled = new TreeMap<>(earlier);
@@ -132,7 +132,7 @@ record VoidBatches(List<Finding> findings, Set<LoggedBatch> lost) implements Men
     return settled;
   }
 
-  private static LogRow withMarks(LogRow row, Map<Long, Set<Integer>> more) {
+  private static LogRow withVoids(LogRow row, Map<Long, Set<Integer>> more) {
     Map<Long, Set<Integer>> voided = new TreeMap<>(row.voided());
     more.forEach(
         (position, entries) -> {

@@ -35,7 +35,7 @@ final class SettingsShowCommand extends KeyspaceCommand {
           KnownCommit.NAME,
           "a transaction that each start looks up, to notice a lost table",
           "fencing",
-          "only for nodes of earlier builds, which could turn the fence off");
+          "always on; keeps out any node that would write without the fence");
 
   private static String meaning(String name) {
     if (name.startsWith(StoreOrigin.ORIGIN)) {

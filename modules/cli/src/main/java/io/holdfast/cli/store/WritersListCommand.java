@@ -26,7 +26,7 @@ final class WritersListCommand extends KeyspaceCommand {
    * A line of the list.
    *
    * @param lastHeartbeat when the writer last reported, by its clock
-   * @param endedAt when it was noted that the writer has ended; null if it has not
+   * @param endedAt when it was recorded that the writer has ended; null if it has not
    */
   record ListedWriter(
       long number,

@@ -32,7 +32,7 @@ final class BatchTracker {
   }
 
   /**
-   * Notes where the row's batch begins, and tells {@link #ends} if the row completes it.
+   * Records where the row's batch begins, and tells {@link #ends} if the row completes it.
    *
    * @param follows whether the row comes directly after {@code previous}, without a gap
    */

@@ -28,7 +28,7 @@ record ChecksumPasses(Reads reads, Findings findings) {
   }
 
   Pass states() {
-    return pass("Durable states", reads.keyspace()::scanChangedStates, this::noteState);
+    return pass("Durable states", reads.keyspace()::scanChangedStates, this::recordState);
   }
 
   private <T> Pass pass(String name, Function<TokenRange, TableScan<T>> scan, Consumer<T> check) {
@@ -52,7 +52,7 @@ record ChecksumPasses(Reads reads, Findings findings) {
   }
 
   /** The scan itself compares states, and gives an empty result for each intact one. */
-  private void noteState(Optional<DurableStateRow> changed) {
+  private void recordState(Optional<DurableStateRow> changed) {
     changed.ifPresent(
         state -> add(FindingKind.CHANGED_STATE, state.persistenceId(), state.revision(), ""));
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds orphaned chunks: parts of a large snapshot whose own row does not exist. The pass {@link
- * #note} adds the ids of all large snapshots to the filter {@code stored}. Then {@link #compare}
+ * #collect} adds the ids of all large snapshots to the filter {@code stored}. Then {@link #compare}
  * scans the chunks for ids that the filter lacks. A snapshot that is deleted between the two passes
  * is in the filter, so its chunks are no finding.
  */
@@ -41,14 +41,14 @@ final class ChunkPasses {
     this.knowledge = knowledge;
   }
 
-  Pass note() {
+  Pass collect() {
     return Pass.overRanges(
         "Large snapshots",
         reads,
         reads.keyspace()::scanSnapshots,
         range -> {
           if (hasChunks()) {
-            reads.forEachPage(range, page -> page.forEach(this::noteIfLarge));
+            reads.forEachPage(range, page -> page.forEach(this::recordIfLarge));
           }
         });
   }
@@ -63,7 +63,7 @@ final class ChunkPasses {
     return known;
   }
 
-  private void noteIfLarge(StoredSnapshot snapshot) {
+  private void recordIfLarge(StoredSnapshot snapshot) {
     if (snapshot.chunks() > 0) {
       knowledge.stored().add(KeyFilter.snapshot(snapshot.id()));
     }

@@ -77,7 +77,7 @@ final class EventPasses {
           range,
           page -> {
             for (StoredEvent row : page) {
-              noteIfWithoutKey(row);
+              recordIfWithoutKey(row);
               addToPartition(row);
             }
             events += page.size();
@@ -89,7 +89,7 @@ final class EventPasses {
       knowledge.events().add(events);
     }
 
-    private void noteIfWithoutKey(StoredEvent row) {
+    private void recordIfWithoutKey(StoredEvent row) {
       if (row.subject() != null
           && !knowledge.stored().mayHave(KeyFilter.subject(row.subject()))
           && withoutKey.size() < MAX_SUSPECTS) {
@@ -97,7 +97,7 @@ final class EventPasses {
       }
     }
 
-    /** The partition calls {@link EventPasses#noteBatch} for its batches. */
+    /** The partition calls {@link EventPasses#recordBatch} for its batches. */
     private void addToPartition(StoredEvent row) {
       PartitionRows partition = current;
       if (partition != null && partition.contains(row)) {
@@ -105,7 +105,7 @@ final class EventPasses {
       } else {
         endPartition();
         current =
-            new PartitionRows(reads.keyspace().partitions(), row, EventPasses.this::noteBatch);
+            new PartitionRows(reads.keyspace().partitions(), row, EventPasses.this::recordBatch);
       }
     }
 
@@ -195,7 +195,8 @@ final class EventPasses {
   }
 
   /**
-   * Notes whether a batch has all its rows, and whether it should be in a log and seems not to be.
+   * Records whether a batch has all its rows, and whether it should be in a log and seems not to
+   * be.
    *
    * <p>A batch names the next free position of its writer's log. Suppose that the log had the rows
    * 20–99 when the verification began, and does not list the batch:
@@ -207,7 +208,7 @@ final class EventPasses {
    *       that, too.
    * </ul>
    */
-  private void noteBatch(StoredEvent last, boolean whole) {
+  private void recordBatch(StoredEvent last, boolean whole) {
     Batch batch = Batch.of(last);
     if (whole) {
       knowledge.stored().add(batch.key());
@@ -246,7 +247,7 @@ final class EventPasses {
             }
             StreamOwnership owner = stream.owner().get();
             streams.increment();
-            noteDeletion(stream.persistenceId(), owner);
+            recordDeletion(stream.persistenceId(), owner);
             if (lacksAllRows(stream.persistenceId(), owner)) {
               suspects.add(stream.persistenceId());
             }
@@ -256,7 +257,7 @@ final class EventPasses {
     knowledge.streams().add(streams.sum());
   }
 
-  private void noteDeletion(String persistenceId, StreamOwnership owner) {
+  private void recordDeletion(String persistenceId, StreamOwnership owner) {
     if (owner.deletedTo() > 0) {
       knowledge.stored().add(KeyFilter.deletion(persistenceId));
     }

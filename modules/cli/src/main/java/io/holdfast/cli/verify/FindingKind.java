@@ -33,7 +33,7 @@ public enum FindingKind {
       Subject.STREAM,
       "event",
       "The row is not as Holdfast wrote it. If it does not match its checksum, reads of the stream"
-          + " fail there. A row of an earlier build has no checksum, and is read as it is.",
+          + " fail there. A row without a checksum is read as it is.",
       "Compare the event with a backup, and restore it (docs/operations/recovery.md, Damaged streams)."),
   EPOCHS_OUT_OF_ORDER(
       Level.DAMAGE,
@@ -115,8 +115,8 @@ public enum FindingKind {
       Subject.STREAM,
       "snapshot",
       "The snapshot is of an event that the stream does not have. The actor would recover to a"
-          + " state without history. Nothing is lost if the snapshot was imported, or if an"
-          + " earlier build saved it after a rejected event.",
+          + " state without history. Nothing is lost if the snapshot was imported, or was"
+          + " saved after a rejected event that left no row.",
       Remedy.nodetoolOrElse("events")
           + "restore the events from a backup, or keep the snapshot: the actor continues after it."
           + " `holdfast repair --stopped --give-up-snapshots ID` deletes it, and its state is lost."),

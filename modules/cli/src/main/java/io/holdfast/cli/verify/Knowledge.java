@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <ol>
  *   <li>{@link LogPasses} fills the Bloom filter {@code logged} from the writer logs.
- *   <li>{@link EventPasses} fills the filter {@code stored}. It notes the events that do not fit
+ *   <li>{@link EventPasses} fills the filter {@code stored}. It records the events that do not fit
  *       the logs in {@code unlogged}, {@code laterPositions} and {@code unknownWriters}.
  *   <li>{@link LogPasses} checks the logs against {@code stored}, and fills {@code lost} for a
  *       repair.
- *   <li>{@link UnloggedPass} and {@link WriterPass} judge the notes of step 2.
+ *   <li>{@link UnloggedPass} and {@link WriterPass} judge the observations of step 2.
  * </ol>
  *
  * @param logEnds for each writer, the first position of its log that had no row when the
@@ -74,8 +74,8 @@ record Knowledge(
   }
 
   /**
-   * Notes a batch that names a position after its log's known end. Either the log has lost rows, or
-   * the batch is new. A busy keyspace has many new ones, so these may fill only half of the set.
+   * Records a batch that names a position after its log's known end. Either the log has lost rows,
+   * or the batch is new. A busy keyspace has many new ones, so these may fill only half of the set.
    */
   void addLater(Batch batch) {
     if (unlogged.size() < MAX_LOOKED_UP / 2) {

@@ -23,7 +23,8 @@ import java.util.UUID;
  * Knowledge}:
  *
  * <ol>
- *   <li>{@link #note()} and {@link #latest} put each logged batch into the filter {@code logged}.
+ *   <li>{@link #collect()} and {@link #latest} put each logged batch into the filter {@code
+ *       logged}.
  *   <li>{@link EventPasses} scans the events, and puts each whole batch into the filter {@code
  *       stored}.
  *   <li>{@link #compare} reads the logs again. A batch that is neither in {@code stored} nor
@@ -42,25 +43,25 @@ final class LogPasses {
   /** The logs up to their ends at the verification's start, in one part for each partition. */
   private final List<Part> parts;
 
-  /** Up to where the batches of each log are noted. */
-  private final Map<UUID, Long> notedTo;
+  /** Up to where the batches of each log are collected. */
+  private final Map<UUID, Long> collectedTo;
 
   LogPasses(Reads reads, LogBegins begins, Knowledge knowledge) {
     this.reads = reads;
     this.knowledge = knowledge;
     this.logs = new LogReader(reads, begins);
-    this.notedTo = new HashMap<>(knowledge.logEnds());
+    this.collectedTo = new HashMap<>(knowledge.logEnds());
     this.parts = new ArrayList<>();
     new TreeMap<>(knowledge.logEnds())
         .forEach((writer, end) -> parts.addAll(Part.of(writer, LogRow.FIRST_POSITION, end)));
   }
 
-  /** Notes all logged batches, and finds missing rows of logs. */
-  Pass note() {
-    return new Pass("Writer logs", parts.size(), index -> notePart(parts.get(index)));
+  /** Collects all logged batches, and finds missing rows of logs. */
+  Pass collect() {
+    return new Pass("Writer logs", parts.size(), index -> collectPart(parts.get(index)));
   }
 
-  private void notePart(Part part) {
+  private void collectPart(Part part) {
     String writer = part.writer().toString();
     LogReader.Batches addToFilter =
         (row, decided) ->
@@ -72,19 +73,19 @@ final class LogPasses {
     logs.read(part, addToFilter, report);
   }
 
-  /** Notes the batches that were in flight when the verification began. */
+  /** Collects the batches that were in flight when the verification began. */
   Pass latest() {
-    return new Pass("Latest log rows", 1, index -> noteLatest());
+    return new Pass("Latest log rows", 1, index -> collectLatest());
   }
 
-  /** Notes the batches that were logged since the last call. {@link UnloggedPass} needs them. */
-  void noteLatest() {
+  /** Collects the batches that were logged since the last call. {@link UnloggedPass} needs them. */
+  void collectLatest() {
     LogEnds.read(reads)
         .forEach(
             (writer, end) -> {
-              long from = notedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
-              Part.of(writer, from, end).forEach(this::notePart);
-              notedTo.put(writer, end);
+              long from = collectedTo.getOrDefault(writer, LogRow.FIRST_POSITION);
+              Part.of(writer, from, end).forEach(this::collectPart);
+              collectedTo.put(writer, end);
             });
   }
 

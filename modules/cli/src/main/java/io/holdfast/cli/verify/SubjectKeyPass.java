@@ -4,10 +4,10 @@ package io.holdfast.cli.verify;
 import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.Reads;
 
-/** Notes the subjects that have a key or were erased, before the events are read. */
+/** Records the subjects that have a key or were erased, before the events are read. */
 record SubjectKeyPass(Reads reads, Knowledge knowledge) {
 
-  Pass note() {
+  Pass collect() {
     return Pass.overRanges(
         "Keys of subjects",
         reads,

@@ -53,7 +53,7 @@ final class UnloggedPass {
     if (knowledge.unlogged().isEmpty()) {
       return List.of();
     }
-    logs.noteLatest(); // Adds the batches of new log rows to the filter.
+    logs.collectLatest(); // Adds the batches of new log rows to the filter.
     knowledge.unlogged().removeIf(batch -> knowledge.logged().mayHave(batch.key()));
     return judge(remainingLastFirst());
   }

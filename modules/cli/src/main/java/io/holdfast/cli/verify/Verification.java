@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * Checks a keyspace, while nodes use it. Changes nothing. An instance can run only once.
  *
  * <p>Each {@link Pass} has numbered parts, and adds to the shared {@link Knowledge}: the findings,
- * and the notes for later passes. A {@link Checkpoint} saves that knowledge, the index of the
- * running pass, and its finished parts.
+ * and the observations for later passes. A {@link Checkpoint} saves that knowledge, the index of
+ * the running pass, and its finished parts.
  */
 public final class Verification {
   /**
@@ -110,9 +110,10 @@ public final class Verification {
     ChunkPasses chunks = new ChunkPasses(reads, knowledge);
     ChecksumPasses checksums = new ChecksumPasses(reads, knowledge.findings());
     return List.of(
-        logs.note(), // fills the filter "logged", and finds missing log rows
+        logs.collect(), // fills the filter "logged", and finds missing log rows
         logs.latest(), // adds the batches that were in flight at the start
-        new SubjectKeyPass(reads, knowledge).note(), // notes the subjects with a key or an erasure
+        new SubjectKeyPass(reads, knowledge)
+            .collect(), // collects the subjects with a key or an erasure
         events.events(), // checks the batches, and fills the filter "stored"
         events.streams(), // finds streams that have lost all their events
         logs.compare(), // finds logged batches that have no rows
@@ -121,7 +122,7 @@ public final class Verification {
         checksums.snapshots(),
         checksums.streamSnapshots(),
         checksums.states(),
-        chunks.note(), // notes the snapshots that have chunks
+        chunks.collect(), // collects the snapshots that have chunks
         chunks.compare(), // finds chunks without such a snapshot
         new UnloggedPass(reads, knowledge, logs, begins).unlogged(),
         new WriterPass(reads, knowledge).writers(),

@@ -57,7 +57,7 @@ final class Damage {
         ? failure(persistenceId, what)
         : new DamageException(
             persistenceId,
-            ("%s. The rows in partition %s are left of a batch that was never acknowledged; an earlier build did not clear them. Delete them with consistency ALL, and read again: %s"
+            ("%s. The rows in partition %s are left of a batch that was never acknowledged, and no claim has cleared them. Delete them with consistency ALL, and read again: %s"
                     + " (docs/operations/recovery.md, Damaged streams)")
                 .formatted(what, lower, deletion.get()));
   }

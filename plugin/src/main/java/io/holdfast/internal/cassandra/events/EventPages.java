@@ -271,7 +271,7 @@ public final class EventPages implements PageCursor<EventRow> {
     return inSamePart != null ? inSamePart : openNextPart(gaps);
   }
 
-  /** Notes the rows missing at the end of this part. Without a query, the range is one part. */
+  /** Records the rows missing at the end of this part. Without a query, the range is one part. */
   private @Nullable BoundStatement openNextPart(List<Gap> gaps) {
     cursor.gapAtEnd().ifPresent(gaps::add);
     long start = range.reverse() ? cursor.range().from() - 1 : cursor.range().to() + 1;

@@ -20,26 +20,26 @@ import org.jspecify.annotations.Nullable;
  * the events still exist. Immutable.
  *
  * <p>With {@code "kept":[[5,t1],[9,t2]]}, the actor recovers from event 10 on. When t1 is older
- * than {@code feed.keep-deleted-events}, the rows up to 5 are removed, and then their {@link Mark}.
- * In this class, <em>erased</em> means that removal; it has nothing to do with subjects' keys.
+ * than {@code feed.keep-deleted-events}, the rows up to 5 are <em>purged</em>, and then their
+ * {@link Deletion} is removed.
  */
 public final class KeptDeletions {
   private static final String FIELD = "kept";
-  private static final int MAX_MARKS = 32;
+  private static final int MAX_DELETIONS = 32;
   private static final long ANY_TIME = Long.MAX_VALUE;
   private static final JsonMapper JSON = new JsonMapper();
 
   /** The events up to a sequence number were deleted at this time, or earlier. */
-  private record Mark(long sequenceNr, long millis) {}
+  private record Deletion(long sequenceNr, long millis) {}
 
   private final ObjectNode otherProperties;
 
   /** In the order of their sequence numbers. */
-  private final List<Mark> marks = new ArrayList<>();
+  private final List<Deletion> deletions = new ArrayList<>();
 
   private KeptDeletions(ObjectNode properties) {
-    for (JsonNode mark : properties.path(FIELD)) {
-      marks.add(new Mark(mark.path(0).asLong(), mark.path(1).asLong()));
+    for (JsonNode deletion : properties.path(FIELD)) {
+      deletions.add(new Deletion(deletion.path(0).asLong(), deletion.path(1).asLong()));
     }
     properties.remove(FIELD);
     this.otherProperties = properties;
@@ -58,8 +58,8 @@ public final class KeptDeletions {
   }
 
   /** The sequence number up to which events are deleted for everybody but the feed. */
-  public static long deletedTo(long erasedTo, @Nullable String properties) {
-    return properties == null ? erasedTo : Math.max(erasedTo, in(properties).madeBy(ANY_TIME));
+  public static long deletedTo(long purgedTo, @Nullable String properties) {
+    return properties == null ? purgedTo : Math.max(purgedTo, in(properties).madeBy(ANY_TIME));
   }
 
   /**
@@ -78,56 +78,59 @@ public final class KeptDeletions {
         highest, to, stream.properties(), stream.epoch(), stream.sizes(), stream.lastAuthor());
   }
 
-  /** Whether the event store has stored properties: any text that is not just the marks. */
+  /**
+   * Whether the event store has stored properties: any text that is not just the kept deletions.
+   */
   public static boolean hasOtherProperties(@Nullable String properties) {
     KeptDeletions kept = in(properties);
     // The strings are compared because "{}" and malformed JSON also parse to no other fields.
     return properties != null
-        && (!kept.otherProperties.isEmpty() || !properties.equals(kept.json(kept.marks)));
+        && (!kept.otherProperties.isEmpty() || !properties.equals(kept.json(kept.deletions)));
   }
 
   /** The highest sequence number deleted by a time, in milliseconds since 1970; 0 for none. */
   public long madeBy(long millis) {
-    return marks.stream()
-        .takeWhile(mark -> mark.millis() <= millis)
-        .mapToLong(Mark::sequenceNr)
+    return deletions.stream()
+        .takeWhile(deletion -> deletion.millis() <= millis)
+        .mapToLong(Deletion::sequenceNr)
         .max()
         .orElse(0);
   }
 
   /** The time of the first deletion, in milliseconds since 1970. */
   public OptionalLong firstMillis() {
-    return marks.stream().mapToLong(Mark::millis).findFirst();
+    return deletions.stream().mapToLong(Deletion::millis).findFirst();
   }
 
   /**
-   * The properties after a deletion beyond all earlier ones. To limit the marks, the new one may
-   * replace the last one. That can delay an erasure, but never makes it early.
+   * The properties after a deletion beyond all earlier ones. To limit their number, the new one may
+   * replace the last one. That can delay a purge, but never makes it early.
    *
-   * @param step deletions within one such period share a mark
+   * @param step deletions within one such period are merged
    */
   public String with(long sequenceNr, long millis, Duration step) {
-    List<Mark> next = new ArrayList<>(marks);
-    Mark last = next.isEmpty() ? null : next.get(next.size() - 1);
+    List<Deletion> next = new ArrayList<>(deletions);
+    Deletion last = next.isEmpty() ? null : next.get(next.size() - 1);
     long time = last == null ? millis : Math.max(millis, last.millis());
     boolean isSameStep = last != null && last.millis() / step.toMillis() == time / step.toMillis();
-    if (last != null && (isSameStep || next.size() >= MAX_MARKS)) {
+    if (last != null && (isSameStep || next.size() >= MAX_DELETIONS)) {
       next.remove(last);
     }
-    next.add(new Mark(sequenceNr, time));
+    next.add(new Deletion(sequenceNr, time));
     return json(next);
   }
 
-  /** The properties without the marks of erased events; empty if that changes nothing. */
-  public Optional<String> without(long erasedTo) {
-    List<Mark> left = marks.stream().filter(mark -> mark.sequenceNr() > erasedTo).toList();
-    return left.size() == marks.size() ? Optional.empty() : Optional.of(json(left));
+  /** The properties without the deletions of purged events; empty if that changes nothing. */
+  public Optional<String> without(long purgedTo) {
+    List<Deletion> left =
+        deletions.stream().filter(deletion -> deletion.sequenceNr() > purgedTo).toList();
+    return left.size() == deletions.size() ? Optional.empty() : Optional.of(json(left));
   }
 
-  private String json(List<Mark> kept) {
+  private String json(List<Deletion> kept) {
     ObjectNode properties = otherProperties.deepCopy();
     ArrayNode field = properties.putArray(FIELD);
-    kept.forEach(mark -> field.addArray().add(mark.sequenceNr()).add(mark.millis()));
+    kept.forEach(deletion -> field.addArray().add(deletion.sequenceNr()).add(deletion.millis()));
     return properties.toString();
   }
 }

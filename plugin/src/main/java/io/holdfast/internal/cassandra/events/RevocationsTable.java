@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.holdfast.internal.cassandra.events.RevocationsKeys.inboxOf;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -92,13 +92,6 @@ public final class RevocationsTable {
             "revoke streams of writer %s",
             inbox)
         .thenApply(stored -> null);
-  }
-
-  /** The inbox of a stream that a writer loses: a hash, in the form of the column's time UUIDs. */
-  private static UUID inboxOf(UUID writer, String persistenceId) {
-    UUID hash = UUID.nameUUIDFromBytes((writer + persistenceId).getBytes(UTF_8));
-    long timeBased = (hash.getMostSignificantBits() & ~0xF000L) | 0x1000L; // UUID version 1
-    return new UUID(timeBased, hash.getLeastSignificantBits());
   }
 
   public CompletionStage<List<Revocation>> read(UUID writer, String persistenceId) {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.BEGIN;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.BUCKET_SIZE;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.LIMIT;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.SEAL;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.bucketOf;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.sweptPosition;
 import static io.holdfast.internal.cassandra.log.LogColumns.COLUMNS;
 import static io.holdfast.internal.cassandra.log.LogColumns.HEAD_COLUMNS;
 import static io.holdfast.internal.cassandra.log.LogColumns.POSITION;
@@ -22,7 +28,7 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.Seal;
-import io.holdfast.internal.writerlog.SilentWriters.Silence;
+import io.holdfast.internal.writerlog.SuspectedWriters.Suspicion;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -41,15 +47,8 @@ import org.jspecify.annotations.Nullable;
  * The table {@code commit_log}: the writer logs, from which the feed is read. This is not
  * Cassandra's own commit log. It has each writer's {@link LogRow}s, in buckets of ten thousand.
  * Rows may arrive out of order, but all below a row's {@code settled_to} are stored. A log begins
- * at position 1. Lower positions hold facts about it, in the columns of an ordinary row:
- *
- * <pre>
- *   position          fact                                     column
- *   BEGIN             the first position that is not deleted   settled_to
- *   LIMIT             the end when others began to close it    settled_to
- *   SEAL              an orderly end; the streams in doubt     settled_to; voided
- *   sweptPosition()   a part of a sweep is done                none
- * </pre>
+ * at position 1. Lower positions hold facts about it, in the columns of an ordinary row; see {@link
+ * CommitLogKeys}.
  *
  * <p>A row that is stored <em>by lane</em> has only {@code lane_header} and {@code lane_entries},
  * with a cell for each lane. A read repair may leave a part of a row. A row is <em>complete</em> if
@@ -117,12 +116,6 @@ public final class CommitLogTable {
       DEFINITION.statement(SELECT_IN_BUCKET + " AND position < ? ORDER BY position DESC LIMIT 1");
 
   private static final LogAnnex.Cql ANNEX = LogAnnex.Cql.of(DEFINITION);
-
-  public static final long BUCKET_SIZE = 10_000;
-
-  private static final long BEGIN = LogRow.FIRST_POSITION - 1;
-  private static final long LIMIT = -BUCKET_SIZE;
-  private static final long SEAL = LIMIT - 1;
 
   private static final long ROW_WRITE_TIME = 1;
   private static final long DELETION_WRITE_TIME = 2; // As in DELETE; it hides late rows, too.
@@ -196,7 +189,7 @@ public final class CommitLogTable {
         .get(INSERT)
         .boundStatementBuilder()
         .setUuid("writer_id", writer)
-        .setLong("bucket", row.position() / BUCKET_SIZE)
+        .setLong("bucket", bucketOf(row.position()))
         .setLong("position", row.position())
         .setLong("[timestamp]", writeTime);
   }
@@ -260,7 +253,7 @@ public final class CommitLogTable {
 
   private CompletionStage<AsyncResultSet> select(
       LaneQuery query, UUID writer, long from, int maxRows, Lanes lanes) {
-    var select = query.bind(statements, lanes, writer, from / BUCKET_SIZE, from, from + maxRows);
+    var select = query.bind(statements, lanes, writer, bucketOf(from), from, from + maxRows);
     return requests.readPage(select.setPageSize(maxRows), "read the log of writer %s", writer);
   }
 
@@ -310,10 +303,10 @@ public final class CommitLogTable {
             });
   }
 
-  /** Records that a part (0–99) of all streams was searched for a silent writer's batches. */
-  public CompletionStage<Void> recordSwept(Silence silence, int part) {
-    LogRow swept = fact(sweptPosition(silence, part), /* settledTo= */ 0, silence.heartbeat());
-    return insert(silence.writer(), swept);
+  /** Records that a part (0–99) of all streams was searched for a suspected writer's batches. */
+  public CompletionStage<Void> recordSwept(Suspicion suspicion, int part) {
+    LogRow swept = fact(sweptPosition(suspicion, part), /* settledTo= */ 0, suspicion.heartbeat());
+    return insert(suspicion.writer(), swept);
   }
 
   private static LogRow fact(long position, long settledTo, Instant loggedAt) {
@@ -321,8 +314,8 @@ public final class CommitLogTable {
   }
 
   /** Whether any node has called {@link #recordSwept}. */
-  public CompletionStage<Boolean> isSwept(Silence silence, int part) {
-    return contains(silence.writer(), sweptPosition(silence, part));
+  public CompletionStage<Boolean> isSwept(Suspicion suspicion, int part) {
+    return contains(suspicion.writer(), sweptPosition(suspicion, part));
   }
 
   /** Stores the log's LIMIT. The write time falls as it rises, so that the lowest one remains. */
@@ -353,15 +346,6 @@ public final class CommitLogTable {
         .map(doubts -> new Seal(row.settledTo(), row.after(), doubts));
   }
 
-  /**
-   * A silence is known by the last heartbeat before it, whose time gives it a negative bucket of
-   * its own. It is swept again at each of its <em>stages</em>, with 100 positions for the parts.
-   */
-  private static long sweptPosition(Silence silence, int part) {
-    long bucket = Math.abs(silence.heartbeat().toEpochMilli()) + 1;
-    return -(bucket * BUCKET_SIZE + silence.stage() * 100L + part);
-  }
-
   /** Whether there is a whole row at that position. */
   public CompletionStage<Boolean> contains(UUID writer, long position) {
     return readOne(writer, position).thenApply(Optional::isPresent);
@@ -372,7 +356,7 @@ public final class CommitLogTable {
    * KeyspaceReader}, since it may pass over all deleted rows of the bucket.
    */
   public CompletionStage<OptionalLong> find(UUID writer, long from) {
-    var scan = statements.get(SCAN).bind(writer, from / BUCKET_SIZE, from).setPageSize(1);
+    var scan = statements.get(SCAN).bind(writer, bucketOf(from), from).setPageSize(1);
     return requests
         .send(scan, "search the log of writer %s", writer)
         .thenCompose(
@@ -389,7 +373,7 @@ public final class CommitLogTable {
   }
 
   /**
-   * The rows before a gap or an incomplete row. Notes their size and form for later reads. Later
+   * The rows before a gap or an incomplete row. Records their size and form for later reads. Later
    * rows only give {@code storedTo}, their highest {@code settled_to}: all below it were stored.
    */
   private LogPage decode(
@@ -431,7 +415,7 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<Optional<LogRow>> readOne(UUID writer, long position) {
-    var select = statements.get(SELECT_ONE).bind(writer, position / BUCKET_SIZE, position);
+    var select = statements.get(SELECT_ONE).bind(writer, bucketOf(position), position);
     return requests
         .send(select, "read row %d of the log of writer %s", position, writer)
         .thenApply(page -> Optional.ofNullable(page.one()).filter(row -> isWhole(writer, row)))
@@ -470,7 +454,7 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<Void> deleteRest(UUID writer, long to, EventCopiesTable copies) {
-    return firstBucket(writer, 0, (to - 1) / BUCKET_SIZE)
+    return firstBucket(writer, 0, bucketOf(to - 1))
         // The deletion of the bucket before may have reached too few replicas.
         .thenCompose(bucket -> deleteFrom(writer, Math.max(0, bucket - 1), to, copies));
   }
@@ -516,7 +500,7 @@ public final class CommitLogTable {
   }
 
   private CompletionStage<Long> searchEnd(UUID writer, long begin) {
-    long bucketBefore = begin / BUCKET_SIZE - 1;
+    long bucketBefore = bucketOf(begin) - 1;
     return findLastSettledTo(writer, /* foundSoFar= */ 0, bucketBefore, /* step= */ 1)
         .thenCompose(settledTo -> readToEnd(writer, Math.max(begin, settledTo)));
   }
@@ -527,7 +511,7 @@ public final class CommitLogTable {
    * @param near a position that the log has recently had as its end
    */
   public CompletionStage<Long> readEnd(UUID writer, long near) {
-    return selectLast(writer, near / BUCKET_SIZE, Long.MAX_VALUE)
+    return selectLast(writer, bucketOf(near), Long.MAX_VALUE)
         .thenCompose(
             page -> {
               Row last = page.one();

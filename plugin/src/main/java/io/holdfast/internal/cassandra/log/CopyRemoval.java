@@ -95,7 +95,7 @@ public final class CopyRemoval {
       }
       var withoutPayloads = statements.get(EventsTable.SELECT_OUTLINES);
       BoundStatement select = withoutPayloads.bind(persistenceId, partitionNr, 1L, lastCopied);
-      return removeAll(largestRow, select, this::noteBatchOf)
+      return removeAll(largestRow, select, this::recordBatchOf)
           .thenCompose(removed -> removeByHeaders(partitionNr + 1));
     }
 
@@ -110,7 +110,7 @@ public final class CopyRemoval {
     }
 
     private CompletionStage<Void> removeAndGoOn(LogEntry batch) {
-      markKnown(batch);
+      addKnown(batch);
       List<LogEntry> copied = batch.copy() == null ? List.of() : List.of(batch);
       return copies.remove(copied).thenCompose(removed -> removeRemaining());
     }
@@ -163,7 +163,7 @@ public final class CopyRemoval {
               });
     }
 
-    private void markKnown(LogEntry batch) {
+    private void addKnown(LogEntry batch) {
       long last = Math.min(lastCopied, batch.lastSequenceNr());
       long first = Math.max(1, Math.min(last, batch.firstSequenceNr())); // within 1–lastCopied
       known.set((int) first, (int) last + 1);
@@ -172,8 +172,10 @@ public final class CopyRemoval {
       }
     }
 
-    /** Marks the row's batch as known if it can. Returns the batch if it may have a copy. */
-    private List<LogEntry> noteBatchOf(Row row) {
+    /**
+     * Adds the row's batch to the known ones if it can. Returns the batch if it may have a copy.
+     */
+    private List<LogEntry> recordBatchOf(Row row) {
       long sequenceNr = row.getLong("seq_nr");
       ByteBuffer encoded = row.getByteBuffer("header");
       if (encoded == null) {
@@ -200,7 +202,7 @@ public final class CopyRemoval {
               header.logPosition() == StoredBatch.UNLOGGED
                   ? null
                   : new CopyPlace(header.writer(), header.logPosition()));
-      markKnown(batch);
+      addKnown(batch);
       return batch.copy() == null ? List.of() : List.of(batch);
     }
   }

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.BACKFILL_BUCKET;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.KEPT_ROWS_BUCKET;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.POINTERS_BUCKET;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.firstSummaryAfter;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.summaryBucket;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.summaryFrom;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.summaryPosition;
+import static io.holdfast.internal.cassandra.log.CommitLogKeys.summaryTo;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -10,7 +18,7 @@ import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogRow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,23 +36,15 @@ import java.util.concurrent.CompletionStage;
  * a cell's key determines its value. Thread-safe.
  */
 public final class LogAnnex {
-  private static final long NOTES_BUCKET = Long.MIN_VALUE;
-  private static final long BACKFILL_BUCKET = NOTES_BUCKET + 1;
-  private static final long KEPT_ROWS_BUCKET = NOTES_BUCKET + 2;
-  private static final long FIRST_SUMMARY_BUCKET = NOTES_BUCKET + 3;
-
-  /** A summary's position is its end times this, plus its length. */
-  private static final long LENGTHS = 1 << 14;
-
   /** A read of more cells selects all. */
   private static final int SELECTED_CELLS = 8;
 
   private static final int WHOLE_SUMMARIES_PER_PAGE = 8;
-  private static final int NOTE_BYTES = 1 + 4 * Long.BYTES;
+  private static final int POINTER_BYTES = 1 + 4 * Long.BYTES;
 
   /** The stored number of each kind. */
-  private static final Map<BatchNote.Kind, Integer> KINDS =
-      Map.of(BatchNote.Kind.ADOPTING, 1, BatchNote.Kind.VOID, 4);
+  private static final Map<BatchPointer.Kind, Integer> KINDS =
+      Map.of(BatchPointer.Kind.ADOPTING, 1, BatchPointer.Kind.VOID, 4);
 
   /** The statements, which must be added to the table's definition before that is used. */
   record Cql(
@@ -86,50 +86,54 @@ public final class LogAnnex {
         .thenApply(stored -> null);
   }
 
-  public CompletionStage<Void> insertNotes(List<BatchNote> notes) {
+  public CompletionStage<Void> insertPointers(List<BatchPointer> pointers) {
     Map<Key, Map<Long, ByteBuffer>> rows = new HashMap<>();
-    for (BatchNote note : notes) {
-      byte[] bytes = new byte[NOTE_BYTES];
+    for (BatchPointer pointer : pointers) {
+      byte[] bytes = new byte[POINTER_BYTES];
       ByteBuffer value =
           ByteBuffer.wrap(bytes)
-              .put(requireNonNull(KINDS.get(note.kind())).byteValue())
-              .putLong(note.batch());
+              .put(requireNonNull(KINDS.get(pointer.kind())).byteValue())
+              .putLong(pointer.batch());
       value
-          .putLong(note.log().getMostSignificantBits())
-          .putLong(note.log().getLeastSignificantBits());
-      value.putLong(note.position()).flip();
+          .putLong(pointer.log().getMostSignificantBits())
+          .putLong(pointer.log().getLeastSignificantBits());
+      value.putLong(pointer.position()).flip();
       rows.computeIfAbsent(
-              new Key(note.writer(), NOTES_BUCKET, note.logPosition()), first -> new HashMap<>())
+              new Key(pointer.writer(), POINTERS_BUCKET, pointer.logPosition()),
+              first -> new HashMap<>())
           .put(StableHash.of(HexFormat.of().formatHex(bytes)), value);
     }
     return Stages.tryEach(rows.entrySet(), row -> add(row.getKey(), row.getValue()));
   }
 
-  /** The notes on a writer's batches with log positions from {@code from} to below {@code to}. */
-  public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
-    var select = statements.get(cql.select()).bind(writer, NOTES_BUCKET, from, to);
+  /**
+   * The pointers for a writer's batches with log positions from {@code from} to below {@code to}.
+   */
+  public CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to) {
+    var select = statements.get(cql.select()).bind(writer, POINTERS_BUCKET, from, to);
     return requests
-        .readAll(select, () -> "read the notes on the log of writer " + writer)
-        .thenApply(rows -> rows.stream().flatMap(row -> notesIn(writer, row).stream()).toList());
+        .readAll(select, () -> "read the pointers beside the log of writer " + writer)
+        .thenApply(rows -> rows.stream().flatMap(row -> pointersIn(writer, row).stream()).toList());
   }
 
-  /** Leaves out the notes of unknown kinds. */
-  private static List<BatchNote> notesIn(UUID writer, Row row) {
-    List<BatchNote> notes = new ArrayList<>();
+  /** Leaves out the pointers of unknown kinds. */
+  private static List<BatchPointer> pointersIn(UUID writer, Row row) {
+    List<BatchPointer> pointers = new ArrayList<>();
     Cells cells = Cells.of(row, 1, row.size());
     for (int i = 0; i < cells.size(); i++) {
       ByteBuffer value = cells.value(i);
-      int kind = value.remaining() < NOTE_BYTES ? -1 : value.get();
+      int kind = value.remaining() < POINTER_BYTES ? -1 : value.get();
       KINDS.forEach(
           (known, number) -> {
             if (number == kind) {
               long batch = value.getLong();
               UUID log = new UUID(value.getLong(), value.getLong());
-              notes.add(new BatchNote(writer, row.getLong(0), batch, known, log, value.getLong()));
+              pointers.add(
+                  new BatchPointer(writer, row.getLong(0), batch, known, log, value.getLong()));
             }
           });
     }
-    return notes;
+    return pointers;
   }
 
   /** Stores a copy of a row that has only adopted entries. */
@@ -148,12 +152,8 @@ public final class LogAnnex {
         .thenApply(cell -> cell.map(header -> LaneHeader.decode(header).row()));
   }
 
-  private static long summaryBucket(long position) {
-    return FIRST_SUMMARY_BUCKET + position / StoredSummary.SECTION_ROWS;
-  }
-
   public CompletionStage<Void> insertSummary(UUID writer, StoredSummary summary) {
-    long position = summary.to() * LENGTHS + summary.to() - summary.from();
+    long position = summaryPosition(summary.from(), summary.to());
     return add(new Key(writer, summaryBucket(summary.from()), position), summary.cells());
   }
 
@@ -167,7 +167,7 @@ public final class LogAnnex {
           i < cells.size() ? cells.get(i) : Long.valueOf(-1L - i)); // No cell has a negative key.
     }
     values.addAll(
-        List.of(writer, summaryBucket(position), (position + 1) * LENGTHS, Long.MAX_VALUE));
+        List.of(writer, summaryBucket(position), firstSummaryAfter(position), Long.MAX_VALUE));
     var select = statements.get(isWhole ? cql.select() : cql.selectCells()).bind(values.toArray());
     return requests
         .readPage(
@@ -212,8 +212,8 @@ public final class LogAnnex {
   }
 
   private static StoredSummary summary(Row row, Map<Long, ByteBuffer> cells) {
-    long to = row.getLong(0) / LENGTHS;
-    return new StoredSummary(to - row.getLong(0) % LENGTHS, to, cells);
+    long position = row.getLong(0);
+    return new StoredSummary(summaryFrom(position), summaryTo(position), cells);
   }
 
   private static Map<Long, ByteBuffer> allCells(Row row) {

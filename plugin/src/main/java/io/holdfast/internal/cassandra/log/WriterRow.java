@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the address of the writer's actor system; may be empty
  * @param startedAt when the writer began, by its clock
- * @param endedAt when it was noted that the writer has ended; null if this is not noted
+ * @param endedAt when it was recorded that the writer has ended; null if this is not recorded
  */
 public record WriterRow(
     RegisteredWriter entry,

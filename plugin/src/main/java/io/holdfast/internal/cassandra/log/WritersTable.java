@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.log;
 
+import static io.holdfast.internal.cassandra.log.WritersKeys.SUMMARY_ROW;
+import static io.holdfast.internal.cassandra.log.WritersKeys.bucketOf;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -22,7 +24,6 @@ import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.TimeSkew;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -104,21 +105,19 @@ public final class WritersTable {
       DEFINITION.statement(
           "SELECT " + COLUMNS + ", candidates FROM %s.writers WHERE bucket = ? AND number = ?");
   private static final TableStatement SELECT_SUMMARY =
-      DEFINITION.statement("SELECT summary FROM %s.writers WHERE bucket = 0 AND number = 0");
+      DEFINITION.statement("SELECT summary FROM %s.writers WHERE " + SUMMARY_ROW);
   public static final TableStatement SCAN =
       DEFINITION.scan("SELECT bucket, " + COLUMNS + " FROM %s.writers");
   private static final TableStatement PROPOSE =
       DEFINITION.statement(
           "UPDATE %s.writers SET candidates[?] = (?, ?, ?) WHERE bucket = ? AND number = ?");
   private static final TableStatement UPDATE_SUMMARY =
-      DEFINITION.statement("UPDATE %s.writers SET summary = ? WHERE bucket = 0 AND number = 0");
+      DEFINITION.statement("UPDATE %s.writers SET summary = ? WHERE " + SUMMARY_ROW);
   private static final TableStatement UPDATE_HEARTBEAT = updateOf("heartbeat = ?, idle_at = ?");
   private static final TableStatement RETIRE = updateOf("retired_at = ?, log_end = ?, closed = ?");
   private static final TableStatement UPDATE_SKEW = updateOf("summary = ?");
   private static final TableStatement UPDATE_SWEPT = updateOf("swept = true");
   private static final TableStatement UPDATE_TRIMMED = updateOf("trimmed = true");
-
-  static final long BUCKET_SIZE = 10_000;
 
   private static final int MAX_NUMBERS_PER_QUERY = 1_000;
 
@@ -148,10 +147,6 @@ public final class WritersTable {
     this.statements = statements;
     this.address = address;
     this.schemaVersion = schemaVersion;
-  }
-
-  private static long bucketOf(long number) {
-    return number / BUCKET_SIZE;
   }
 
   private static TableStatement updateOf(String assignments) {
@@ -246,8 +241,7 @@ public final class WritersTable {
   /** A wider skew has a later write time, so the order of arrival does not matter. */
   public CompletionStage<Void> storeSkew(UUID writer, long number, TimeSkew skew) {
     String operation = "store the time skew of writer " + number;
-    Map<Long, UUID> value =
-        new TreeMap<>(Map.of(-skew.lagSeconds(), writer, skew.leadSeconds(), writer));
+    Map<Long, UUID> value = WritersKeys.encodeSkew(writer, skew);
     return send(operation, SELECT_ONE, bucketOf(number), number)
         .thenCompose(
             page -> {
@@ -431,12 +425,9 @@ public final class WritersTable {
                 new WriterRow(entry, address, startedAt(row), retiredAt, skew(row, entry.id())));
   }
 
-  /** A skew with another id is left from a deleted entry of this number. */
   private static TimeSkew skew(Row row, UUID writer) {
     Map<Long, UUID> stored = requireNonNull(row.getMap("summary", Long.class, UUID.class));
-    return stored.containsValue(writer)
-        ? new TimeSkew(-Collections.min(stored.keySet()), Collections.max(stored.keySet()))
-        : TimeSkew.UNKNOWN;
+    return WritersKeys.decodeSkew(writer, stored);
   }
 
   private static Instant startedAt(Row row) {

@@ -40,7 +40,7 @@ final class DiskPace {
     write.whenComplete((done, failure) -> writesInFlight.decrementAndGet());
   }
 
-  /** Notes a request that has succeeded. */
+  /** Records a request that has succeeded. */
   void stored(int partitions, long sentNanos, long nowNanos) {
     if (nowNanos - sentNanos < partitions * QUICK_PARTITION_NANOS) {
       lastQuickNanos = nowNanos;

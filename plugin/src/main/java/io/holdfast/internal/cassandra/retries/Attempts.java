@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  * call. It needs no setting of the session, so it also works on one of the application.
  *
  * <ul>
- *   <li>The driver chooses the first coordinator, unless nodes are <em>silent</em> to probes, or
- *       the {@link RackPreference} has one.
+ *   <li>The driver chooses the first coordinator, unless nodes are <em>unresponsive</em> to probes,
+ *       or the {@link RackPreference} has one.
  *   <li>After a failure, the {@link RetryRule} decides. A coordinator that the request has not used
  *       gets it at once, and any other after a backoff.
- *   <li>After half the hedge delay, an unanswered request starts a search for silent nodes. After
- *       the delay, and again after twice the delay, a request that may be repeated is also sent to
- *       a node that answers (a <em>hedge</em>), within the {@link HedgeBudget}.
+ *   <li>After half the hedge delay, an unanswered request starts a search for unresponsive nodes.
+ *       After the delay, and again after twice the delay, a request that may be repeated is also
+ *       sent to a node that answers (a <em>hedge</em>), within the {@link HedgeBudget}.
  * </ul>
  *
  * <p>The first success counts. A request fails only when no attempt is in flight, and its failure
@@ -64,7 +64,7 @@ public final class Attempts {
   }
 
   private final Driver driver;
-  private final SilentNodes silent;
+  private final UnresponsiveNodes unresponsive;
   private final @Nullable RackPreference preference;
   private final Clocks clocks;
   private final Duration retryTimeout;
@@ -85,8 +85,8 @@ public final class Attempts {
     this.retryTimeout = settings.retryTimeout().orElse(Duration.ZERO);
     this.halfHedgeDelay = settings.hedgeDelay().map(delay -> delay.dividedBy(2)).orElse(null);
     this.onHedge = onHedge;
-    this.silent =
-        new SilentNodes(
+    this.unresponsive =
+        new UnresponsiveNodes(
             driver::execute,
             settings.driverProfile(),
             halfHedgeDelay == null ? Duration.ZERO : halfHedgeDelay,
@@ -139,7 +139,7 @@ public final class Attempts {
 
     CompletionStage<Answer> begin() {
       if (!beginInLocalRack()) {
-        attempt(silent.isEmpty() ? null : nextCoordinator().map(this::addUse).orElse(null));
+        attempt(unresponsive.isEmpty() ? null : nextCoordinator().map(this::addUse).orElse(null));
       }
       if (halfHedgeDelay != null && driver.hasSeveralNodes()) {
         budget.countRequest();
@@ -157,7 +157,7 @@ public final class Attempts {
         return false;
       }
       Optional<Node> local =
-          rack.choose(connected().filter(node -> !silent.contains(node)).toList());
+          rack.choose(connected().filter(node -> !unresponsive.contains(node)).toList());
       local.ifPresent(
           node ->
               attempt(addUse(node))
@@ -169,12 +169,16 @@ public final class Attempts {
       return driver.plan(statement).stream().filter(node -> node.getOpenConnections() > 0);
     }
 
-    /** The least used coordinator that has not refused. A silent one counts only if all are. */
+    /**
+     * The least used coordinator that has not refused. An unresponsive one counts only if all are.
+     */
     private synchronized Optional<Node> nextCoordinator() {
       List<Node> connected = connected().toList();
-      boolean areAllSilent = connected.stream().allMatch(silent::contains);
+      boolean areAllUnresponsive = connected.stream().allMatch(unresponsive::contains);
       return connected.stream()
-          .filter(node -> (areAllSilent || !silent.contains(node)) && !refusers.contains(node))
+          .filter(
+              node ->
+                  (areAllUnresponsive || !unresponsive.contains(node)) && !refusers.contains(node))
           .min(comparingInt(this::timesUsed));
     }
 
@@ -215,13 +219,13 @@ public final class Attempts {
       return new Answer(answer, mayFollowOwnAttempt);
     }
 
-    /** Notes a failure. Returns the retry or the end, which must run without the lock. */
+    /** Records a failure. Returns the retry or the end, which must run without the lock. */
     private synchronized Runnable afterFailure(@Nullable Node coordinator, Throwable error) {
       boolean isClean = Failures.isClean(error, sent);
       Throwable earlier = failureToReport == null ? error : failureToReport;
       Throwable reported = isClean && !Failures.isClean(earlier, sent) ? earlier : error;
       failureToReport = reported; // A clean failure must not hide one that is not.
-      noteCoordinators(coordinator, error);
+      recordCoordinators(coordinator, error);
       boolean hasTime = clocks.nanoTime().getAsLong() - beganNanos < retryTimeout.toNanos();
       boolean isOver = result.isDone() || refusers.size() >= RetryRule.MAX_REFUSALS;
       boolean retries = !isOver && rule.retries(Failure.of(error), isClean, hasTime);
@@ -242,15 +246,16 @@ public final class Attempts {
           : () -> clocks.onTimeout(result, Backoff.OF_WRITES.jittered(uses), () -> attempt(chosen));
     }
 
-    private synchronized void noteCoordinators(@Nullable Node chosen, Throwable error) {
+    private synchronized void recordCoordinators(@Nullable Node chosen, Throwable error) {
       if (chosen == null) { // The error names the nodes that the driver has tried.
-        Failures.byNode(error).forEach(one -> noteIfRefused(addUse(one.getKey()), one.getValue()));
+        Failures.byNode(error)
+            .forEach(one -> recordIfRefused(addUse(one.getKey()), one.getValue()));
       } else {
-        noteIfRefused(chosen, error);
+        recordIfRefused(chosen, error);
       }
     }
 
-    private synchronized void noteIfRefused(Node coordinator, Throwable error) {
+    private synchronized void recordIfRefused(Node coordinator, Throwable error) {
       if (Failure.of(error) == Failure.REFUSED) {
         refusers.add(coordinator);
       }
@@ -262,7 +267,7 @@ public final class Attempts {
           result,
           halfDelay,
           () -> {
-            silent.probe(() -> driver.plan(statement));
+            unresponsive.probe(() -> driver.plan(statement));
             if (hedgesLeft > 0) {
               clocks.onTimeout(result, halfDelay, () -> hedgeAndWatch(halfDelay, hedgesLeft));
             }
@@ -282,18 +287,20 @@ public final class Attempts {
      * Chooses the node for a hedge, and counts the attempt. A request that has failed gets no
      * hedge, because its caller may have been told that nothing was applied. Copies of a
      * conditional write hinder each other, so one that is merely slow gets none. A node that the
-     * request has used is chosen again only while another one is silent.
+     * request has used is chosen again only while another one is unresponsive.
      */
     private synchronized Optional<Node> hedgeCoordinator() {
-      boolean isAnySilent = !silent.isEmpty();
+      boolean isAnyUnresponsive = !unresponsive.isEmpty();
       boolean isOver = openAttempts == 0 || isAnswered || result.isDone();
-      if (isOver || (sent.conditional() && !isAnySilent)) {
+      if (isOver || (sent.conditional() && !isAnyUnresponsive)) {
         return Optional.empty();
       }
       Optional<Node> coordinator =
           nextCoordinator()
-              .filter(node -> !silent.contains(node) && (isAnySilent || timesUsed(node) == 0))
-              .filter(node -> budget.tryHedge(isAnySilent))
+              .filter(
+                  node ->
+                      !unresponsive.contains(node) && (isAnyUnresponsive || timesUsed(node) == 0))
+              .filter(node -> budget.tryHedge(isAnyUnresponsive))
               .map(this::addUse);
       openAttempts += coordinator.isPresent() ? 1 : 0;
       return coordinator;

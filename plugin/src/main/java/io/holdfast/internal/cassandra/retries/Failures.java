@@ -176,7 +176,7 @@ public final class Failures {
   /** The problem of Cassandra that a driver's error shows; empty if it may concern one request. */
   public static Optional<Problem> problem(Throwable failure) {
     if (failure instanceof AllNodesFailedException all && !all.getAllErrors().isEmpty()) {
-      // The answer of one node says more than the silence of another, which Problem lists first.
+      // The answer of one node says more than the timeout of another, which Problem lists first.
       return all.getAllErrors().values().stream()
           .flatMap(List::stream)
           .flatMap(error -> problem(error).stream())

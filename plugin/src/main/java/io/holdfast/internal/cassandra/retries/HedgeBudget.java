@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Limits hedges to a tenth of all requests, with a token bucket. Most of the bucket is kept for the
- * burst of hedges when a node falls silent. Thread-safe.
+ * burst of hedges when a node stops answering. Thread-safe.
  */
 final class HedgeBudget {
   private static final int REQUESTS_PER_HEDGE = 10;
@@ -21,8 +21,8 @@ final class HedgeBudget {
   }
 
   /** Returns whether a hedge may be sent, and counts it if so. */
-  boolean tryHedge(boolean isAnyNodeSilent) {
-    int needed = REQUESTS_PER_HEDGE + (isAnyNodeSilent ? 0 : RESERVE);
+  boolean tryHedge(boolean isAnyNodeUnresponsive) {
+    int needed = REQUESTS_PER_HEDGE + (isAnyNodeUnresponsive ? 0 : RESERVE);
     return tokens.getAndUpdate(left -> left >= needed ? left - REQUESTS_PER_HEDGE : left) >= needed;
   }
 }

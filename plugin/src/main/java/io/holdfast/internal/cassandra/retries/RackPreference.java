@@ -129,7 +129,7 @@ final class RackPreference {
     }
   }
 
-  /** Notes the start of a race, if it returns a rival. */
+  /** Records the start of a race, if it returns a rival. */
   private synchronized Optional<Node> rivalIfDue(Node local, List<Node> plan) {
     Standing standing = standing(local);
     long now = clocks.nanoTime().getAsLong();

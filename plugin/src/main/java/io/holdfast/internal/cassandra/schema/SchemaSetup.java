@@ -460,7 +460,7 @@ public final class SchemaSetup {
             })
         .thenCompose(
             done ->
-                // Both ask each Cassandra node, so a silent one delays the start only once.
+                // Both ask each Cassandra node, so an unresponsive one delays the start only once.
                 checkAndKeepLimits(findings)
                     .thenAcceptBoth(
                         ServerSettings.readProperty(session, settings, SchemaCheck.DROPS_REPAIRS),

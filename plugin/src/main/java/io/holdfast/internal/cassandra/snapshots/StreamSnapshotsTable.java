@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.snapshots;
 
+import static io.holdfast.internal.cassandra.snapshots.StreamSnapshotsKeys.checkedVersion;
+import static io.holdfast.internal.cassandra.snapshots.StreamSnapshotsKeys.checksumRow;
+import static io.holdfast.internal.cassandra.snapshots.StreamSnapshotsKeys.hasChecksum;
+import static io.holdfast.internal.cassandra.snapshots.StreamSnapshotsKeys.isChecksumRow;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -42,10 +46,7 @@ import org.slf4j.LoggerFactory;
  *       Such a snapshot is never valid again, so the deletion also hides one that arrives later.
  * </ul>
  *
- * <p>A checksum has a row of its own, whose {@code schema_version} mirrors that of its snapshot: -1
- * for 0, -2 for 1, and so on. So a save of schema version 2 deletes all older snapshots and their
- * checksums as one range, -2 to 1. A node that knows no checksums deletes all rows below 2, so it
- * leaves no stale checksum. A snapshot with a negative schema version has no checksum.
+ * <p>A checksum has a row of its own; see {@link StreamSnapshotsKeys}.
  */
 public final class StreamSnapshotsTable {
 
@@ -166,7 +167,7 @@ public final class StreamSnapshotsTable {
 
   private CompletionStage<Void> insert(SerializedSnapshot snapshot, long writeTime) {
     SerializedSnapshot.Key key = snapshot.key();
-    boolean hasChecksum = key.schemaVersion() >= 0;
+    boolean hasChecksum = hasChecksum(key.schemaVersion());
     BoundStatement save =
         statements
             .get(hasChecksum ? SAVE : SAVE_WITHOUT_CHECKSUM)
@@ -175,7 +176,7 @@ public final class StreamSnapshotsTable {
             .setString("stream", key.streamId())
             .setLong("first", key.firstVersion())
             .setString("name", key.name())
-            .setInt("lowest", hasChecksum ? mirrored(key.schemaVersion()) : Integer.MIN_VALUE)
+            .setInt("lowest", hasChecksum ? checksumRow(key.schemaVersion()) : Integer.MIN_VALUE)
             .setInt("own", key.schemaVersion())
             .setLong("version", snapshot.version())
             .setString("type", snapshot.type())
@@ -187,11 +188,6 @@ public final class StreamSnapshotsTable {
 
   private CompletionStage<Void> write(BoundStatement statement, String operation, String streamId) {
     return requests.send(statement, operation, streamId).thenApply(done -> null);
-  }
-
-  /** Converts a snapshot's schema version to that of its checksum's row, and back. */
-  private static int mirrored(int schemaVersion) {
-    return -schemaVersion - 1;
   }
 
   private static ByteBuffer checksum(SerializedSnapshot snapshot) {
@@ -225,15 +221,15 @@ public final class StreamSnapshotsTable {
 
   /** If this row of {@link #SCAN} is a checksum's row, returns the key of its snapshot. */
   public static Optional<SerializedSnapshot.Key> checkedKey(Row row) {
-    int schemaVersion = mirrored(row.getInt("schema_version"));
-    return schemaVersion < 0
+    int stored = row.getInt("schema_version");
+    return !isChecksumRow(stored)
         ? Optional.empty()
         : Optional.of(
             new SerializedSnapshot.Key(
                 requireNonNull(row.getString("stream_id")),
                 row.getLong("first_version"),
                 requireNonNull(row.getString("name")),
-                schemaVersion));
+                checkedVersion(stored)));
   }
 
   public CompletionStage<Boolean> isChanged(SerializedSnapshot.Key key) {
@@ -249,7 +245,7 @@ public final class StreamSnapshotsTable {
   private CompletionStage<Optional<Found>> selectAndJoin(SerializedSnapshot.Key key) {
     String id = key.streamId();
     int ownRow = key.schemaVersion();
-    int checksumOrOwnRow = ownRow >= 0 ? mirrored(ownRow) : ownRow;
+    int checksumOrOwnRow = hasChecksum(ownRow) ? checksumRow(ownRow) : ownRow;
     BoundStatement select =
         statements.get(SELECT).bind(id, key.firstVersion(), key.name(), ownRow, checksumOrOwnRow);
     return requests

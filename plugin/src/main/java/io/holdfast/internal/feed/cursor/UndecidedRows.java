@@ -31,7 +31,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets one {@link LogCursor} past the last rows of a silent writer. Not thread-safe.
+ * Gets one {@link LogCursor} past <em>overdue</em> rows, which their writers have not settled in
+ * time. Not thread-safe.
  *
  * <ol>
  *   <li>A writer stores row 7, and dies before row 8 can say which entries were acknowledged.
@@ -91,9 +92,9 @@ final class UndecidedRows {
   }
 
   /**
-   * Asks for verdicts on the rows whose writers have fallen silent. That costs some nine requests
-   * for each entry, and an overloaded Cassandra makes all writers seem silent. So of the rows that
-   * their writers may still decide, it asks about one at a time.
+   * Asks for verdicts on the overdue rows. That costs some nine requests for each entry, and an
+   * overloaded Cassandra makes the rows of all writers overdue. So of the rows that their writers
+   * may still decide, it asks about one at a time.
    *
    * @return when to call again; empty if no log waits at an undecided row
    */
@@ -101,7 +102,7 @@ final class UndecidedRows {
     forgetDecided(merge);
     Duration delay = node.settings().settleDelay();
     Duration nextCallIn = delay;
-    Wait longestSilent = null;
+    Wait mostOverdue = null;
     for (UUID writer : merge.ids()) {
       Optional<LogRow> row = merge.undecided(writer);
       if (row.isPresent()) {
@@ -111,15 +112,15 @@ final class UndecidedRows {
           askForVerdicts(merge, wait);
         } else if (!left.isZero()) {
           nextCallIn = Collections.min(List.of(nextCallIn, left));
-        } else if (longestSilent == null || longestSilent.since.isAfter(wait.since)) {
-          longestSilent = wait;
+        } else if (mostOverdue == null || mostOverdue.since.isAfter(wait.since)) {
+          mostOverdue = wait;
         }
       }
     }
     boolean isAsking = lastAsked != null && lastAsked.isInFlight;
-    if (longestSilent != null && !isAsking) {
-      lastAsked = longestSilent;
-      askForVerdicts(merge, longestSilent);
+    if (mostOverdue != null && !isAsking) {
+      lastAsked = mostOverdue;
+      askForVerdicts(merge, mostOverdue);
     }
     return waits.isEmpty() ? Optional.empty() : Optional.of(nextCallIn);
   }

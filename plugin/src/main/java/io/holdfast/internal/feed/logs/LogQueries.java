@@ -6,7 +6,7 @@ import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
 import io.holdfast.internal.cassandra.log.StoredSummary;
 import io.holdfast.internal.feed.summary.SummaryStorage;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +27,10 @@ public interface LogQueries extends SummaryStorage {
 
   CompletionStage<Boolean> contains(UUID writer, long position);
 
-  /** The notes on a writer's batches with log positions from {@code from} to below {@code to}. */
-  CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to);
+  /**
+   * The pointers for a writer's batches with log positions from {@code from} to below {@code to}.
+   */
+  CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to);
 
   static LogQueries of(CassandraStorage storage) {
     return new LogQueries() {
@@ -60,8 +62,8 @@ public interface LogQueries extends SummaryStorage {
       }
 
       @Override
-      public CompletionStage<List<BatchNote>> readNotes(UUID writer, long from, long to) {
-        return storage.with(tables -> tables.commitLog().annex().readNotes(writer, from, to));
+      public CompletionStage<List<BatchPointer>> readPointers(UUID writer, long from, long to) {
+        return storage.with(tables -> tables.commitLog().annex().readPointers(writer, from, to));
       }
 
       @Override

@@ -171,8 +171,8 @@ public final class FeedPosition extends FeedOffset {
   /** The same position, for a reader of one tag that the rest of the row does not have. */
   public FeedPosition asLastMatch() {
     if (lastEvent != null) {
-      LogPositions marked = lastEvent.withLastMatch(true);
-      return new FeedPosition(store, logPositions, null, false, usedEventParts, marked, null);
+      LogPositions flagged = lastEvent.withLastMatch(true);
+      return new FeedPosition(store, logPositions, null, false, usedEventParts, flagged, null);
     }
     return logPositions == null
         ? this

@@ -120,14 +120,14 @@ final class Window {
         nextRowOfRange[rangeOf[i]] = next;
       }
       if (isOneTag && lastMatched == i && batch.row().isLast(batch.part())) {
-        markLastMatch(events);
+        flagLastMatch(events);
       }
     }
     return new Page(events, bytes, List.of(), deleted);
   }
 
   /** The offset of the event, or of its last part, may be within the row. But no match follows. */
-  private static void markLastMatch(List<FeedRow> events) {
+  private static void flagLastMatch(List<FeedRow> events) {
     FeedRow event = events.remove(events.size() - 1);
     events.add(new FeedRow(event.row(), FeedPosition.of(event.offset()).asLastMatch()));
   }

@@ -28,9 +28,9 @@ import java.util.function.Predicate;
  *       its log's time.
  *   <li>An issued batch may be logged at any later time. Until then, it holds back the {@link
  *       LogRow#deletableTo} of its writer's rows. So the range ends where that has moved on.
- *   <li>Another writer may adopt the batch, days later. It leaves a note at the position of the
+ *   <li>Another writer may adopt the batch, days later. It leaves a pointer at the position of the
  *       issue, which {@link LogWalk} follows.
- *   <li>Earlier releases store neither a skew nor notes, so their logs are read to the end.
+ *   <li>Earlier releases store neither a skew nor pointers, so their logs are read to the end.
  * </ul>
  *
  * <p>Fails with {@link ScanReason.Found} if the logs may lack an event.

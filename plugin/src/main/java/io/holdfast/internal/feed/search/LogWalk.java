@@ -9,7 +9,7 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.search.SearchCursor.LogRange;
 import io.holdfast.internal.feed.search.Sighting.Kind;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.HashMap;
@@ -35,8 +35,8 @@ final class LogWalk {
   private @Nullable UUID writer;
   private boolean hasLastRow;
 
-  /** For each adopted batch, the notes of the rows that may have it. */
-  private @Nullable List<List<BatchNote>> adoptions;
+  /** For each adopted batch, the pointers to the rows that may have it. */
+  private @Nullable List<List<BatchPointer>> adoptions;
 
   private final Map<Integer, Optional<LogEntry>> adopted = new HashMap<>();
 
@@ -62,7 +62,7 @@ final class LogWalk {
     } else if (adoptions == null) {
       return Optional.of(
           LogQueries.of(storage)
-              .readNotes(id, rest.first(), rest.end() + UNSTORED_ROWS)
+              .readPointers(id, rest.first(), rest.end() + UNSTORED_ROWS)
               .thenAccept(this::keepAdoptions));
     } else if (rest.entry() < adoptions.size() && !adopted.containsKey(rest.entry())) {
       return Optional.of(
@@ -91,28 +91,29 @@ final class LogWalk {
             });
   }
 
-  private void keepAdoptions(List<BatchNote> notes) {
+  private void keepAdoptions(List<BatchPointer> pointers) {
     adoptions =
         List.copyOf(
-            notes.stream()
-                .filter(note -> note.kind() == BatchNote.Kind.ADOPTING)
-                .collect(Collectors.groupingBy(BatchNote::batch, TreeMap::new, Collectors.toList()))
+            pointers.stream()
+                .filter(pointer -> pointer.kind() == BatchPointer.Kind.ADOPTING)
+                .collect(
+                    Collectors.groupingBy(BatchPointer::batch, TreeMap::new, Collectors.toList()))
                 .values());
   }
 
-  private CompletionStage<Optional<LogEntry>> readAdopted(BatchNote note) {
+  private CompletionStage<Optional<LogEntry>> readAdopted(BatchPointer pointer) {
     return storage
-        .readLog(note.log(), note.position(), 1)
+        .readLog(pointer.log(), pointer.position(), 1)
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? LogQueries.of(storage).readKeptRow(note.log(), note.position())
+                    ? LogQueries.of(storage).readKeptRow(pointer.log(), pointer.position())
                     : completedFuture(found.stream().findFirst()))
         .thenApply(
             row ->
                 row.stream()
                     .flatMap(one -> one.adopted().stream())
-                    .filter(batch -> BatchNote.keyOf(batch) == note.batch())
+                    .filter(batch -> BatchPointer.keyOf(batch) == pointer.batch())
                     .findFirst());
   }
 

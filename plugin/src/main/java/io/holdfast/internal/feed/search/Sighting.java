@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.search.SearchCursor.LogRange;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -15,15 +15,16 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A place where a search has met a batch. A batch may have several, but counts only at one: at its
- * last entry in its own writer's log, or else at the note of its adoption. So pages need no memory
- * of each other to avoid repeats. Earlier releases left no notes, so their adoptions count instead.
+ * last entry in its own writer's log, or else at the pointer to its adoption. So pages need no
+ * memory of each other to avoid repeats. Earlier releases left no pointers, so their adoptions
+ * count instead.
  *
  * @param place the range that begins with the batch
  */
 record Sighting(LogEntry batch, LogRange place, Kind kind) {
   enum Kind {
     ACKNOWLEDGED,
-    /** A void or undecided entry, or a note. */
+    /** A void or undecided entry, or a pointer. */
     UNCERTAIN,
     ADOPTED
   }
@@ -57,13 +58,14 @@ record Sighting(LogEntry batch, LogRange place, Kind kind) {
           .thenApply(entry -> entry.isEmpty() || entry.get().position() == place.position());
     }
     return LogQueries.of(storage)
-        .readNotes(stored.writer(), stored.logPosition(), stored.logPosition() + 1)
+        .readPointers(stored.writer(), stored.logPosition(), stored.logPosition() + 1)
         .thenCombine(
             own.find(stored),
-            (notes, entry) -> entry.isEmpty() && notes.stream().noneMatch(this::isAdoption));
+            (pointers, entry) -> entry.isEmpty() && pointers.stream().noneMatch(this::isAdoption));
   }
 
-  private boolean isAdoption(BatchNote note) {
-    return note.kind() == BatchNote.Kind.ADOPTING && note.batch() == BatchNote.keyOf(batch);
+  private boolean isAdoption(BatchPointer pointer) {
+    return pointer.kind() == BatchPointer.Kind.ADOPTING
+        && pointer.batch() == BatchPointer.keyOf(batch);
   }
 }

@@ -123,7 +123,7 @@ public final class AwaitedEntries {
     positions.await(entries.keySet());
   }
 
-  /** Notes a new verdict, unless the entry is awaited no more. */
+  /** Records a new verdict, unless the entry is awaited no more. */
   public void update(Awaited one, Verdict verdict) {
     if (verdict == Verdict.VOID) {
       remove(one);

@@ -9,7 +9,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.HashSet;
@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The batches that one reader has delivered on its own verdict, because their writer was silent.
- * They may be logged again: by that writer if it wakes, or by a claim. So the reader's offsets name
+ * The batches that one reader has delivered on its own verdict, because their row was overdue. They
+ * may be logged again: by that writer if it wakes, or by a claim. So the reader's offsets name
  * their {@linkplain DecidedRow rows}, until {@link OffsetPruning} finds that the logs tell as much.
  * Not thread-safe.
  */
@@ -73,7 +73,8 @@ public final class DecidedRows {
     return Stages.oneByOne(
         named,
         row ->
-            read(row, filter).thenCompose(found -> found ? completedFuture(null) : readNotes(row)));
+            read(row, filter)
+                .thenCompose(found -> found ? completedFuture(null) : readPointers(row)));
   }
 
   /**
@@ -103,21 +104,23 @@ public final class DecidedRows {
   }
 
   /**
-   * Retention deletes only final rows. Their void entries are noted, and the others need no proof.
+   * Retention deletes only final rows. Their void entries have pointers, and the others need no
+   * proof.
    */
-  private CompletionStage<Void> readNotes(DecidedRow named) {
+  private CompletionStage<Void> readPointers(DecidedRow named) {
     long position = named.last().position();
     return logs.queries()
-        .readNotes(logOf(named), position, position + 1)
+        .readPointers(logOf(named), position, position + 1)
         .thenAccept(
-            notes -> {
-              for (BatchNote note : notes) {
-                if (note.kind() == BatchNote.Kind.VOID && named.includes((int) note.position())) {
+            pointers -> {
+              for (BatchPointer pointer : pointers) {
+                if (pointer.kind() == BatchPointer.Kind.VOID
+                    && named.includes((int) pointer.position())) {
                   Decided row = rowAt(named.last().writer(), position);
                   row.isDeleted = true;
                   row.selected.addAll(named.leftOut());
-                  row.batchKeys.put((int) note.position(), note.batch());
-                  batchKeys.add(note.batch());
+                  row.batchKeys.put((int) pointer.position(), pointer.batch());
+                  batchKeys.add(pointer.batch());
                 }
               }
             });
@@ -144,9 +147,9 @@ public final class DecidedRows {
           .filter(i -> filter.test(entries.get(i)))
           .forEach(decided.selected::add);
     }
-    decided.batchKeys.put(index, BatchNote.keyOf(entry));
+    decided.batchKeys.put(index, BatchPointer.keyOf(entry));
     decided.unproved.put(index, entry);
-    batchKeys.add(BatchNote.keyOf(entry));
+    batchKeys.add(BatchPointer.keyOf(entry));
   }
 
   boolean isEmpty() {
@@ -154,7 +157,7 @@ public final class DecidedRows {
   }
 
   boolean contains(LogEntry batch) {
-    return !batchKeys.isEmpty() && batchKeys.contains(BatchNote.keyOf(batch));
+    return !batchKeys.isEmpty() && batchKeys.contains(BatchPointer.keyOf(batch));
   }
 
   List<Decided> all() {

@@ -165,7 +165,7 @@ public final class OffsetPruning {
             passed
                 .containsOrIsGone(entry)
                 .thenApply(isProved -> isProved && round.removals.add(() -> proved(row, entry)));
-    // While the writer stays silent, a check costs only the reads for one entry.
+    // While the row stays unsettled, a check costs only the reads for one entry.
     List<LogEntry> entries = List.copyOf(row.unproved.values());
     return prove
         .apply(entries.get(0))

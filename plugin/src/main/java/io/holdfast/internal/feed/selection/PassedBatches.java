@@ -9,7 +9,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.summary.SoughtKeys;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.LogEntry;
@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * batch:
  *
  * <ul>
- *   <li>An adoption always counts. {@link BatchNote}s lead to it.
+ *   <li>An adoption always counts. {@link BatchPointer}s lead to it.
  *   <li>The <em>original</em> entry, in the log of the batch's writer, counts if it is
  *       acknowledged, and not awaited.
  *   <li>In a finished log, no row counts that lies at or after the limit of a closing.
@@ -45,7 +45,8 @@ final class PassedBatches {
   private final LogCache logs;
   private final LogStorage storage;
   private final LogPositions positions;
-  private final Map<Place, CompletionStage<List<BatchNote>>> notes = new ConcurrentHashMap<>();
+  private final Map<Place, CompletionStage<List<BatchPointer>>> pointers =
+      new ConcurrentHashMap<>();
   private final Map<Place, CompletionStage<List<LogRow>>> rows = new ConcurrentHashMap<>();
   private final PassedOriginals originals;
   private final Map<UUID, CompletionStage<Long>> passedTo = new ConcurrentHashMap<>();
@@ -70,25 +71,27 @@ final class PassedBatches {
     return lookUp(entry, /* orOriginal= */ true, /* ifGone= */ true);
   }
 
-  /** Whether the reader is past all noted adoptions of some batches of a row. */
+  /** Whether the reader is past all adoptions that the pointers name for some batches of a row. */
   CompletionStage<Boolean> includesAdoptions(UUID log, long position, Set<Long> batchKeys) {
     return logs.queries()
-        .readNotes(log, LogRow.FIRST_POSITION, position + 1)
+        .readPointers(log, LogRow.FIRST_POSITION, position + 1)
         .thenApply(all -> adoptionsOf(batchKeys, all))
-        .thenCompose(noted -> Stages.results(noted, this::isPast))
+        .thenCompose(adoptions -> Stages.results(adoptions, this::isPast))
         .thenApply(arePassed -> !arePassed.contains(false));
   }
 
-  private CompletionStage<Boolean> isPast(BatchNote note) {
+  private CompletionStage<Boolean> isPast(BatchPointer pointer) {
     return new EarlierWriters(storage, logs.writers())
-        .find(note.log())
-        .thenApply(known -> known.numberOf(note.log()).orElse(Long.MAX_VALUE))
-        .thenApply(number -> note.position() < positions.firstNeeded(number));
+        .find(pointer.log())
+        .thenApply(known -> known.numberOf(pointer.log()).orElse(Long.MAX_VALUE))
+        .thenApply(number -> pointer.position() < positions.firstNeeded(number));
   }
 
-  private static List<BatchNote> adoptionsOf(Set<Long> batchKeys, List<BatchNote> notes) {
-    return notes.stream()
-        .filter(note -> note.kind() == BatchNote.Kind.ADOPTING && batchKeys.contains(note.batch()))
+  private static List<BatchPointer> adoptionsOf(Set<Long> batchKeys, List<BatchPointer> pointers) {
+    return pointers.stream()
+        .filter(
+            pointer ->
+                pointer.kind() == BatchPointer.Kind.ADOPTING && batchKeys.contains(pointer.batch()))
         .toList();
   }
 
@@ -100,8 +103,9 @@ final class PassedBatches {
             found ->
                 found.isEmpty()
                     ? completedFuture(ifGone)
-                    : notesOn(found.get())
-                        .thenCompose(noted -> isInPassedRow(found.get(), noted, orOriginal)))
+                    : pointersFor(found.get())
+                        .thenCompose(
+                            adoptions -> isInPassedRow(found.get(), adoptions, orOriginal)))
         .exceptionallyCompose(
             failure ->
                 DamageException.in(failure).isPresent()
@@ -109,24 +113,25 @@ final class PassedBatches {
                     : failedFuture(failure));
   }
 
-  private CompletionStage<List<BatchNote>> notesOn(StoredBatch batch) {
-    long key = BatchNote.keyOf(batch.entry());
-    return notesAt(batch.writer(), batch.logPosition())
+  private CompletionStage<List<BatchPointer>> pointersFor(StoredBatch batch) {
+    long key = BatchPointer.keyOf(batch.entry());
+    return pointersAt(batch.writer(), batch.logPosition())
         .thenApply(all -> adoptionsOf(Set.of(key), all));
   }
 
-  private CompletionStage<List<BatchNote>> notesAt(UUID log, long position) {
-    return notes.computeIfAbsent(
-        new Place(log, position), absent -> logs.queries().readNotes(log, position, position + 1));
+  private CompletionStage<List<BatchPointer>> pointersAt(UUID log, long position) {
+    return pointers.computeIfAbsent(
+        new Place(log, position),
+        absent -> logs.queries().readPointers(log, position, position + 1));
   }
 
   private CompletionStage<Boolean> isInPassedRow(
-      StoredBatch batch, List<BatchNote> noted, boolean orOriginal) {
+      StoredBatch batch, List<BatchPointer> adoptions, boolean orOriginal) {
     CompletionStage<Boolean> any = orOriginal ? hasPassedOriginal(batch) : completedFuture(false);
-    for (BatchNote note : noted) {
+    for (BatchPointer pointer : adoptions) {
       any =
           any.thenCompose(
-              found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), note));
+              found -> found ? completedFuture(true) : hasPassedAdoption(batch.entry(), pointer));
     }
     return any;
   }
@@ -142,19 +147,19 @@ final class PassedBatches {
         new Place(log, position), absent -> storage.readLog(log, position, 1));
   }
 
-  private CompletionStage<Boolean> hasPassedAdoption(LogEntry batch, BatchNote note) {
-    return passedTo(note.log())
+  private CompletionStage<Boolean> hasPassedAdoption(LogEntry batch, BatchPointer pointer) {
+    return passedTo(pointer.log())
         .thenCompose(
-            end -> note.position() < end ? isAdopted(batch, note) : completedFuture(false));
+            end -> pointer.position() < end ? isAdopted(batch, pointer) : completedFuture(false));
   }
 
   /** Reads the row, because its writer or a repair may have stored an empty one in its place. */
-  private CompletionStage<Boolean> isAdopted(LogEntry batch, BatchNote note) {
-    return rowAt(note.log(), note.position())
+  private CompletionStage<Boolean> isAdopted(LogEntry batch, BatchPointer pointer) {
+    return rowAt(pointer.log(), pointer.position())
         .thenCompose(
             found ->
                 found.isEmpty()
-                    ? logs.queries().readKeptRow(note.log(), note.position())
+                    ? logs.queries().readKeptRow(pointer.log(), pointer.position())
                     : completedFuture(Optional.of(found.get(0))))
         .thenApply(row -> row.isPresent() && row.get().adopted().stream().anyMatch(batch::isSame));
   }

@@ -8,7 +8,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.offset.UsedPart;
-import io.holdfast.internal.writerlog.BatchNote;
+import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.MergedLogs.Taken;
 import java.util.Collections;
@@ -28,7 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * batch has a second valid entry only if it was adopted. So {@link PassedBatches} is asked about
  * each adopted entry, and about an ordinary one only if an adoption may have overtaken it. The
  * reader knows the adoptions of this run. It finds the earlier ones with one read of each log's
- * notes.
+ * pointers.
  *
  * <p>The reader must not move, or call again, until it has the answer.
  */
@@ -44,7 +44,7 @@ public final class Repeats {
   /** The keys of batches whose adoption the reader may have passed. */
   private final Set<Long> adopted = Collections.newSetFromMap(new RecentEntries<>(MAX_ADOPTIONS));
 
-  private final Set<UUID> logsWithReadNotes = new HashSet<>();
+  private final Set<UUID> logsWithReadPointers = new HashSet<>();
 
   /** Must be called before the reader moves, and after the list of writers was read. */
   public Repeats(LogCache logs, RowSelection selection) {
@@ -58,9 +58,9 @@ public final class Repeats {
   /** The indexes of the repeated entries. For most rows, the stage is complete at once. */
   public CompletionStage<Set<Integer>> in(Taken taken, long writerNr) {
     boolean adopts = !taken.row().adopted().isEmpty();
-    boolean lacksNotes =
-        !adopts && writerNr <= lastEarlierWriter && !logsWithReadNotes.contains(taken.writer());
-    if (!adopts && !lacksNotes && adopted.isEmpty() && selection.decided().isEmpty()) {
+    boolean lacksPointers =
+        !adopts && writerNr <= lastEarlierWriter && !logsWithReadPointers.contains(taken.writer());
+    if (!adopts && !lacksPointers && adopted.isEmpty() && selection.decided().isEmpty()) {
       return completedFuture(Set.of());
     }
     Map<Integer, LogEntry> suspects = new TreeMap<>();
@@ -72,14 +72,14 @@ public final class Repeats {
             return;
           }
           if (adopts) {
-            adopted.add(BatchNote.keyOf(entry));
+            adopted.add(BatchPointer.keyOf(entry));
           }
           if ((used != null && index <= used.entry()) || !selection.filter().mayBeNew(entry)) {
             return;
           }
           if (selection.decided().contains(entry)) {
             repeated.add(index);
-          } else if (lacksNotes || adopted.contains(BatchNote.keyOf(entry))) {
+          } else if (lacksPointers || adopted.contains(BatchPointer.keyOf(entry))) {
             suspects.put(index, entry);
           }
         });
@@ -89,17 +89,19 @@ public final class Repeats {
     PassedBatches passed =
         new PassedBatches(logs, selection.positions().current(), selection.filter().keys());
     boolean orOriginal = adopts && (used == null || used.keepsAwaited());
-    CompletionStage<Void> noted = lacksNotes ? readNotes(taken) : completedFuture(null);
-    return noted.thenCompose(done -> addPassed(suspects, passed, orOriginal, repeated));
+    CompletionStage<Void> loaded = lacksPointers ? readPointers(taken) : completedFuture(null);
+    return loaded.thenCompose(done -> addPassed(suspects, passed, orOriginal, repeated));
   }
 
   /** No batch of this row or a later one has a log position below the row's {@code deletableTo}. */
-  private CompletionStage<Void> readNotes(Taken taken) {
-    logsWithReadNotes.add(taken.writer());
+  private CompletionStage<Void> readPointers(Taken taken) {
+    logsWithReadPointers.add(taken.writer());
     return logs.queries()
-        .readNotes(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
-        .thenApply(notes -> notes.stream().filter(note -> note.kind() == BatchNote.Kind.ADOPTING))
-        .thenAccept(notes -> notes.forEach(note -> adopted.add(note.batch())));
+        .readPointers(taken.writer(), taken.row().deletableTo(), Long.MAX_VALUE)
+        .thenApply(
+            pointers ->
+                pointers.stream().filter(pointer -> pointer.kind() == BatchPointer.Kind.ADOPTING))
+        .thenAccept(pointers -> pointers.forEach(pointer -> adopted.add(pointer.batch())));
   }
 
   private CompletionStage<Set<Integer>> addPassed(
@@ -107,7 +109,7 @@ public final class Repeats {
       PassedBatches passed,
       boolean orOriginal,
       Set<Integer> repeated) {
-    suspects.values().removeIf(entry -> !adopted.contains(BatchNote.keyOf(entry)));
+    suspects.values().removeIf(entry -> !adopted.contains(BatchPointer.keyOf(entry)));
     return Stages.tryEach(
             suspects.entrySet(),
             one ->

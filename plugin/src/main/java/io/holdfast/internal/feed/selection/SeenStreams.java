@@ -36,7 +36,8 @@ public final class SeenStreams {
 
   /**
    * The filter of one run of a reader. It selects batches that may have a matching event. It wants
-   * each only once, because {@link #wants} notes it as seen. It has passed all below {@code from}.
+   * each only once, because {@link #wants} records it as seen. It has passed all below {@code
+   * from}.
    */
   public record UnseenEvents(FeedFilter filter, SeenStreams seen, Measurements measurements)
       implements EntryFilter {

@@ -250,7 +250,7 @@ public final class StateReads {
       return passed.getOrDefault(write.persistenceId(), 0L) >= write.firstSequenceNr();
     }
 
-    /** Notes the revision as passed. Returns whether it is new, and the filter wants it. */
+    /** Records the revision as passed. Returns whether it is new, and the filter wants it. */
     private boolean passAndSelect(DurableStateRow state) {
       long before = passed.getOrDefault(state.persistenceId(), 0L);
       if (state.revision() <= before) {

@@ -12,7 +12,7 @@ import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.EarlierWriters;
 import io.holdfast.internal.writerlog.KnownWriters;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.SilentWriters;
+import io.holdfast.internal.writerlog.SuspectedWriters;
 import io.holdfast.internal.writerlog.WriterListReader;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,10 +137,10 @@ public final class BackgroundSummaries {
   }
 
   private CompletionStage<Void> completeEndedLogs(KnownWriters known) {
-    Instant silentBefore = clocks.wall().instant().minus(SilentWriters.TIMEOUT);
+    Instant suspectedBefore = clocks.wall().instant().minus(SuspectedWriters.TIMEOUT);
     Optional<RegisteredWriter> newest =
         known.living().stream()
-            .filter(one -> one.lastHeartbeat().isAfter(silentBefore))
+            .filter(one -> one.lastHeartbeat().isAfter(suspectedBefore))
             .reduce((older, newer) -> newer);
     boolean isOwnTurn =
         newest.isEmpty()

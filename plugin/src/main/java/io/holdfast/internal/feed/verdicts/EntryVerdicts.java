@@ -27,7 +27,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * Tells readers whether to deliver the entries at the end of a silent writer's log. Thread-safe.
+ * Tells readers whether to deliver the entries of the overdue rows at the end of a log.
+ * Thread-safe.
  *
  * <p>Normally a later log row says which entries were acknowledged. If the writer dies first, the
  * {@link EntryResolver} must read each entry's stream. Its answer is a {@link Verdict}. This takes

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Stage 2 of the feed: decides a silent writer's last entries by reading their streams. */
+/** Stage 2 of the feed: decides the entries of overdue rows by reading their streams. */
 @NullMarked
 package io.holdfast.internal.feed.verdicts;
 

@@ -72,7 +72,7 @@ final class Jackson3Rules extends SimpleModule {
         Object beanOrClass,
         String name) {
       if (deserializer != null && beanOrClass != null && !parser.hasToken(JsonToken.VALUE_NULL)) {
-        RenamedFields.noteUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
+        RenamedFields.recordUnknown(beanOrClass, name, deserializer::getKnownPropertyNames);
       }
       return false; // Jackson goes on as it is configured.
     }
@@ -144,7 +144,7 @@ final class Jackson3Rules extends SimpleModule {
       Class<?> type = bean.getBeanClass();
       checkAnnotations(config, type);
       List<BeanPropertyDefinition> properties = bean.get().findProperties();
-      noteAliases(type, properties);
+      recordAliases(type, properties);
       skipComputed(type, properties, builder);
       if (builder.getValueInstantiator() instanceof StdValueInstantiator creators) {
         keepScalarForm(creators);
@@ -152,8 +152,8 @@ final class Jackson3Rules extends SimpleModule {
       return builder;
     }
 
-    /** Notes the names that Jackson 2 writes, which {@code findPropertyAliases} then returns. */
-    private void noteAliases(Class<?> type, List<BeanPropertyDefinition> properties) {
+    /** Records the names that Jackson 2 writes, which {@code findPropertyAliases} then returns. */
+    private void recordAliases(Class<?> type, List<BeanPropertyDefinition> properties) {
       Map<String, String> namesInJackson2 = OtherNames.withoutModules(type);
       List<String> ownNames = properties.stream().map(BeanPropertyDefinition::getName).toList();
       for (BeanPropertyDefinition property : properties) {

@@ -37,7 +37,7 @@ public final class OtherNames {
   }
 
   /**
-   * Notes the second name of a property.
+   * Records the second name of a property.
    *
    * @param member Jackson's object for the parameter, setter or field that takes the value
    * @param taken the first names of all properties of the class

@@ -53,7 +53,7 @@ public final class RenamedFields {
   }
 
   /** Jackson's problem handlers call this for each unknown field whose value is not null. */
-  public static void noteUnknown(
+  public static void recordUnknown(
       Object beanOrClass, String name, Supplier<@Nullable Collection<Object>> knownNames) {
     Set<Unknown> found = UNKNOWN.get();
     if (found == null) {

@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 class HedgeBudgetTest {
   private final HedgeBudget budget = new HedgeBudget();
 
-  private int hedgesOf(int slowRequests, boolean isAnyNodeSilent) {
+  private int hedgesOf(int slowRequests, boolean isAnyNodeUnresponsive) {
     int hedges = 0;
     for (int i = 0; i < slowRequests; i++) {
       budget.countRequest();
-      hedges += budget.tryHedge(isAnyNodeSilent) ? 1 : 0;
+      hedges += budget.tryHedge(isAnyNodeUnresponsive) ? 1 : 0;
     }
     return hedges;
   }
 
   @Test
-  void addsATenthIfAllIsSlowAndKeepsAReserveForASilentNode() {
+  void addsATenthIfAllIsSlowAndKeepsAReserveForAnUnresponsiveNode() {
     assertThat(hedgesOf(10_000, false)).isBetween(1_000, 1_010);
     assertThat(hedgesOf(240, true)).isEqualTo(240);
     assertThat(hedgesOf(10_000, true)).isBetween(1_000, 1_030);

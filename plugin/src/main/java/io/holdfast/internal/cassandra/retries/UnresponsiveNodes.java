@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  * Finds the Cassandra nodes that keep their connections and do not answer, as in a long GC pause.
  * {@link Attempts} starts a search when a request is slow, and then avoids these nodes. The driver
  * does not tell where an unanswered request went, so each node gets a probe. A node is
- * <em>silent</em> while its probe is overdue. Only speed depends on this. Thread-safe.
+ * <em>unresponsive</em> while its probe is overdue. Only speed depends on this. Thread-safe.
  */
-final class SilentNodes {
+final class UnresponsiveNodes {
   private static final SimpleStatement PROBE =
       SimpleStatement.newInstance("SELECT key FROM system.local WHERE key = 'local'")
           .setIdempotent(false);
@@ -43,7 +43,7 @@ final class SilentNodes {
   /**
    * @param overdue the time for an answer, and the shortest time between two rounds of probes
    */
-  SilentNodes(
+  UnresponsiveNodes(
       Function<Statement<?>, CompletionStage<AsyncResultSet>> sender,
       String profile,
       Duration overdue,

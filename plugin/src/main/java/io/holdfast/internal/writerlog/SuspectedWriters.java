@@ -20,19 +20,20 @@ import java.util.stream.Collectors;
 /**
  * Finds writers that have probably died, and keeps the summary of the list of writers. Thread-safe.
  *
- * <p>Each {@link #look} adds the elapsed time to the silence of the writers whose heartbeat is
- * unchanged. A silence passes three <em>stages</em>. At each, the caller, {@code StreamSweep},
- * <em>sweeps</em>: it scans the writer's streams for batches that are in no log. From the second
- * on, it may close the log, so that readers stop following it. Both are safe at any time, so a
- * wrong suspicion only costs work.
+ * <p>Each {@link #look} adds the elapsed time for the writers whose heartbeat is unchanged. After
+ * {@link #TIMEOUT}, a writer is <em>suspected</em>. A suspicion passes three <em>stages</em>. At
+ * each, the caller, {@code StreamSweep}, <em>sweeps</em>: it scans the writer's streams for batches
+ * that are in no log. From the second on, the writer is <em>silent</em>, and the caller may close
+ * its log, so that readers stop following it. Both are safe at any time, so a wrong suspicion only
+ * costs work.
  */
-public final class SilentWriters {
-  /** A writer is silent if its heartbeat has not changed for this time. */
+public final class SuspectedWriters {
+  /** A writer is suspected if its heartbeat has not changed for this time. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The lengths of silence at which a new stage begins. The writer's last batches may reach a
-   * quorum late: Cassandra keeps hints for three hours.
+   * The times without a heartbeat at which a new stage begins. The writer's last batches may reach
+   * a quorum late: Cassandra keeps hints for three hours.
    */
   private static final List<Duration> STAGES =
       List.of(TIMEOUT, Duration.ofMinutes(3), Duration.ofHours(4));
@@ -43,19 +44,19 @@ public final class SilentWriters {
   /** A summary lets starting nodes skip finished entries. It is renewed after this many more. */
   private static final int MIN_SUMMARY_SAVING = 100;
 
-  /** One look adds at most this to a silence. During an outage, nobody can send a heartbeat. */
+  /** One look counts at most this time. During an outage, nobody can send a heartbeat. */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
   /**
-   * A stage of a writer's silence. It is the same for all nodes that see it.
+   * A stage of the suspicion that a writer has died. It is the same for all nodes that see it.
    *
    * @param heartbeat the writer's last one
    * @param stage from 1
    */
-  public record Silence(UUID writer, Instant heartbeat, int stage) {
+  public record Suspicion(UUID writer, Instant heartbeat, int stage) {
 
     /** Whether the writer is so probably dead that its log should be closed. */
-    public boolean isLong() {
+    public boolean isSilent() {
       return stage > 1;
     }
 
@@ -64,7 +65,7 @@ public final class SilentWriters {
     }
   }
 
-  private record Seen(RegisteredWriter entry, Duration silentFor) {}
+  private record Seen(RegisteredWriter entry, Duration unchangedFor) {}
 
   private final WriterStorage storage;
   private final Clocks clocks;
@@ -76,7 +77,7 @@ public final class SilentWriters {
   @GuardedBy("this")
   private Moment lastLook;
 
-  public SilentWriters(WriterStorage storage, Clocks clocks) {
+  public SuspectedWriters(WriterStorage storage, Clocks clocks) {
     this.storage = storage;
     this.clocks = clocks;
     this.list = new WriterListReader(storage);
@@ -84,10 +85,10 @@ public final class SilentWriters {
   }
 
   /** Reads the list. Must be called every few seconds, and not before the last call has ended. */
-  public synchronized CompletionStage<Set<Silence>> look() {
+  public synchronized CompletionStage<Set<Suspicion>> look() {
     return list.read()
         .thenCompose(read -> summarize())
-        .thenApply(done -> updateSilences(list.known().unfinished()));
+        .thenApply(done -> updateSuspicions(list.known().unfinished()));
   }
 
   /** Another node writes the summary if this one fails. */
@@ -99,8 +100,8 @@ public final class SilentWriters {
   }
 
   /** The writer's entry at the last look; empty if it is finished: ended, and needs no sweep. */
-  public synchronized Optional<RegisteredWriter> entryOf(Silence silence) {
-    return Optional.ofNullable(seen.get(silence.writer())).map(Seen::entry);
+  public synchronized Optional<RegisteredWriter> entryOf(Suspicion suspicion) {
+    return Optional.ofNullable(seen.get(suspicion.writer())).map(Seen::entry);
   }
 
   /** Reads the entries of closed logs again, which a look leaves out. */
@@ -114,24 +115,24 @@ public final class SilentWriters {
   }
 
   /** Whether the last look has found the writer's heartbeat unchanged. */
-  public synchronized boolean lasts(Silence silence) {
-    Seen now = seen.get(silence.writer());
-    return now != null && now.entry().lastHeartbeat().equals(silence.heartbeat());
+  public synchronized boolean lasts(Suspicion suspicion) {
+    Seen now = seen.get(suspicion.writer());
+    return now != null && now.entry().lastHeartbeat().equals(suspicion.heartbeat());
   }
 
-  private synchronized Set<Silence> updateSilences(List<RegisteredWriter> writers) {
+  private synchronized Set<Suspicion> updateSuspicions(List<RegisteredWriter> writers) {
     Duration gap = Duration.ofNanos(Math.min(clocks.nanosSince(lastLook), MAX_GAP.toNanos()));
     lastLook = clocks.now();
     Map<UUID, Seen> updated = new HashMap<>();
     boolean stageBegins = false;
     for (RegisteredWriter writer : writers) {
       Seen before = seen.get(writer.id());
-      Duration silentFor = Duration.ZERO;
+      Duration unchangedFor = Duration.ZERO;
       if (before != null && before.entry().lastHeartbeat().equals(writer.lastHeartbeat())) {
-        silentFor = before.silentFor().plus(gap);
-        stageBegins |= stage(silentFor) > stage(before.silentFor());
+        unchangedFor = before.unchangedFor().plus(gap);
+        stageBegins |= stage(unchangedFor) > stage(before.unchangedFor());
       }
-      updated.put(writer.id(), new Seen(writer, silentFor));
+      updated.put(writer.id(), new Seen(writer, unchangedFor));
     }
     if (stageBegins) {
       updated.replaceAll((id, writer) -> joinStage(writer));
@@ -142,25 +143,25 @@ public final class SilentWriters {
         .collect(Collectors.toSet());
   }
 
-  private static int stage(Duration silentFor) {
-    return (int) STAGES.stream().filter(begin -> silentFor.compareTo(begin) >= 0).count();
+  private static int stage(Duration unchangedFor) {
+    return (int) STAGES.stream().filter(begin -> unchangedFor.compareTo(begin) >= 0).count();
   }
 
   /** A writer that is about to begin a stage begins it now, so that it shares the sweep. */
   private static Seen joinStage(Seen writer) {
-    int next = stage(writer.silentFor().plus(SHARED_SWEEP_WINDOW));
-    boolean beginsSoon = next > stage(writer.silentFor());
+    int next = stage(writer.unchangedFor().plus(SHARED_SWEEP_WINDOW));
+    boolean beginsSoon = next > stage(writer.unchangedFor());
     return beginsSoon ? new Seen(writer.entry(), STAGES.get(next - 1)) : writer;
   }
 
   /**
-   * The stage that is due, if any. A restart resets the measured silence, so the heartbeat's age
+   * The stage that is due, if any. A restart resets the measured time, so the heartbeat's age
    * counts, too. Clocks may differ, so only an age of days leads to the last stage. For a log that
    * is closed already, only the last sweep is still due.
    */
-  private Optional<Silence> dueStage(Seen writer) {
+  private Optional<Suspicion> dueStage(Seen writer) {
     RegisteredWriter entry = writer.entry();
-    int stage = stage(writer.silentFor());
+    int stage = stage(writer.unchangedFor());
     if (stage == 0) {
       return Optional.empty();
     }
@@ -169,7 +170,7 @@ public final class SilentWriters {
         age.compareTo(WriterRegistration.MAX_SILENCE) > 0
             ? STAGES.size()
             : Math.min(stage(age), STAGES.size() - 1);
-    Silence due = new Silence(entry.id(), entry.lastHeartbeat(), Math.max(stage, stageByAge));
+    Suspicion due = new Suspicion(entry.id(), entry.lastHeartbeat(), Math.max(stage, stageByAge));
     return entry.end().isEmpty() || due.isLast() ? Optional.of(due) : Optional.empty();
   }
 }
