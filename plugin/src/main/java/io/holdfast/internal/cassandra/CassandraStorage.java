@@ -37,7 +37,6 @@ import io.holdfast.internal.writerlog.Candidate;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
-import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
@@ -318,33 +317,6 @@ public class CassandraStorage implements FenceStorage<EventRow> {
               }
               return decision;
             });
-  }
-
-  /**
-   * A part is logged only after its commit, so an entry proves a commit that a restore has lost.
-   * That also holds against a stored abort: the claim of a stream that was only checked has no part
-   * to look for.
-   */
-  @Override
-  public CompletionStage<Decision> decidePart(UUID transaction, StoredBatch part) {
-    return readDecision(transaction)
-        .thenCompose(
-            found ->
-                found.equals(Optional.of(Decision.COMMIT))
-                    ? completedFuture(Decision.COMMIT)
-                    : new LogSearch(this)
-                        .find(part)
-                        .thenCompose(entry -> decideByLog(transaction, found.isPresent(), entry)));
-  }
-
-  private CompletionStage<Decision> decideByLog(
-      UUID transaction, boolean isAborted, Optional<LogSearch.Found> entry) {
-    boolean isKept = entry.filter(one -> one.outcome() != LogSearch.Outcome.VOID).isPresent();
-    CompletionStage<Decision> stored =
-        isAborted
-            ? completedFuture(Decision.ABORT)
-            : decide(transaction, entry.isPresent() ? Decision.COMMIT : Decision.ABORT);
-    return stored.thenApply(decision -> isKept ? Decision.COMMIT : decision);
   }
 
   @Override

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Takes streams that nobody owns without a conditional write: new ones, and those that their owner
  * has {@linkplain Sealing sealed}. The writer adds its {@link Bid} to the stream's row and, once
  * the bid is stored, reads the row. The bid has won if nothing else has changed. If two writers bid
- * at the same time, the one that reads last finds the other. A full {@link Claim} marks the row
- * before it reads the bids, so either it finds a bid, or the bidder finds the mark. A writer that
+ * at the same time, the one that reads last finds the other. A full {@link Claim} flags the row
+ * before it reads the bids, so either it finds a bid, or the bidder finds the flag. A writer that
  * loses must claim the stream in full. Thread-safe.
  *
  * <p>The bid for a new stream is a <em>birth</em>. It stays for ever, so a writer adds one only

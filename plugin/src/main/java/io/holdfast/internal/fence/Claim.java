@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
  * bid} is enough. Otherwise, or if the bid loses, the <em>full claim</em> takes these steps:
  *
  * <ol>
- *   <li>Mark the stream's row as contested, read it again, and revoke all its possible owners. No
- *       bid can win after the mark, and the read finds each bid that has won before it. The
+ *   <li>Flag the stream's row as contested, read it again, and revoke all its possible owners. No
+ *       bid can win after the flag, and the read finds each bid that has won before it. The
  *       revocation is stored before anything else is changed, so that a claim that stops half-way
  *       always leaves an owner that is told of its loss. A writer that takes a stream from itself,
  *       because something is in doubt, writes a revocation as well: the writer knows of the claim,
@@ -131,12 +131,12 @@ final class Claim {
                     : contest(stream, outcome.row().orElseThrow(), /* attempt= */ 1));
   }
 
-  /** Begins step 1. The mark holds only until another conditional write sets an epoch. */
+  /** Begins step 1. The flag holds only until another conditional write sets an epoch. */
   private CompletionStage<CachedStream> contest(
       CachedStream stream, StreamOwnership found, int attempt) {
     return storage
         .contest(stream.persistenceId, found.claimedEpoch())
-        .thenCompose(marked -> storage.readOwnership(stream.persistenceId))
+        .thenCompose(flagged -> storage.readOwnership(stream.persistenceId))
         .thenApply(Optional::orElseThrow)
         .thenCompose(
             row ->
@@ -233,8 +233,8 @@ final class Claim {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
     return transaction == null
         ? completedFuture(batch)
-        : storage
-            .decidePart(transaction, batch.orElseThrow())
+        : new PartDecisions(storage)
+            .decide(transaction, batch.orElseThrow())
             .thenApply(decision -> decision == Decision.COMMIT ? batch : Optional.empty());
   }
 

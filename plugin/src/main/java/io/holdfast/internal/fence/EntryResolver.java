@@ -10,8 +10,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the feed whether to deliver a log entry whose writer fell silent before it logged the
- * outcome. It goes by how far the entry's stream {@linkplain SettledReads is settled}. Thread-safe.
+ * Tells the feed whether to deliver a log entry whose writer stopped before it logged the outcome.
+ * It goes by how far the entry's stream {@linkplain SettledReads is settled}. Thread-safe.
  *
  * <p>An entry may be stored before its event, so a missing event proves nothing by itself:
  *

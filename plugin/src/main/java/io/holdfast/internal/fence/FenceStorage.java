@@ -55,7 +55,7 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   CompletionStage<Boolean> announce(String persistenceId, Bid bid);
 
   /**
-   * Marks the stream's row as contested, without a condition, so that no bid wins. The mark counts
+   * Flags the stream's row as contested, without a condition, so that no bid wins. The flag counts
    * until the next claim: {@code claimedEpoch} is the epoch that {@link #replaceRow} stored last.
    */
   CompletionStage<Void> contest(String persistenceId, long claimedEpoch);
@@ -120,11 +120,6 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
    * @return the decision that counts
    */
   CompletionStage<Decision> decide(UUID transaction, Decision wanted);
-
-  /** Aborts the transaction of a stored part, unless it was decided. Returns the decision. */
-  default CompletionStage<Decision> decidePart(UUID transaction, StoredBatch part) {
-    return decide(transaction, Decision.ABORT);
-  }
 
   /**
    * The epoch of the event after {@code head}, which tells the owner's row from a former owner's; 0

@@ -213,7 +213,7 @@ public final class LogSearch {
    * {@link #find}, because rows may be deleted during that search. A failed batch is recorded as
    * unlogged before its row is deleted, so any other one was acknowledged.
    *
-   * @param batch no part of an aborted transaction
+   * @param batch if it is a part of a transaction, true means only that this was decided
    */
   public CompletionStage<Boolean> wasInDeletedRows(StoredBatch batch) {
     return batch.logPosition() == StoredBatch.UNLOGGED

@@ -47,6 +47,7 @@ final class Bounds {
   private boolean sweep;
   private boolean closing;
   private boolean damage;
+  private boolean lostDecisions;
   private boolean imports;
   private boolean earlyEntries;
   private boolean snapshots;
@@ -115,6 +116,7 @@ final class Bounds {
     copy.sweep = sweep;
     copy.closing = closing;
     copy.damage = damage;
+    copy.lostDecisions = lostDecisions;
     copy.imports = imports;
     copy.earlyEntries = earlyEntries;
     copy.amnesia = amnesia;
@@ -458,6 +460,15 @@ final class Bounds {
 
   boolean imports() {
     return imports;
+  }
+
+  /** Any state may be restored without the decisions of transactions. Needs one replica. */
+  Bounds withLostDecisions() {
+    return with("lost decisions", copy -> copy.lostDecisions = true);
+  }
+
+  boolean lostDecisions() {
+    return lostDecisions;
   }
 
   boolean damage() {

@@ -213,6 +213,10 @@ enum Fault {
   DECISION_REPLACED,
   /** Decisions are forgotten after a week. */
   DECISION_EXPIRES,
+  /** A part without a decision is aborted although its writer has logged it. */
+  LOGGED_PART_ABORTED,
+  /** A part without a decision is aborted although its writer's seal covers it. */
+  SEALED_PART_ABORTED,
   /** A reader without the actor takes the last batch for history, whatever transaction it names. */
   READER_WITHOUT_DECISION,
   /** A stream that a transaction only checks keeps no record of it. */

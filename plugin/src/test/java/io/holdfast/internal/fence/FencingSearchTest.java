@@ -161,6 +161,25 @@ class FencingSearchTest {
     findsNoViolation(bounds);
   }
 
+  private static Bounds restored(int writers, int activations) {
+    return Bounds.of(writers, activations, 0).withParts(1).withLostDecisions();
+  }
+
+  static List<Bounds> restoreBounds() {
+    return List.of(
+        restored(2, 1).withQuietWriter().withFeed(1),
+        restored(2, 1).withQuietWriter().withSeals(),
+        restored(2, 2).withQuietWriter().withRestart(),
+        restored(1, 2).withFeed(1).withLogDeletions(1).withFailures(1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("restoreBounds")
+  @Tag("slow")
+  void aWriterIsTheWitnessOfALostDecision(Bounds bounds) {
+    assertNoViolation(bounds, 100);
+  }
+
   private static Bounds early(int writers, int activations, int writes) {
     return Bounds.of(writers, activations, writes).withFeed(1).withEarlyEntries();
   }
@@ -737,6 +756,11 @@ class FencingSearchTest {
         Arguments.of(Fault.DECISION_REPLACED, once.withParts(1)),
         Arguments.of(Fault.DECISION_EXPIRES, once.withParts(1).withWeek()),
         Arguments.of(Fault.READER_WITHOUT_DECISION, once.withParts(1).withReader()),
+        Arguments.of(Fault.LOGGED_PART_ABORTED, restored(1, 1).withFeed(1)),
+        Arguments.of(Fault.SEALED_PART_ABORTED, restored(2, 1).withRestart()),
+        Arguments.of(Fault.SEAL_WITHOUT_DOUBTS, restored(2, 1).withRestart()),
+        Arguments.of(
+            Fault.DELETED_TAKEN_FOR_MISSING, restored(1, 1).withFeed(1).withLogDeletions(1)),
         Arguments.of(Fault.CHECK_NOT_RECORDED, once.withChecks(2)),
         Arguments.of(Fault.WINNER_STORED_WITHOUT_CHECK, once.withChecks(1)),
         Arguments.of(Fault.CLAIM_MISSES_CHECK, once.withChecks(2)),

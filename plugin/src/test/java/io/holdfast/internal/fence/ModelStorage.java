@@ -325,6 +325,8 @@ final class ModelStorage {
   private final TreeMap<UUID, TreeMap<Long, LogRow>> logs = new TreeMap<>();
   private final TreeMap<UUID, Decision> decisions = new TreeMap<>();
 
+  boolean hasInventedCommit;
+
   /** The highest revoked epoch of each writer, as readers find it. No clean-up removes it. */
   private final TreeMap<UUID, Long> copies = new TreeMap<>();
 
@@ -1560,6 +1562,7 @@ final class ModelStorage {
 
     @Override
     public CompletionStage<Decision> decide(UUID transaction, Decision wanted) {
+      hasInventedCommit |= wanted == Decision.COMMIT && decision(transaction) != wanted;
       if (recovering && fault == Fault.CLAIM_DOES_NOT_DECIDE) {
         return completedFuture(Decision.COMMIT);
       } else if (recovering && fault == Fault.CLAIM_GUESSES_ABORT) {

@@ -111,6 +111,10 @@ final class ModelTransactions {
     unanswered.headSet(version, true).clear();
   }
 
+  boolean isAnswered(long sequenceNr) {
+    return !unanswered.contains(sequenceNr);
+  }
+
   /** The acknowledged events without those that nobody has been told of. */
   List<@Nullable String> answered(List<@Nullable String> acknowledged) {
     List<@Nullable String> answered = new ArrayList<>(acknowledged);

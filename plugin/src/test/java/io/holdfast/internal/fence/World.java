@@ -408,6 +408,12 @@ final class World implements Model {
     for (List<ModelEvents.Row> history : storage.histories()) {
       check(history);
     }
+    if (storage.hasInventedCommit) {
+      throw new Violation("a claim commits a transaction that nobody else has committed");
+    }
+    if (bounds.lostDecisions()) {
+      new ModelRestore(this, bounds, fault).check();
+    }
     if (bounds.damage()) {
       new ModelDamage(this, bounds).check();
     }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.schema.KnownCommit;
+import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.it.fixtures.JournalSystem;
@@ -28,6 +30,7 @@ import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -176,5 +179,38 @@ class TransactionPartsTest {
     assertThat(part.answer()).isInstanceOf(OwnerAnswer.Confirmed.class);
     owner.store("unchanged", 2, "2");
     assertThat(other.replay("unchanged").texts()).containsExactly("1", "2");
+  }
+
+  /**
+   * So no node can tell a backup without decisions and known commit from a crash before the commit.
+   */
+  @Test
+  @Tag("slow")
+  @Tag("store")
+  void leaveNoOtherTraceOfTheirCommitIfTheFeedIsOff() {
+    String keyspace = CASSANDRA.newKeyspaceName();
+    try (JournalSystem node =
+        JournalSystem.start(CASSANDRA, keyspace, "holdfast.journal.feed = off")) {
+      node.store("a", 1, "1");
+      Part part = node.takePart("a", 1, transaction, event("a"));
+      get(part.prepared());
+      List<String> beforeCommit = rowsWithoutDecisions(keyspace);
+
+      get(new CassandraStorage(node.system()).decide(transaction, Decision.COMMIT));
+      part.told().complete(true);
+      assertThat(part.answer()).isInstanceOf(OwnerAnswer.Appended.class);
+      assertThat(rowsWithoutDecisions(keyspace)).isNotEmpty().isEqualTo(beforeCommit);
+    }
+  }
+
+  /** A restore also leaves out {@code nodes}. */
+  private static List<String> rowsWithoutDecisions(String keyspace) {
+    return Schema.TABLES.stream()
+        .filter(table -> !List.of("transactions", "nodes").contains(table.name()))
+        .map(table -> "SELECT JSON * FROM %s.%s".formatted(keyspace, table.name()))
+        .flatMap(query -> CASSANDRA.session().execute(query).all().stream())
+        .map(row -> row.getString(0))
+        .filter(row -> !row.contains(KnownCommit.NAME))
+        .toList();
   }
 }
