@@ -543,6 +543,10 @@ final class CassandraConnection {
         };
     SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
     runningSetup = setup;
+    CompletionStage<Statements> prepared =
+        setup
+            .tablesComplete()
+            .thenCompose(done -> Statements.prepare(opened, settings, Schema.TABLES));
     return commitLogSync
         .atStart(opened)
         .thenCompose(
@@ -551,7 +555,7 @@ final class CassandraConnection {
         .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
         .thenCompose(
             found ->
-                Statements.prepare(opened, settings, Schema.TABLES)
+                prepared
                     .thenCombine(setup.recordUse(found), (statements, recorded) -> statements)
                     .thenCompose(statements -> enter(opened, setup, statements, found, ended)))
         .whenComplete(

@@ -21,6 +21,7 @@ import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.requests.InLimits;
 import io.holdfast.internal.cassandra.requests.Requests;
+import io.holdfast.internal.cassandra.schema.KnownCommit;
 import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
@@ -32,6 +33,7 @@ import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.snapshots.StreamSnapshotsTable;
 import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
 import io.holdfast.internal.cassandra.startup.ServerSettings;
+import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.cassandra.states.DurableStatesTable;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
@@ -314,6 +316,11 @@ public final class KeyspaceReader implements AutoCloseable {
             .transactions()
             .read(transaction)
             .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
+  }
+
+  public KnownCommit knownCommit() {
+    CassandraSettings settings = connection.settings();
+    return new KnownCommit(new SetupRequests(connection.session(), settings), settings);
   }
 
   /** The reads with which a claim finds a stream's end. */

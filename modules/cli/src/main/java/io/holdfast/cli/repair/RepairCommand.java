@@ -19,6 +19,7 @@ import io.holdfast.internal.cassandra.table.TokenRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -114,6 +115,9 @@ public final class RepairCommand extends KeyspaceCommand {
       keyspace.holdLock(locked.generation()); // Lets the command's own node start.
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
+      if (restored && !force) {
+        requireTransactions(keyspace);
+      }
       // A failure between beginChanges and finish leaves the half-changed store locked.
       int exitCode = verifyAndMend(keyspace, consent, locked::beginChanges);
       if (!giveUpEvents.isEmpty()) {
@@ -121,6 +125,16 @@ public final class RepairCommand extends KeyspaceCommand {
       }
       locked.finish();
       return exitCode;
+    }
+  }
+
+  /** Stops only the run that discovers the loss, so that the table can still be loaded. */
+  private static void requireTransactions(KeyspaceReader keyspace) {
+    // This join cannot hang, because the requests have a timeout.
+    Optional<String> lost =
+        keyspace.knownCommit().deriveAfterRestore().toCompletableFuture().join();
+    if (lost.isPresent()) {
+      throw new IllegalArgumentException("Nothing was repaired, since " + lost.get());
     }
   }
 

@@ -6,8 +6,8 @@ import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,11 @@ public record Addition(String name, @Nullable String condition, String statement
       Optional<Replication> unrecorded) {
     String keyspace = settings.keyspace();
     List<Addition> missing = new ArrayList<>();
-    Schema.TABLES.forEach(table -> missing.addAll(ofTable(keyspace, table, existing)));
+    // A new keyspace gets its record with the table, which saves a change of the schema. The ALTER
+    // then has an effect only if another program has created the table first.
+    Map<String, String> creations =
+        new Schema(settings).createTables(existing.isEmpty() ? unrecorded : Optional.empty());
+    Schema.TABLES.forEach(table -> missing.addAll(ofTable(keyspace, table, existing, creations)));
     unrecorded.ifPresent(live -> missing.add(ofReplication(keyspace, live)));
     Map<String, String> needed = new Schema(settings).storedSettings();
     needed.forEach(
@@ -70,10 +74,10 @@ public record Addition(String name, @Nullable String condition, String statement
   }
 
   private static List<Addition> ofTable(
-      String keyspace, TableDefinition table, Set<String> existing) {
+      String keyspace, TableDefinition table, Set<String> existing, Map<String, String> creations) {
     if (!existing.contains(table.name())) {
       return List.of(
-          new Addition(table.name(), null, String.format(Locale.ROOT, table.create(), keyspace)));
+          new Addition(table.name(), null, Objects.requireNonNull(creations.get(table.name()))));
     }
     return table.addedColumns().stream()
         .map(nameAndType -> ofColumn(keyspace, table.name(), nameAndType))

@@ -3,6 +3,9 @@ package io.holdfast.internal.cassandra.schema;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.Stages;
+import io.holdfast.internal.cassandra.events.Partitions;
+import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * it.
  *
  * <p>A row of {@code settings} names one committed transaction, and a start looks it up. Decisions
- * are never deleted, and a backup takes them after the settings. Thread-safe.
+ * are never deleted, and a backup takes them after the settings. Earlier releases wrote no such
+ * row, so for their backups it is derived from the {@link SettledParts}. Thread-safe.
  */
 public final class KnownCommit {
   public static final String NAME = "known-commit";
@@ -28,11 +32,69 @@ public final class KnownCommit {
 
   private final SetupRequests requests;
   private final String keyspace;
+  private final SettledParts parts;
   private final AtomicBoolean isRecorded = new AtomicBoolean();
 
-  KnownCommit(SetupRequests requests, String keyspace) {
+  public KnownCommit(SetupRequests requests, CassandraSettings settings) {
     this.requests = requests;
-    this.keyspace = keyspace;
+    this.keyspace = settings.keyspace();
+    this.parts = new SettledParts(requests, keyspace, new Partitions(settings.partitionSize()));
+  }
+
+  /** Searches a sample of the events, if only earlier releases have used the store. Never fails. */
+  CompletionStage<?> deriveAtUpgrade(Map<String, String> stored) {
+    if (stored.isEmpty()
+        || stored.keySet().stream().anyMatch(name -> name.startsWith(StoreOrigin.ORIGIN))) {
+      return completedFuture(null);
+    }
+    return derive(stored, "PER PARTITION LIMIT 100 LIMIT 1000")
+        .exceptionally(
+            failure -> {
+              LOG.info(
+                  "The transactions of keyspace {} are not checked: {}",
+                  keyspace,
+                  Stages.unwrap(failure).toString());
+              return Optional.empty();
+            });
+  }
+
+  /**
+   * Searches all events if no commit is known. Returns the reason why nodes will not start from now
+   * on.
+   */
+  public CompletionStage<Optional<String>> deriveAfterRestore() {
+    return requests
+        .rows(SettingsTable.selectAll(keyspace))
+        .thenCompose(rows -> derive(StoredSettings.of(rows), /* limits= */ ""));
+  }
+
+  private CompletionStage<Optional<String>> derive(Map<String, String> stored, String limits) {
+    if (stored.containsKey(NAME)) {
+      return completedFuture(Optional.empty());
+    }
+    return findCommit("LIMIT 100")
+        .<Optional<UUID>>thenCompose(
+            any ->
+                any.isPresent() ? completedFuture(Optional.empty()) : parts.findTransaction(limits))
+        .thenCompose(
+            proven ->
+                proven.isPresent()
+                    ? recordIfLost(proven.get())
+                    : completedFuture(Optional.empty()));
+  }
+
+  /** Any decision will do: a backup may have an aborted part, and a later row of its stream. */
+  private CompletionStage<Optional<String>> recordIfLost(UUID transaction) {
+    String id = transaction.toString();
+    return requests
+        .rows("SELECT * FROM %s.transactions WHERE transaction_id = %s".formatted(keyspace, id))
+        .thenCompose(
+            decisions ->
+                decisions.isEmpty()
+                    ? requests
+                        .rows(SettingsTable.put(keyspace, NAME, id))
+                        .thenCompose(done -> refusal(Map.of(NAME, id)))
+                    : completedFuture(Optional.empty()));
   }
 
   /** The reason to refuse the keyspace, if the commit is gone. */
@@ -44,8 +106,8 @@ public final class KnownCommit {
     String refusal =
         ("the table transactions lacks the commit of transaction %s, so nodes would delete acknowledged events."
                 + " Load the table from the same backup. If it is lost, run `holdfast repair --restored --apply`, which recovers the commits"
-                + " that the writer logs still show. Then give the others up with: %s")
-            .formatted(transaction, SettingsTable.delete(keyspace, NAME));
+                + " that the writer logs still show. Then give the others up with: INSERT INTO %s.transactions (transaction_id, committed) VALUES (%s, true)")
+            .formatted(transaction, keyspace, transaction);
     return findCommit("WHERE transaction_id = " + UUID.fromString(transaction))
         .thenApply(
             found -> {

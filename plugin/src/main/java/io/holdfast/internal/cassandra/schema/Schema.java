@@ -118,6 +118,16 @@ public final class Schema {
     return tables;
   }
 
+  /** The same, but the comment of the table {@code settings} records the replication. */
+  Map<String, String> createTables(Optional<Replication> replication) {
+    Map<String, String> tables = createTables();
+    String table = SettingsTable.DEFINITION.name();
+    Optional<String> comment = replication.map(SettingsTable::comment);
+    comment.ifPresent(
+        text -> tables.computeIfPresent(table, (key, cql) -> "%s\nAND %s".formatted(cql, text)));
+    return tables;
+  }
+
   /** The statement that people run when no node of an earlier build is left. */
   public String changeToLatest(int from) {
     return SettingsTable.change(
@@ -165,13 +175,7 @@ public final class Schema {
   String script() {
     List<String> statements = new ArrayList<>();
     statements.add(createKeyspace());
-    Map<String, String> tables = createTables();
-    // The comment of the table "settings" records the replication.
-    String table = SettingsTable.DEFINITION.name();
-    Optional<String> comment = newReplication().map(SettingsTable::comment);
-    comment.ifPresent(
-        text -> tables.computeIfPresent(table, (key, cql) -> "%s\nAND %s".formatted(cql, text)));
-    statements.addAll(tables.values());
+    statements.addAll(createTables(newReplication()).values());
     statements.addAll(insertSettings());
     return String.join(";\n\n", statements) + ";\n";
   }

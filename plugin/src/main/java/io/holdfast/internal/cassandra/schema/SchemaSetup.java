@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ public final class SchemaSetup {
   private final SetupRequests requests;
   private final StoredSettings storedSettings;
   private final KnownCommit knownCommit;
+  private final CompletableFuture<Void> tablesComplete = new CompletableFuture<>();
+
+  /** The driver's read of a changed schema. It waits for gossip, so the start goes on meanwhile. */
+  private volatile CompletionStage<?> metadataRead = completedFuture(null);
+
   private volatile InLimits inLimits = InLimits.USUAL;
   private volatile boolean isReadOnly;
 
@@ -83,7 +89,7 @@ public final class SchemaSetup {
     this.schema = new Schema(settings);
     this.requests = new SetupRequests(session, settings);
     this.storedSettings = new StoredSettings(requests, settings);
-    this.knownCommit = new KnownCommit(new SetupRequests(session, settings), settings.keyspace());
+    this.knownCommit = new KnownCommit(new SetupRequests(session, settings), settings);
   }
 
   /**
@@ -94,7 +100,14 @@ public final class SchemaSetup {
   public CompletionStage<Found> run(@Nullable UUID heldLock) {
     return completedFuture(new DriverCheck(session, settings))
         .thenApply(DriverCheck::run)
-        .thenCompose(datacenter -> setUp(datacenter, heldLock));
+        .thenCompose(datacenter -> setUp(datacenter, heldLock))
+        .thenCompose(found -> metadataRead.thenApply(read -> found))
+        .whenComplete((found, failure) -> Stages.complete(tablesComplete, null, failure));
+  }
+
+  /** Completes when statements can be prepared, at the latest with {@link #run}. */
+  public CompletionStage<Void> tablesComplete() {
+    return tablesComplete;
   }
 
   /** Like {@link #run}, but fails where that would write. */
@@ -113,11 +126,18 @@ public final class SchemaSetup {
               logOrRefuse(findings); // throws before anything is created
               return completeSchema(keyspace, datacenter);
             })
-        .thenCompose(done -> readLock(heldLock))
+        .thenCompose(
+            stored ->
+                readLock(heldLock)
+                    .thenCompose(lock -> deriveCommit(stored).thenApply(done -> lock)))
         .thenCompose(
             lock ->
                 checkUseAndAgree(datacenter, /* holdsLock= */ heldLock != null)
                     .thenApply(stored -> new Found(adviseToChangeVersion(stored), lock)));
+  }
+
+  private CompletionStage<?> deriveCommit(Map<String, String> stored) {
+    return isReadOnly ? completedFuture(null) : knownCommit.deriveAtUpgrade(stored);
   }
 
   private CompletionStage<Map<String, String>> checkUseAndAgree(
@@ -200,7 +220,9 @@ public final class SchemaSetup {
     return stored;
   }
 
-  private CompletionStage<Void> completeSchema(Keyspace keyspace, Optional<String> datacenter) {
+  /** Returns the settings that were stored before. */
+  private CompletionStage<Map<String, String>> completeSchema(
+      Keyspace keyspace, Optional<String> datacenter) {
     return existing()
         // If another node has just created these tables, some Cassandra nodes do not know them yet.
         .thenCompose(existing -> awaitTables(existing.keySet()).thenApply(agreed -> existing))
@@ -208,7 +230,9 @@ public final class SchemaSetup {
             existing ->
                 readCheckedSettings(existing, datacenter)
                     .thenCompose(
-                        stored -> addMissing(keyspace, existing.keySet(), stored, datacenter)));
+                        stored ->
+                            addMissing(keyspace, existing.keySet(), stored, datacenter)
+                                .thenApply(done -> stored)));
   }
 
   private CompletionStage<Void> awaitTables(Set<String> names) {
@@ -245,26 +269,41 @@ public final class SchemaSetup {
     // Otherwise the driver would read the schema again after each statement, and wait a second for
     // more changes.
     session.setSchemaMetadataEnabled(false);
-    return thenRestoreMetadataSetting(
-        completedFuture(keyspace)
-            .thenCompose(old -> old.exists() ? completedFuture(old) : createAndCheck(datacenter))
-            // Lists them again: another node may have made the keyspace with another replication.
-            .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
-            .thenCompose(all -> requests.runAll(all.stream().map(Addition::statement).toList()))
-            .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
-            .thenCompose(agreed -> checkNewTables()));
+    return completedFuture(keyspace)
+        .thenCompose(old -> old.exists() ? completedFuture(old) : createAndCheck(datacenter))
+        // Lists them again: another node may have made the keyspace with another replication.
+        .thenApply(made -> Addition.missing(settings, existing, stored, made.unrecorded()))
+        .thenApply(all -> all.stream().map(Addition::statement).toList())
+        .thenCompose(all -> changeTables(all).thenApply(changed -> all))
+        // Null stands for the configured value. The application may use the session after a
+        // failure.
+        .whenComplete((all, failure) -> metadataRead = session.setSchemaMetadataEnabled(null))
+        .thenCompose(
+            all -> {
+              tablesComplete.complete(null);
+              return writeSettings(all);
+            });
   }
 
-  /** Restores it also after a failure, because the application may go on with the session. */
-  private CompletionStage<Void> thenRestoreMetadataSetting(CompletionStage<Void> changes) {
-    return changes
-        .exceptionallyCompose(
-            failure -> {
-              session.setSchemaMetadataEnabled(null); // Null stands for the configured value.
-              return failedFuture(Stages.unwrap(failure));
-            })
-        .thenCompose(done -> session.setSchemaMetadataEnabled(null))
-        .thenApply(done -> null);
+  /** The last two changes may create and alter {@code settings}, so they keep their order. */
+  private CompletionStage<Void> changeTables(List<String> additions) {
+    List<String> changes = additions.stream().filter(SetupRequests::changesSchema).toList();
+    int independent = Math.max(0, changes.size() - 2);
+    return requests
+        .changeAll(changes.subList(0, independent))
+        .thenCompose(done -> requests.runAll(changes.subList(independent, changes.size())))
+        .thenCompose(done -> requests.awaitTables(schema.createTables().keySet()))
+        .thenCompose(agreed -> checkNewTables());
+  }
+
+  /** The last write may raise the schema version, so it follows the others. */
+  private CompletionStage<Void> writeSettings(List<String> additions) {
+    List<String> writes =
+        additions.stream().filter(cql -> !SetupRequests.changesSchema(cql)).toList();
+    int last = Math.max(0, writes.size() - 1);
+    return requests
+        .writeAll(writes.subList(0, last))
+        .thenCompose(done -> requests.writeAll(writes.subList(last, writes.size())));
   }
 
   private IllegalStateException lacks(List<Addition> missing) {

@@ -45,7 +45,7 @@ public final class StoreOrigin {
                     own.equals(stored.get(name)) ? Optional.empty() : Optional.of(keptId(store)));
               }
               return requests
-                  .runAll(List.of(SettingsTable.insert(keyspace, name, own)))
+                  .writeAll(List.of(SettingsTable.insert(keyspace, name, own)))
                   .thenApply(done -> Optional.empty());
             })
         .exceptionally(

@@ -72,7 +72,7 @@ public final class StoredSettings {
               List<String> inserts = insertsOfMissing(stored, proposed);
               return inserts.isEmpty() || !storesMissing
                   ? completedFuture(stored)
-                  : requests.runAll(inserts).thenCompose(done -> read());
+                  : requests.writeAll(inserts).thenCompose(done -> read());
             })
         .thenApply(
             stored -> {

@@ -184,4 +184,9 @@ public record CassandraSettings(
               + " has what that one sets: take it away, as in replication_factor = null");
     }
   }
+
+  /** How many requests one step of a start has in flight. It leaves room for the other steps. */
+  public int setupConcurrency() {
+    return Math.max(1, Math.min(16, maxConcurrentRequests() / 4));
+  }
 }

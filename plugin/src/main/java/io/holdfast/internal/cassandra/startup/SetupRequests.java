@@ -43,6 +43,14 @@ public final class SetupRequests {
   private static final int MAX_WRITE_ATTEMPTS = 20;
   private static final Duration AGREEMENT_INTERVAL = Duration.ofMillis(200);
 
+  /** Stands for the driver's setting. */
+  private static final int DEFAULT_PAGE_ROWS = -1;
+
+  private static final int SCAN_PAGE_ROWS = 200;
+
+  /** Each blocks a thread of Cassandra. */
+  private static final int MAX_WAITING_CHANGES = 6;
+
   /** Below the default timeouts of calls, so that callers learn the cause. */
   private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(20);
 
@@ -78,7 +86,7 @@ public final class SetupRequests {
     CompletionStage<?> done = completedFuture(null);
     boolean followsWrite = false; // If so, that write has waited for the tables already.
     for (String cql : statements) {
-      boolean isWrite = Stream.of("CREATE", "ALTER", "DROP").noneMatch(cql::startsWith);
+      boolean isWrite = !changesSchema(cql);
       if (isWrite && !followsWrite) {
         done = done.thenCompose(before -> awaitTables(Set.of()));
       }
@@ -88,6 +96,25 @@ public final class SetupRequests {
               before -> isWrite ? writeConditionally(cql, MAX_WRITE_ATTEMPTS) : changeSchema(cql));
     }
     return done.thenApply(last -> null);
+  }
+
+  /**
+   * Runs independent changes of the schema. Cassandra runs them one after the other, but a few wait
+   * there for their turn: while the changes last, its nodes keep exchanging their whole schemas.
+   */
+  public CompletionStage<Void> changeAll(List<String> changes) {
+    return Stages.atATime(
+        Math.min(MAX_WAITING_CHANGES, settings.setupConcurrency()), changes, this::changeSchema);
+  }
+
+  public static boolean changesSchema(String cql) {
+    return Stream.of("CREATE", "ALTER", "DROP").anyMatch(cql::startsWith);
+  }
+
+  /** Runs conditional writes of different rows in parallel. Must follow {@link #awaitTables}. */
+  public CompletionStage<Void> writeAll(List<String> writes) {
+    return Stages.atATime(
+        settings.setupConcurrency(), writes, cql -> writeConditionally(cql, MAX_WRITE_ATTEMPTS));
   }
 
   /**
@@ -171,16 +198,21 @@ public final class SetupRequests {
 
   private CompletionStage<AsyncResultSet> send(
       String cql, @Nullable Node node, Predicate<Throwable> isFinal) {
-    return send(cql, node, isFinal, settings.consistency().level);
+    return send(cql, node, isFinal, settings.consistency().level, DEFAULT_PAGE_ROWS);
   }
 
   private CompletionStage<AsyncResultSet> send(
-      String cql, @Nullable Node node, Predicate<Throwable> isFinal, ConsistencyLevel level) {
+      String cql,
+      @Nullable Node node,
+      Predicate<Throwable> isFinal,
+      ConsistencyLevel level,
+      int pageRows) {
     awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]); // its first line
     return session
         .executeAsync(
             SimpleStatement.newInstance(cql)
                 .setNode(node)
+                .setPageSize(pageRows)
                 .setExecutionProfileName(settings.driverProfile())
                 .setConsistencyLevel(level)
                 .setSerialConsistencyLevel(settings.consistency().serial)
@@ -209,10 +241,18 @@ public final class SetupRequests {
   /** Like {@link #rows(String)}, but one replica is enough if no quorum answers. It may lag. */
   public CompletionStage<List<Row>> rowsOfAnyReplica(String cql) {
     return execute(cql)
-        .exceptionallyCompose(
-            failure ->
-                send(cql, /* node= */ null, SetupRequests::isMalformed, ConsistencyLevel.LOCAL_ONE))
+        .exceptionallyCompose(failure -> pageOfOneReplica(cql))
         .thenCompose(page -> rows(new ArrayList<>(), page));
+  }
+
+  /** The first page of a query that repairs nothing, and may lag. */
+  public CompletionStage<AsyncResultSet> pageOfOneReplica(String cql) {
+    return send(
+        cql,
+        /* node= */ null,
+        SetupRequests::isMalformed,
+        ConsistencyLevel.LOCAL_ONE,
+        SCAN_PAGE_ROWS);
   }
 
   static CompletionStage<List<Row>> rows(List<Row> before, AsyncResultSet page) {

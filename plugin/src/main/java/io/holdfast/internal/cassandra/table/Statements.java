@@ -6,10 +6,10 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The statements of all tables, each prepared once for a session. */
 public final class Statements {
@@ -27,7 +27,7 @@ public final class Statements {
   /** With {@code scans}, also prepares the statements of {@code KeyspaceReader}. */
   public static CompletionStage<Statements> prepare(
       CqlSession session, CassandraSettings settings, List<TableDefinition> tables, boolean scans) {
-    Map<TableStatement, PreparedStatement> prepared = new HashMap<>();
+    Map<TableStatement, PreparedStatement> prepared = new ConcurrentHashMap<>();
     List<TableStatement> needed = new ArrayList<>();
     for (TableDefinition table : tables) {
       needed.addAll(table.statements());
@@ -35,7 +35,9 @@ public final class Statements {
         needed.addAll(table.scans());
       }
     }
-    return Stages.oneByOne(
+    // Each Cassandra node stores a new statement, and may wait for its disk. They share that wait.
+    return Stages.atATime(
+            settings.setupConcurrency(),
             needed,
             statement ->
                 session
