@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.UnsettledStream;
+import io.holdfast.internal.fitness.SnapshotOrigins;
 import io.holdfast.internal.journal.DowningCheck;
 import io.holdfast.internal.journal.JournalParts;
 import io.holdfast.internal.journal.Maintenance;
@@ -62,6 +63,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   private final @Nullable MisconfiguredPlugin refusal;
 
   private final @Nullable JournalParts parts;
+  private String store = Section.DEFAULT_STORE;
   private @Nullable ReplayRequest lastReplayRequest;
   private Cancellable maintenanceTimer = Cancellable.alreadyCancelled();
 
@@ -84,7 +86,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
   private JournalParts build(Config config, String path) {
     PekkoVersion.check();
     ActorSystem system = context().system();
-    String store = Section.storeAround(system.settings().config(), path, config);
+    store = Section.storeAround(system.settings().config(), path, config);
     InstantSource clock =
         system
             .settings()
@@ -179,6 +181,7 @@ public sealed class HoldfastJournal extends AsyncWriteJournal implements Pekko2P
     ReplayRequest replay = ReplayRequest.of(message);
     if (replay != null) {
       lastReplayRequest = replay; // Pekko does not tell a journal for which actor it replays.
+      SnapshotOrigins.of(context().system()).onReplay(replay, store);
     }
     super.aroundReceive(receive, message);
   }

@@ -8,6 +8,7 @@ import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.fitness.SnapshotOrigins;
 import io.holdfast.internal.journal.MisconfiguredPlugin;
 import io.holdfast.internal.journal.SnapshotSelection;
 import io.holdfast.internal.journal.SnapshotStoreSettings;
@@ -103,6 +104,7 @@ public final class HoldfastSnapshotStore extends SnapshotStore implements Pekko2
   @Override
   public PluginFuture<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
+    SnapshotOrigins.of(selection.system()).onLoad(sender(), selection.store());
     return PluginFuture.of(
         Stopwatch.start(measurements, TimedOperation.SNAPSHOT_LOAD)
             .stopAfter(selection.load(PersistenceIds.checked(persistenceId), criteria(criteria))));

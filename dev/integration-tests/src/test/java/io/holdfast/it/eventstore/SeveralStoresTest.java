@@ -26,6 +26,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
 import io.holdfast.it.fixtures.StateWriter;
 import io.holdfast.it.fixtures.TestCluster;
+import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.query.HoldfastReadJournal;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
@@ -222,14 +223,16 @@ class SeveralStoresTest {
     record Tell(String text, ActorRef<String> replyTo) {}
 
     private final String store;
+    private final String snapshots;
 
-    private Teller(String id, String store) {
+    private Teller(String id, String store, String snapshots) {
       super(PersistenceId.ofUniqueId(id));
       this.store = store;
+      this.snapshots = snapshots;
     }
 
-    static Behavior<Tell> create(String id, String store) {
-      return new Teller(id, store);
+    static Behavior<Tell> create(String id, String store, String snapshots) {
+      return new Teller(id, store, snapshots);
     }
 
     @Override
@@ -239,7 +242,7 @@ class SeveralStoresTest {
 
     @Override
     public String snapshotPluginId() {
-      return store + ".snapshot-store";
+      return snapshots + ".snapshot-store";
     }
 
     @Override
@@ -269,9 +272,13 @@ class SeveralStoresTest {
   }
 
   private String tell(String id, String store, String text) {
+    return tell(id, store, store, text);
+  }
+
+  private String tell(String id, String store, String snapshots, String text) {
     ActorRef<Teller.Tell> teller =
         system.systemActorOf(
-            Teller.create(id, store), "teller-" + store + "-" + text, Props.empty());
+            Teller.create(id, store, snapshots), "teller-" + store + "-" + text, Props.empty());
     CompletionStage<String> state =
         AskPattern.ask(
             teller, replyTo -> new Teller.Tell(text, replyTo), Patience.LIMIT, system.scheduler());
@@ -295,6 +302,19 @@ class SeveralStoresTest {
         .hasSameSizeAs(all);
     assertThat(get(queries.currentPersistenceIds().runWith(Sink.seq(), system))).contains(id);
     return all.stream().map(EventEnvelope::event).toList();
+  }
+
+  @Test
+  void reportAnActorThatRecoversFromTheSnapshotOfAnotherStore() {
+    HoldfastHealthCheck health = new HoldfastHealthCheck(system.classicSystem());
+    tell("mixed", "holdfast", "x");
+    await().until(() -> rows(keyspace1, "snapshots", "persistence_id = 'mixed'") == 1);
+    assertThat(tell("mixed", "holdfast", "y")).isEqualTo("xy");
+    assertThat(health.recentProblems()).doesNotContainKey("stores-differ");
+
+    tell("mixed", "tenant2", "holdfast", "z");
+    assertThat(health.recentProblems().get("stores-differ"))
+        .contains("'mixed'", "tenant2.snapshot-store");
   }
 
   @Test
