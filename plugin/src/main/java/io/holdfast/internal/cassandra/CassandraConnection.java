@@ -629,6 +629,7 @@ final class CassandraConnection {
         new Agreement.Store(
             comparedValues(stored),
             () -> NodesTable.readAddresses(unchecked, statements),
+            new ServerProcesses(opened, settings.driverProfile()),
             record.history(found.lock()),
             losses::verify);
     return reconnection(opened, losses, ended)
@@ -652,6 +653,7 @@ final class CassandraConnection {
                         fitness::shutOut);
                 presence = entering;
                 ended.thenRun(entering::leave);
+                ended.thenRun(new RollingRestarts(opened, knownWrites, losses::lookFor).watch());
                 KeyspaceWatch keyspace =
                     new KeyspaceWatch(
                         opened,

@@ -20,6 +20,7 @@ import io.holdfast.internal.fitness.KnownWrites.Written;
 import io.holdfast.internal.lock.LockState;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -36,7 +38,8 @@ import java.util.function.Supplier;
  *
  * <p>Neither the version nor the epoch of a stream ever falls. So a node reads the {@link
  * KnownWrites} again when it has lost all connections, before any other request. A loss goes into
- * the {@link LossRecord}, which stops all nodes.
+ * the {@link LossRecord}, which stops all nodes: the known writes are only a sample, so any other
+ * stream may have lost writes, too.
  *
  * <p>A snapshot that has one of a node's writes has all earlier ones, too. So once one of its
  * latest streams is found, only the rest of these can lack a write. If one of them cannot be read,
@@ -55,7 +58,11 @@ final class LossCheck {
   private final Fitness fitness;
   private final BooleanSupplier isClosed;
   private final Set<Written> unchecked = ConcurrentHashMap.newKeySet();
-  private volatile boolean hasFoundLoss;
+
+  /** Earlier writes to look for. Their streams take writes meanwhile. */
+  private final Set<Written> due = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean isStopping = new AtomicBoolean();
 
   /** The requests of {@code tables} must not wait for this check. */
   LossCheck(
@@ -82,7 +89,17 @@ final class LossCheck {
 
   /** Learns of a loss that another node has found, and reads the unchecked streams again. */
   CompletionStage<Void> poll() {
-    return obeyRecord().thenCompose(none -> checkAgain(List.copyOf(unchecked)));
+    return obeyRecord()
+        .thenCompose(none -> Stages.all(List.of(checkAgain(List.copyOf(unchecked)), checkDue())));
+  }
+
+  /** Lets each {@link #poll} look for these writes, until they were read. */
+  void lookFor(List<Written> writes) {
+    due.addAll(writes);
+  }
+
+  private CompletionStage<Void> checkDue() {
+    return Stages.all(List.copyOf(due), one -> check(one).thenRun(() -> due.remove(one)));
   }
 
   /** Adds rows to a stream, unless it is unchecked. They would hide a loss, and leave a gap. */
@@ -117,14 +134,14 @@ final class LossCheck {
         .thenAccept(
             refusal -> {
               if (refusal.isPresent()) {
-                fitness.shutOut(refusal.get());
+                stop(refusal.get(), List.of());
                 fitness.check();
               }
             });
   }
 
   private void requireNoLoss() {
-    if (hasFoundLoss) {
+    if (isStopping.get()) {
       fitness.check();
     }
   }
@@ -156,9 +173,22 @@ final class LossCheck {
   }
 
   private CompletionStage<Void> check(Written written) {
+    return findUnlessDamaged(written)
+        .thenAccept(
+            loss -> {
+              if (loss.isPresent()) {
+                String reason = record.reason(List.of(loss.get()));
+                stop(reason, List.of(loss.get()));
+                throw new StorageException(reason, Effect.NONE);
+              }
+            });
+  }
+
+  private CompletionStage<Optional<Loss>> findUnlessDamaged(Written written) {
     return find(written)
         .exceptionallyCompose(
-            failure -> isOfOneStream(failure) ? completedFuture(null) : failedFuture(failure));
+            failure ->
+                isOfOneStream(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
   }
 
   /** Whether the stream's own rows fail the read, so that the node would wait for ever. */
@@ -166,7 +196,7 @@ final class LossCheck {
     return FailureKind.of(failure) == FailureKind.DAMAGE || Failures.isAboveReadLimit(failure);
   }
 
-  private CompletionStage<Void> find(Written written) {
+  private CompletionStage<Optional<Loss>> find(Written written) {
     return tables
         .streams()
         .read(written.persistenceId())
@@ -177,7 +207,7 @@ final class LossCheck {
                     : verifyEnd(written, row.get()));
   }
 
-  private CompletionStage<Void> verifyEnd(Written written, StreamOwnership row) {
+  private CompletionStage<Optional<Loss>> verifyEnd(Written written, StreamOwnership row) {
     String id = written.persistenceId();
     return tables
         .events()
@@ -187,7 +217,7 @@ final class LossCheck {
             tail -> {
               long end = Math.max(row.settledTo(), tail.sequenceNr());
               if (end >= written.sequenceNr()) {
-                return completedFuture(null);
+                return completedFuture(Optional.empty());
               }
               // Another node may have deleted the events meanwhile. It changes the row first.
               return tables
@@ -204,30 +234,54 @@ final class LossCheck {
             });
   }
 
-  private CompletionStage<Void> lost(Written written, String finding) {
-    Loss loss = new Loss(written, finding);
-    String reason = record.reason(loss);
-    if (!hasFoundLoss) {
-      // A suspended node still tells the members its writes. They need that until the record is
-      // stored.
+  private static CompletionStage<Optional<Loss>> lost(Written written, String finding) {
+    return completedFuture(Optional.of(new Loss(written, finding)));
+  }
+
+  /**
+   * Records the first loss at once, and then all others that this node knows. Until then it is only
+   * suspended, so that it still tells the members its writes.
+   */
+  private void stop(String reason, List<Loss> first) {
+    if (!isStopping.get()) {
       fitness.suspend(Fitness.Check.LOSS, Optional.of(reason));
-      hasFoundLoss = true;
-      recordAndStop(loss);
     }
-    return failedFuture(new StorageException(reason, Effect.NONE));
+    if (isStopping.compareAndSet(false, true)) {
+      store(first)
+          .thenCompose(stored -> findAll())
+          .thenCompose(this::store)
+          .thenRun(
+              () -> {
+                fitness.shutOut(reason);
+                fitness.suspend(Fitness.Check.LOSS, Optional.empty());
+              });
+    }
+  }
+
+  /** Includes the writes that cannot be read, so that the next start looks for them. */
+  private CompletionStage<List<Loss>> findAll() {
+    Set<Written> all = new HashSet<>(unchecked);
+    all.addAll(due);
+    known.all().forEach(latest -> all.addAll(latest.streams()));
+    return Stages.results(
+            all,
+            one ->
+                findUnlessDamaged(one)
+                    .exceptionallyCompose(
+                        unreadable -> lost(one, "had version " + one.sequenceNr())))
+        .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
 
   /** Cassandra has just returned, so the first attempts may fail. */
-  private void recordAndStop(Loss loss) {
-    record
-        .write(loss, lockAtStart)
-        .whenComplete(
-            (stored, failure) -> {
-              if (failure == null) {
-                fitness.shutOut(record.reason(loss));
-              } else if (!isClosed.getAsBoolean()) {
-                Stages.after(RECORD_RETRY).thenRun(() -> recordAndStop(loss));
-              }
-            });
+  private CompletionStage<Void> store(List<Loss> losses) {
+    return losses.isEmpty()
+        ? completedFuture(null)
+        : record
+            .add(losses, lockAtStart)
+            .exceptionallyCompose(
+                failure ->
+                    isClosed.getAsBoolean()
+                        ? failedFuture(failure)
+                        : Stages.after(RECORD_RETRY).thenCompose(later -> store(losses)));
   }
 }

@@ -100,7 +100,10 @@ final class MessageGate {
     if (cluster.state().members().isEmpty() && !cluster.isTerminated()) {
       Stages.after(JOIN_POLL).thenRun(this::decide);
     } else {
-      agreement.toSend().whenComplete((allowed, refusal) -> release(refusal));
+      agreement
+          .toSend()
+          .thenRun(agreement.outsiders()::checkSending)
+          .whenComplete((allowed, refusal) -> release(refusal));
     }
   }
 

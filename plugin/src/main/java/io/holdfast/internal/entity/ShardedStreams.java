@@ -430,7 +430,7 @@ public final class ShardedStreams implements Streams {
         .toHost()
         .thenRun(
             () -> {
-              storage.contact().probeIfSilent(() -> storage.probe(/* timeout= */ null));
+              storage.contact().probeIfIdle(() -> storage.probe(/* timeout= */ null));
               if (storage.contact().isLost()) {
                 throw new StorageException(
                     "Cassandra does not answer this node", StorageException.Effect.NONE);

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
 /**
@@ -43,6 +44,9 @@ public final class Failover {
 
   /** The shards whose requests bypass Cluster Sharding. */
   private volatile Map<String, Route> routes = Map.of();
+
+  /** The route of all other shards. */
+  private volatile Supplier<Route> defaultRoute = () -> Route.SHARDING;
 
   private volatile boolean hasStrangers;
   private volatile ActorRef failoverActor;
@@ -74,6 +78,9 @@ public final class Failover {
                       StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
                   .withDispatcher(dispatcherPath),
               settings.standInsName());
+      Route here =
+          new Route(Route.Kind.STAND_IN, Membership.idOf(Cluster.get(system).selfMember()));
+      defaultRoute = () -> outsiders.mayHaveShards() ? here : Route.SHARDING;
       failoverActor =
           system.systemActorOf(
               PortableCalls.props(
@@ -98,7 +105,8 @@ public final class Failover {
             "pekko.cluster.sharding.guardian-name",
             guardian),
         settings.readinessName(),
-        settings.clusterTimeout());
+        settings.clusterTimeout(),
+        settings.isOn() && (role.isEmpty() || Cluster.get(system).getSelfRoles().contains(role)));
   }
 
   public LocalStreams local() {
@@ -112,8 +120,8 @@ public final class Failover {
   public Route routeOf(String streamId) {
     Map<String, Route> diverted = routes;
     return diverted.isEmpty()
-        ? Route.SHARDING
-        : diverted.getOrDefault(settings.shardOf(streamId), Route.SHARDING);
+        ? defaultRoute.get()
+        : diverted.getOrDefault(settings.shardOf(streamId), defaultRoute.get());
   }
 
   /** Takes the requests whose routes name a node. */

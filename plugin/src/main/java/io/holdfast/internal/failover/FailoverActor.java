@@ -119,9 +119,12 @@ final class FailoverActor extends AbstractActorWithTimers {
     ping();
     updateMembership(now);
     updatePeers();
+    if (outsiders.mayHaveShards()) {
+      unconfirmAllShards();
+    }
     if (isFailingOver()) {
       RoutingRule.voters(view()).forEach(this::askForReport); // Step 2.
-      if (membership.suspects().isEmpty()) { // Step 4.
+      if (membership.suspects().isEmpty() && !outsiders.mayHaveShards()) { // Step 4.
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
     }
@@ -152,7 +155,12 @@ final class FailoverActor extends AbstractActorWithTimers {
   private View view() {
     Set<String> ofThisStore = new HashSet<>(peers.ids());
     ofThisStore.removeIf(id -> outsiders.addresses().contains(Node.addressOf(id)));
-    return new View(membership.members(), membership.suspects(), ofThisStore, reports);
+    List<Node> members = new ArrayList<>(membership.members());
+    // In a partition, outsiders count for the split brain resolver.
+    if (outsiders.mayHaveShards() && membership.suspects().isEmpty()) {
+      members.removeIf(node -> outsiders.addresses().contains(Node.addressOf(node.id())));
+    }
+    return new View(members, membership.suspects(), ofThisStore, reports);
   }
 
   private void updateMembership(long now) {

@@ -50,7 +50,7 @@ public final class Agreement {
   public static final String ENTITY_TYPE = "event-store.entity-type";
   public static final String ROLE = "event-store.role";
 
-  /** The question to a node's readiness actor, which earlier releases answer, too. */
+  /** The question to a node's readiness actor, which every member with an event store answers. */
   public static final String READY = "ready";
 
   /**
@@ -63,6 +63,7 @@ public final class Agreement {
   public record Store(
       Map<String, String> values,
       Supplier<CompletionStage<Set<String>>> listed,
+      Servers servers,
       String history,
       Supplier<CompletionStage<Void>> findWrites) {}
 
@@ -71,8 +72,10 @@ public final class Agreement {
    *
    * @param readinessActor the name of the actor that answers {@link #READY}
    * @param timeout how long a request waits for the other members
+   * @param canStandIn whether its calls can bypass Cluster Sharding
    */
-  public record Placement(Map<String, String> values, String readinessActor, Duration timeout) {}
+  public record Placement(
+      Map<String, String> values, String readinessActor, Duration timeout, boolean canStandIn) {}
 
   private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(1);
   private static final String VALUES = "values";
@@ -167,11 +170,12 @@ public final class Agreement {
         .thenCompose(decided -> toHost());
   }
 
-  /**
-   * Like {@link #toHost}, but also fails while a request could reach one of the {@link Outsiders}.
-   */
+  /** Like {@link #toHost}, but also fails while a call could reach one of the {@link Outsiders}. */
   public CompletionStage<Void> toServe() {
-    return toHost().thenRun(outsiders::checkSending);
+    Placement wanted = placement;
+    return wanted != null && wanted.canStandIn()
+        ? toHost()
+        : toHost().thenRun(outsiders::checkSending);
   }
 
   /**
@@ -184,7 +188,7 @@ public final class Agreement {
 
   private static StorageException undecided(Throwable timeout) {
     return new StorageException(
-        "this node could not yet compare its store with that of the other members. Check that it has joined the cluster, and reaches all members and a quorum of Cassandra. The members must reach Cassandra, too",
+        "this node could not yet compare its store with that of the other members. Check that it has joined the cluster, and reaches all members and a quorum of Cassandra. The members must reach the same Cassandra, and not a clone of it",
         Effect.NONE,
         timeout);
   }
@@ -227,20 +231,37 @@ public final class Agreement {
               boolean isComplete = isKnown && answers.size() == asked.size();
               CompletionStage<Set<String>> listed =
                   suspension.isPresent()
-                          || answers.values().stream().anyMatch(Standing::mayBeListed)
-                      ? found.listed().get()
+                          || answers.values().stream().anyMatch(one -> one.stage() != Stage.IDLE)
+                      ? listedOrOnSameServer(found, answers)
                       : completedFuture(Set.of());
               return listed
                   .thenApply(
-                      ids ->
-                          AgreementRule.decide(
-                              own(Listing.ABSENT), answers, isComplete, ids, suspension))
+                      ids -> AgreementRule.decide(own(), answers, isComplete, ids, suspension))
                   .thenCompose(
                       verdict ->
                           verdict.kind() == AgreementRule.Kind.ADMIT
                               ? beforeAdmission(found, wanted, answers).thenApply(done -> verdict)
                               : completedFuture(verdict));
             });
+  }
+
+  private static CompletionStage<Set<String>> listedOrOnSameServer(
+      Store found, Map<String, Standing> answers) {
+    Set<String> ids = ConcurrentHashMap.newKeySet();
+    return Stages.all(
+            answers.entrySet(),
+            answer -> {
+              Servers.Server server = answer.getValue().server();
+              return server == null
+                  ? ALLOWED
+                  : found
+                      .servers()
+                      .reaches(server)
+                      .thenApply(same -> same && ids.add(answer.getKey()));
+            })
+        .thenCompose(compared -> found.listed().get())
+        .thenAccept(ids::addAll)
+        .thenApply(done -> ids);
   }
 
   /** The members may not have noticed a loss yet, and this node would take their streams. */
@@ -267,16 +288,16 @@ public final class Agreement {
   }
 
   private boolean sharesStreams(Standing other) {
-    return other.stage() == Stage.ADMITTED && own(Listing.ABSENT).concerns(other);
+    return other.stage() == Stage.ADMITTED && own().concerns(other);
   }
 
   /** Looks up the members that no admission compares with this node, such as plain journals. */
-  private void noteListed(Store found, Map<String, Standing> answers) {
+  private void recordListed(Store found, Map<String, Standing> answers) {
     listedMembers.retainAll(members.all().stream().map(OtherMembers::idOf).toList());
     answers.forEach(
         (member, answer) -> {
           if (answer.store().equals(found.values())
-              && !own(Listing.ABSENT).concerns(answer)
+              && !own().concerns(answer)
               && !listedMembers.contains(member)) {
             found
                 .listed()
@@ -297,7 +318,10 @@ public final class Agreement {
     return !listedMembers.isEmpty();
   }
 
-  /** Updates the {@link KnownWrites}. For a silent member, its last answer stays. Never fails. */
+  /**
+   * Updates the {@link KnownWrites}. For an unresponsive member, its last answer stays. Never
+   * fails.
+   */
   public CompletionStage<?> learnWrites() {
     return stage != Stage.ADMITTED && !hasListedMembers()
         ? ALLOWED
@@ -369,13 +393,13 @@ public final class Agreement {
           .thenAccept(
               answers -> {
                 fitness.warn(Problem.STORES_DIFFER, otherStore(answers).or(outsiders::problem));
-                noteListed(found, answers);
+                recordListed(found, answers);
               });
     }
   }
 
   private Optional<String> otherStore(Map<String, Standing> answers) {
-    Standing own = own(Listing.ABSENT);
+    Standing own = own();
     return new TreeMap<>(answers)
         .entrySet().stream()
             .filter(other -> own.placement().isEmpty() || other.getValue().placement().isEmpty())
@@ -388,7 +412,11 @@ public final class Agreement {
                             other.getKey(), String.join("; ", own.differences(other.getValue()))));
   }
 
-  private Standing own(Listing listing) {
+  private Standing own() {
+    return own(Listing.ABSENT, /* server= */ null);
+  }
+
+  private Standing own(Listing listing, Servers.@Nullable Server server) {
     Stage reached = stage; // Read first: a candidate has all its values.
     Store found = store;
     Placement wanted = placement;
@@ -399,33 +427,40 @@ public final class Agreement {
             found.values(),
             wanted == null ? Map.of() : wanted.values(),
             listing,
-            new Standing.Writes(found.history(), writes.toShare()));
+            new Standing.Writes(found.history(), writes.toShare()),
+            server);
   }
 
   /** Never fails, and completes while the asking member still waits. */
-  private CompletionStage<Listing> readListing() {
+  private CompletionStage<Standing> ownWithListing() {
     Store found = store;
-    return found == null || placement == null
-        ? completedFuture(Listing.ABSENT)
-        : Stages.within(
-                OtherMembers.TIMEOUT.dividedBy(2),
-                Stages.unwrapped(found.listed().get()),
-                late -> late)
-            .thenApply(ids -> ids.contains(members.ownId()) ? Listing.FOUND : Listing.ABSENT)
-            .exceptionally(failure -> Listing.UNKNOWN);
+    if (found == null || placement == null) {
+      return completedFuture(own());
+    }
+    CompletionStage<Standing> read =
+        found
+            .listed()
+            .get()
+            .thenCompose(
+                ids ->
+                    ids.contains(members.ownId())
+                        ? completedFuture(own(Listing.FOUND, /* server= */ null))
+                        : found.servers().any().thenApply(server -> own(Listing.ABSENT, server)));
+    return Stages.within(OtherMembers.TIMEOUT.dividedBy(2), Stages.unwrapped(read), late -> late)
+        .exceptionally(failure -> own(Listing.UNKNOWN, /* server= */ null));
   }
 
   private final class Answers extends AbstractActor {
     @Override
     public Receive createReceive() {
       return new MessageCases()
-          .matchEquals(VALUES, question -> answer(getSender(), completedFuture(Listing.ABSENT)))
-          .matchEquals(VALUES_AND_LISTING, question -> answer(getSender(), readListing()))
+          .matchEquals(VALUES, question -> answer(getSender(), completedFuture(own())))
+          .matchEquals(VALUES_AND_LISTING, question -> answer(getSender(), ownWithListing()))
           .build();
     }
 
-    private void answer(ActorRef asker, CompletionStage<Listing> listing) {
-      listing.thenAccept(found -> asker.tell(own(found), ActorRef.noSender()));
+    private void answer(ActorRef asker, CompletionStage<Standing> standing) {
+      standing.thenAccept(found -> asker.tell(found, ActorRef.noSender()));
     }
   }
 }

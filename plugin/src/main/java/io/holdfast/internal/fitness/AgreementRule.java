@@ -17,7 +17,8 @@ import java.util.TreeMap;
  * the other. If they differ, it withdraws and asks again.
  *
  * <p>A clone has all values of its original. But only the original's table {@code nodes} lists the
- * members that run on it.
+ * members that run on it. A member without a row counts as listed if both reach the same
+ * {@linkplain Servers Cassandra process}.
  */
 final class AgreementRule {
   enum Kind {
@@ -25,9 +26,9 @@ final class AgreementRule {
     /** Nothing is known to be wrong. */
     RETRY,
     /**
-     * The node's store does not list an admitted member of an earlier release, whose row may only
-     * have expired. It lasts until that member is listed, or an admitted member agrees. Otherwise
-     * the node would take the cluster over when that member leaves.
+     * The node's store does not list a member that {@linkplain Standing#FORMER tells no values},
+     * whose row may only have expired. It lasts until that member is listed, or an admitted member
+     * agrees. Otherwise the node would take the cluster over when that member leaves.
      */
     SUSPEND,
     REFUSE
@@ -50,7 +51,7 @@ final class AgreementRule {
   /**
    * @param answers by member
    * @param isComplete whether all members know this node, and have answered
-   * @param listed the members in this node's table {@code nodes}, read after the answers
+   * @param listed the members that count as listed for this node, read after the answers
    * @param suspension the last verdict that has suspended this node
    */
   static Verdict decide(
@@ -71,8 +72,8 @@ final class AgreementRule {
         continue;
       }
       List<String> differences = own.differences(other);
-      if (differences.isEmpty() && other.mayBeListed() && !listed.contains(member)) {
-        if (other.listing() == Standing.Listing.UNKNOWN) {
+      if (differences.isEmpty() && !listed.contains(member)) {
+        if (other.listing() != Standing.Listing.FOUND) {
           // It may use a clone, or its row may have expired. Only another member can tell.
           if (verdict.kind() == Kind.ADMIT) {
             verdict = new Verdict(Kind.RETRY, member, List.of());

@@ -9,12 +9,12 @@ import java.time.Duration;
  * slow one keeps its shards. Only availability depends on this. Thread-safe.
  */
 public final class Contact {
-  /** The silence before the first probe, and then the time for an answer. */
-  private static final long SILENCE_NANOS = Duration.ofMillis(1_500).toNanos();
+  /** The idle time before the first probe, and then the time for an answer. */
+  private static final long WAIT_NANOS = Duration.ofMillis(1_500).toNanos();
 
   private volatile long answeredNanos = System.nanoTime();
 
-  /** When the first probe of the latest silence was sent. */
+  /** When the first probe since the last answer was sent. */
   private volatile long probedNanos = answeredNanos;
 
   public void answered() {
@@ -22,9 +22,9 @@ public final class Contact {
   }
 
   /** Runs the probe, which must send a request, unless Cassandra has just answered. */
-  public void probeIfSilent(Runnable probe) {
+  public void probeIfIdle(Runnable probe) {
     long now = System.nanoTime();
-    if (now - answeredNanos > SILENCE_NANOS) {
+    if (now - answeredNanos > WAIT_NANOS) {
       if (!isProbing()) {
         probedNanos = now;
       }
@@ -37,6 +37,6 @@ public final class Contact {
   }
 
   public boolean isLost() {
-    return isProbing() && System.nanoTime() - probedNanos > SILENCE_NANOS;
+    return isProbing() && System.nanoTime() - probedNanos > WAIT_NANOS;
   }
 }

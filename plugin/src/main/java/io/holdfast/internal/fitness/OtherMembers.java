@@ -83,7 +83,7 @@ record OtherMembers(ActorSystem system) {
             reachable(members),
             member ->
                 question.apply(member).thenAccept(answer -> answers.put(idOf(member), answer)))
-        .handle((done, silence) -> answers);
+        .handle((done, failure) -> answers);
   }
 
   /** The answer of a system actor; empty if the member has none of that name. */

@@ -19,17 +19,17 @@ import org.apache.pekko.cluster.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the streams away from members of earlier releases that use another store. These compare
- * nothing, so an admitted node does it for them. They write their row in {@code nodes} before they
- * call themselves ready. An <em>outsider</em> is ready, but has never been in this node's table. It
- * gets no shard and no stand-in, and its calls are refused.
+ * Keeps the streams away from members that use another store and take no part in the {@link
+ * Agreement}. These compare nothing, so an admitted node does it for them. They write their row in
+ * {@code nodes} before they call themselves ready. An <em>outsider</em> is ready, but has never
+ * been in this node's table. It gets no shard and no stand-in, and its calls are refused.
  *
- * <p>A shard coordinator of an earlier release would give it shards anyway. Then this node sends
- * nothing to streams until no outsider is left. It keeps its shards, or the outsider would get
- * those, too.
+ * <p>A shard coordinator that compares nothing would give it shards anyway. Then this node's calls
+ * bypass Cluster Sharding until no outsider is left, as in a failover, and it refuses the requests
+ * that cannot. It keeps its shards, or the outsider would get those, too.
  *
- * <p>A member that had lost Cassandra before this node started looks the same until it reconnects.
- * So no finding is final, and no member is downed. Thread-safe.
+ * <p>A correct member looks the same until it succeeds in writing its row. So no finding is final,
+ * and no member is downed. Thread-safe.
  */
 public final class Outsiders {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -96,12 +96,17 @@ public final class Outsiders {
   }
 
   public static String reason(String address) {
-    return "The table 'nodes' does not list member %s, which runs an earlier release. So it uses another keyspace or another Cassandra, or cannot write to this one, and must not share the cluster's streams. Stop it, and check its configuration"
+    return "The table 'nodes' does not list member %s, which does not report its settings. So it uses another keyspace or another Cassandra, or cannot write to this one, and must not share the cluster's streams. If this lasts for a minute, stop it, and check its configuration"
         .formatted(address);
   }
 
+  /** Whether Cluster Sharding could deliver a request to an outsider. */
+  public boolean mayHaveShards() {
+    return refusalToSend.isPresent();
+  }
+
   /** Throws a {@link StorageException} without effect while an outsider may have shards. */
-  void checkSending() {
+  public void checkSending() {
     Optional<String> reason = refusalToSend;
     if (reason.isPresent()) {
       throw new StorageException(reason.get(), StorageException.Effect.NONE);
@@ -126,13 +131,13 @@ public final class Outsiders {
               }
               return standing.equals(Standing.NONE)
                   ? completedFuture(null)
-                  : note(member, Kind.COMPARING, given);
+                  : record(member, Kind.COMPARING, given);
             });
   }
 
   private CompletionStage<Void> judge(Member member, Set<String> listed, Sources given) {
     if (listed.contains(OtherMembers.idOf(member))) {
-      return note(member, Kind.LISTED, given);
+      return record(member, Kind.LISTED, given);
     } else if (!listed.contains(members.ownId())) {
       return completedFuture(null); // No node can write its row, as when a disk is full.
     }
@@ -143,11 +148,11 @@ public final class Outsiders {
         .thenCompose(
             again ->
                 again.equals(Standing.FORMER)
-                    ? note(member, Kind.OUTSIDER, given)
+                    ? record(member, Kind.OUTSIDER, given)
                     : completedFuture(null));
   }
 
-  private CompletionStage<Void> note(Member member, Kind kind, Sources given) {
+  private CompletionStage<Void> record(Member member, Kind kind, Sources given) {
     kinds.merge(member, kind, (before, now) -> before == Kind.OUTSIDER ? now : before);
     update(given);
     return completedFuture(null);
@@ -167,7 +172,8 @@ public final class Outsiders {
             .filter(kind -> kind != Kind.COMPARING)
             .isPresent()) {
       refusalToSend =
-          problem().map(text -> text + ". Until then, this node refuses calls to streams");
+          problem()
+              .map(text -> text + ". Until then, this node sends nothing through Cluster Sharding");
     }
   }
 }

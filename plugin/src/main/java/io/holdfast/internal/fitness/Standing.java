@@ -14,19 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param placement by name, the settings that decide where its streams live; empty without an event
  *     store
  * @param listing whether it has just found its own row in the table {@code nodes}
- * @param writes null unless it is connected, and its release tells them
+ * @param writes null unless it is connected
+ * @param server null unless it has looked for its row in vain
  */
 record Standing(
     Stage stage,
     Map<String, String> store,
     Map<String, String> placement,
     Listing listing,
-    @Nullable Writes writes) {
+    @Nullable Writes writes,
+    Servers.@Nullable Server server) {
   /** Only a node with the same {@link Agreement.Store#history} must find these writes. */
   record Writes(String history, KnownWrites.Latest latest) {}
 
   Standing(Stage stage, Map<String, String> store, Map<String, String> placement, Listing listing) {
-    this(stage, store, placement, listing, /* writes= */ null);
+    this(stage, store, placement, listing, /* writes= */ null, /* server= */ null);
   }
 
   enum Listing {
@@ -48,13 +50,8 @@ record Standing(
   /** A member that has no say: it has not started the store, or is shut out. */
   static final Standing NONE = new Standing(Stage.IDLE, Map.of(), Map.of(), Listing.ABSENT);
 
-  /** A connected event store of a release that tells no values. */
+  /** A connected event store that takes no part in the agreement, and so tells no values. */
   static final Standing FORMER = new Standing(Stage.ADMITTED, Map.of(), Map.of(), Listing.FOUND);
-
-  /** Whether a node of the same store should find this member in the table {@code nodes}. */
-  boolean mayBeListed() {
-    return listing != Listing.ABSENT;
-  }
 
   /** Whether both are meant to have the same streams. Separate services may share a cluster. */
   boolean concerns(Standing other) {

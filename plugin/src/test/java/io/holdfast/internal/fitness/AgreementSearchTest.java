@@ -31,9 +31,10 @@ class AgreementSearchTest {
   enum Bug {
     NONE,
     ASKS_BEFORE_IT_IS_A_CANDIDATE,
-    SILENCE_IS_CONSENT,
+    NO_ANSWER_IS_CONSENT,
     TRUSTS_EQUAL_IDS,
-    TAKES_A_FAILED_READ_FOR_NO_ROW,
+    TRUSTS_A_MEMBER_WITHOUT_A_ROW,
+    REFUSES_FOR_A_MISSING_ROW,
     YIELDS_TO_A_CANDIDATE
   }
 
@@ -47,6 +48,7 @@ class AgreementSearchTest {
     final List<Member> unasked = new ArrayList<>();
     Stage stage = Stage.IDLE;
     boolean isRefused;
+    boolean hasRow;
 
     Member(String id, int store) {
       this.id = id;
@@ -70,10 +72,18 @@ class AgreementSearchTest {
           told,
           Map.of(Agreement.STORE_ID, "id" + store / 2),
           Map.of(Agreement.ENTITY_TYPE, "stream"),
-          bug == Bug.TRUSTS_EQUAL_IDS ? Listing.ABSENT : listing);
+          bug == Bug.REFUSES_FOR_A_MISSING_ROW ? Listing.FOUND : listing);
+    }
+
+    /** Finds the other's row, or reaches the Cassandra process that has answered it. */
+    boolean finds(Member other, SplittableRandom random, Bug bug) {
+      return (other.store == store && (other.hasRow || random.nextBoolean()))
+          || bug == Bug.TRUSTS_EQUAL_IDS
+          || (bug == Bug.TRUSTS_A_MEMBER_WITHOUT_A_ROW && !other.hasRow);
     }
 
     void step(List<Member> all, SplittableRandom random, Bug bug) {
+      hasRow |= random.nextInt(6) == 0;
       if (stage == Stage.IDLE && !isRefused) {
         stage = Stage.CANDIDATE;
         answers.clear();
@@ -82,15 +92,14 @@ class AgreementSearchTest {
       } else if (!unasked.isEmpty()) {
         Member other = unasked.remove(random.nextInt(unasked.size()));
         if (random.nextInt(8) > 0) {
-          Listing failed =
-              bug == Bug.TAKES_A_FAILED_READ_FOR_NO_ROW ? Listing.ABSENT : Listing.UNKNOWN;
-          Listing listing = random.nextInt(4) == 0 ? failed : Listing.FOUND;
+          Listing read = other.hasRow ? Listing.FOUND : Listing.ABSENT;
+          Listing listing = random.nextInt(4) == 0 ? Listing.UNKNOWN : read;
           answers.put(other.id, other.standing(bug, listing));
         }
       } else if (stage == Stage.CANDIDATE) {
         Set<String> listed =
-            all.stream().filter(one -> one.store == store).map(one -> one.id).collect(toSet());
-        boolean isComplete = answers.size() == all.size() - 1 || bug == Bug.SILENCE_IS_CONSENT;
+            all.stream().filter(one -> finds(one, random, bug)).map(one -> one.id).collect(toSet());
+        boolean isComplete = answers.size() == all.size() - 1 || bug == Bug.NO_ANSWER_IS_CONSENT;
         Kind verdict = AgreementRule.decide(standing(bug), answers, isComplete, listed).kind();
         stage = verdict == Kind.ADMIT ? Stage.ADMITTED : Stage.IDLE;
         isRefused = verdict == Kind.REFUSE;
@@ -160,7 +169,7 @@ class AgreementSearchTest {
   }
 
   @Test
-  void joinsAMemberThatIsSlowOrCannotWriteItsRow() {
+  void waitsForEvidenceAboutAMemberThatIsSlowOrHasNoRow() {
     Member peer = new Member("peer", 0);
     Standing own = peer.standing(Bug.NONE);
     peer.stage = Stage.ADMITTED;
@@ -168,7 +177,7 @@ class AgreementSearchTest {
     assertThat(AgreementRule.decide(own, slow, true, Set.of(peer.id)).kind()).isEqualTo(Kind.ADMIT);
     assertThat(AgreementRule.decide(own, slow, true, Set.of()).kind()).isEqualTo(Kind.RETRY);
     var full = Map.of(peer.id, peer.standing(Bug.NONE, Listing.ABSENT));
-    assertThat(AgreementRule.decide(own, full, true, Set.of()).kind()).isEqualTo(Kind.ADMIT);
+    assertThat(AgreementRule.decide(own, full, true, Set.of()).kind()).isEqualTo(Kind.RETRY);
   }
 
   @Test

@@ -164,4 +164,15 @@ class DisagreeingNodesTest {
       }
     }
   }
+
+  @Test
+  void aNodeJoinsAMemberThatCannotWriteItsRow() {
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      appendToAll(cluster.node(0), 1);
+      Nodes.unlist(CASSANDRA.session(), keyspace);
+      Node joining = cluster.addNode();
+      appendToAll(joining, 2);
+      assertNoAlarm(joining);
+    }
+  }
 }

@@ -12,6 +12,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
@@ -59,8 +60,13 @@ class LostWritesTest {
   }
 
   private void loseEvents() {
+    loseEvents(LOST);
+  }
+
+  private void loseEvents(String stream) {
     execute(
-        "DELETE FROM shop.events WHERE persistence_id = '%s' AND partition_nr = 0".formatted(LOST));
+        "DELETE FROM shop.events WHERE persistence_id = '%s' AND partition_nr = 0"
+            .formatted(stream));
   }
 
   @Test
@@ -88,13 +94,51 @@ class LostWritesTest {
   }
 
   @Test
+  void theRecordHasEveryLossThatAnyNodeKnows() {
+    String ofOther = "Order|100% a;b";
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        TestCluster reconnecting = startBehind(relay);
+        TestCluster other = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      appendToAll(reconnecting.node(0), 1);
+      append(other.node(0), ofOther).orThrow();
+      List.of(LOST, STREAMS.get(3), ofOther).forEach(this::loseEvents);
+      relay.cut();
+      for (TestCluster cluster : List.of(reconnecting, other)) {
+        await()
+            .until(CassandraStorage.of(cluster.node(0).system(), "holdfast").fitness()::isShutOut);
+      }
+    }
+    try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      assertThat(failure(restarted.store(0).ready(), UnavailableException.class))
+          .hasMessageContainingAll(LOST, STREAMS.get(3), ofOther)
+          .hasMessageNotContaining(STREAMS.get(0));
+    }
+  }
+
+  @Test
+  void deletionsAreNoLoss() {
+    try (TcpRelay relay = relayTo(CASSANDRA.contactPoint());
+        TestCluster writing = startBehind(relay);
+        TestCluster other = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      appendToAll(writing.node(0), 1);
+      get(writing.store(0).deleteStream(STREAMS.get(1), ExpectedVersion.any()));
+      get(writing.store(0).truncateStream(STREAMS.get(2), 2));
+      get(other.store(0).deleteStream(STREAMS.get(3), ExpectedVersion.any()));
+      get(other.store(0).truncateStream(STREAMS.get(4), 2));
+      relay.cut();
+      await().until(() -> append(writing.node(0), STREAMS.get(0)).failure().isEmpty());
+      assertNoAlarm(writing.node(0));
+    }
+  }
+
+  @Test
   void aLossIsRecordedEvenIfTheFirstAttemptFails() {
     try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
         TcpRelay relay = relayTo(gate.address());
         TestCluster cluster = startBehind(relay)) {
       appendToAll(cluster.node(0), 1);
       loseEvents();
-      gate.timeOut(request -> request.cql().matches("INSERT .*lost-writes.*"), CqlGate.Side.BEFORE);
+      gate.timeOut(request -> request.cql().matches("UPDATE .*lost-writes.*"), CqlGate.Side.BEFORE);
       relay.cut();
       String settings = "SELECT name FROM %s.settings".formatted(keyspace);
       await()

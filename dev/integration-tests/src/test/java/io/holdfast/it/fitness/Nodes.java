@@ -5,6 +5,7 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.NewEvent;
@@ -70,5 +71,15 @@ final class Nodes {
   static void assertNoAlarm(Node node) {
     assertThat(health(node).recentProblems())
         .doesNotContainKeys("node-unfit", "schema-unsafe", "stores-differ");
+  }
+
+  /** Deletes the rows of the running nodes so that no renewal brings them back. */
+  static void unlist(CqlSession session, String keyspace) {
+    String delete =
+        "DELETE FROM %s.nodes USING TIMESTAMP %s WHERE node_id = ?"
+            .formatted(keyspace, Long.MAX_VALUE - 1);
+    assertThat(session.execute("SELECT node_id FROM %s.nodes".formatted(keyspace)).all())
+        .isNotEmpty()
+        .allSatisfy(row -> session.execute(delete, row.getUuid(0)));
   }
 }

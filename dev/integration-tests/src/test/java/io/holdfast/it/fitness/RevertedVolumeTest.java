@@ -7,12 +7,16 @@ import static io.holdfast.it.fitness.Nodes.appendToAll;
 import static io.holdfast.it.fitness.Nodes.assertNoAlarm;
 import static io.holdfast.it.fitness.Nodes.assertUnfit;
 import static io.holdfast.it.fitness.Nodes.hosted;
+import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.embedded.EmbeddedCassandra;
 import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.internal.StorageException;
+import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
@@ -137,8 +141,24 @@ class RevertedVolumeTest {
         get(cluster.store(0).ready());
         Node wrong = cluster.addNode(settingsFor(clone));
         assertUnfit(wrong, "another keyspace or another Cassandra");
+
+        try (CqlSession session =
+            CqlSession.builder()
+                .addContactPoint(cassandra.contactPoint())
+                .withLocalDatacenter(cassandra.datacenter())
+                .withConfigLoader(TestConfig.driver(""))
+                .build()) {
+          Nodes.unlist(session, "shop");
+        }
+        Node unproven =
+            cluster.addNode(settingsFor(clone) + "\nholdfast.event-store.cluster-timeout = 5 s");
+        var admission = CassandraStorage.of(unproven.system(), "holdfast").agreement().toHost();
+        assertThat(failure(admission, StorageException.class))
+            .hasMessageContaining("could not yet compare");
+
         appendToAll(cluster.node(0), 2);
         assertThat(hosted(wrong)).isEmpty();
+        assertThat(hosted(unproven)).isEmpty();
       }
     }
   }

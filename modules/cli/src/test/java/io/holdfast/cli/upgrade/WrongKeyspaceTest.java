@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
 import java.nio.file.Path;
-import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -46,24 +45,54 @@ class WrongKeyspaceTest {
   }
 
   @Test
-  void aNodeOnlyHostsWhileAReleaseMayGiveShardsToAnotherStore(@TempDir Path folder)
-      throws Exception {
+  void aNodeBypassesUnlistedMembersThatAReleaseGivesShards(@TempDir Path folder) throws Exception {
     try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
       Node oldest = nodes.start(Release.latest()).run("ready");
       Node wrong = nodes.start(Release.latest(), anotherKeyspace()).run("ready");
-      Node current = nodes.startCurrent();
-      assertThat(current.ask("append Order|1 Noted"))
-          .contains("does not list member", wrong.address());
-      await()
-          .until(
-              () -> {
-                oldest.run("append Order|%s Noted".formatted(UUID.randomUUID()));
-                return Integer.parseInt(current.ask("shards")) > 0;
-              });
+      await().until(() -> oldest.ask("regions"), "2"::equals);
+      for (int i = 0; i < 10; i++) {
+        oldest.ask("read Order|" + i);
+      }
+      assertThat(Integer.parseInt(wrong.ask("shards"))).isPositive();
 
+      Node current = nodes.startCurrent();
+      appendToAll(nodes, current, 10);
+      appendToAll(nodes, current.run("ready"), 20);
       wrong.stop();
-      await().until(() -> current.ask("append Order|1 Noted"), "done"::equals);
+      appendToAll(nodes, current, 30);
     }
+  }
+
+  @Test
+  void aReleaseThatCannotWriteItsRowStopsNoUpgradedNode(@TempDir Path folder) throws Exception {
+    try (Deployment nodes = new Deployment(CASSANDRA.contactPoint(), folder)) {
+      Node oldest = nodes.start(Release.latest()).run("ready");
+      Node unlisted = nodes.start(Release.latest()).run("ready");
+      String table = nodes.tool().keyspace() + ".nodes";
+      String delete =
+          "DELETE FROM %s USING TIMESTAMP %s WHERE node_id = ?"
+              .formatted(table, Long.MAX_VALUE - 1);
+      assertThat(CASSANDRA.session().execute("SELECT node_id, address FROM " + table).all())
+          .filteredOn(row -> String.valueOf(row.getString(1)).startsWith(unlisted.address() + "#"))
+          .hasSize(1)
+          .allSatisfy(row -> CASSANDRA.session().execute(delete, row.getUuid(0)));
+      appendToAll(nodes, oldest, 10);
+
+      Node current = nodes.startCurrent();
+      appendToAll(nodes, current, 20);
+      appendToAll(nodes, oldest, 30);
+      appendToAll(nodes, current.run("ready"), 40);
+    }
+  }
+
+  /** Appends to ten streams, and counts the events in the right keyspace. */
+  private static void appendToAll(Deployment nodes, Node node, int total)
+      throws InterruptedException {
+    for (int i = 0; i < 10; i++) {
+      node.run("append Order|%s Noted".formatted(i));
+    }
+    String events = "SELECT seq_nr FROM %s.events".formatted(nodes.tool().keyspace());
+    assertThat(CASSANDRA.session().execute(events).all()).hasSize(total);
   }
 
   private static String anotherKeyspace() {
