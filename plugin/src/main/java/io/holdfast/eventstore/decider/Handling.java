@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
+import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
+import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
+
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.OverloadedException;
@@ -45,6 +48,29 @@ import org.jspecify.annotations.Nullable;
 final class Handling {
   private static final Backoff BACKOFF = Backoff.ofMillis(10, 500);
 
+  /** Whether the group's events may be stored. */
+  private enum Phase {
+    /** Nothing is stored. Only in this phase may the group read, decide and begin an append. */
+    DECIDING,
+    /**
+     * An append is in flight, stored or of unknown outcome, so its commands must not be tried
+     * again. Only a failure that has certainly stored nothing leads back.
+     */
+    MAY_BE_STORED,
+    /** The caller has the result. No step follows. */
+    ENDED
+  }
+
+  /** The source of the states on which the group decides. It only moves down this list. */
+  private enum Basis {
+    /** Nothing was read. The states may be outdated, so a conflict costs no attempt. */
+    CACHE,
+    /** The streams were read once. A change from now on shows that there is a rival. */
+    FIRST_READ,
+    /** The streams were read again, after a failed append or to check a decision without events. */
+    REREAD
+  }
+
   private final Group group;
   private final Collection<Folding<?, ?>> streams;
   private final List<String> commandIdTags; // On the events of earlier calls of the same commands.
@@ -52,16 +78,14 @@ final class Handling {
   private final Map<String, StreamLock> locks;
   private final Consumer<Group.End> ended;
 
-  /** How often the streams were read to their ends. Each read begins an attempt that counts. */
-  private int reads;
+  private Phase phase = Phase.DECIDING;
+  private Basis basis = Basis.CACHE;
+
+  /** Counts towards {@link #maxAttempts}. Each read of the streams to their ends begins one. */
+  private int attempts;
 
   /** Whether a read has shown that all states existed together, after the last command began. */
   private boolean isConsistent;
-
-  /** Whether an append is in flight or stored, so that its commands must not be tried again. */
-  private boolean mayBeStored;
-
-  private boolean hasEnded;
 
   /** The locks are sorted by stream id; the caller releases them. Calls {@code ended} once. */
   Handling(Group group, Map<String, StreamLock> locks, Consumer<Group.End> ended) {
@@ -129,7 +153,10 @@ final class Handling {
   }
 
   private void read() {
-    reads++;
+    assert phase == Phase.DECIDING
+        : AT_MOST_ONCE.violated("a group reads only while nothing is stored", phase);
+    basis = basis == Basis.CACHE ? Basis.FIRST_READ : Basis.REREAD;
+    attempts++;
     ask(
         () -> Stages.all(streams, Folding::read),
         done -> {
@@ -151,23 +178,27 @@ final class Handling {
   }
 
   private void decide() {
+    assert phase == Phase.DECIDING
+        : AT_MOST_ONCE.violated("a group decides only while nothing is stored", phase);
     boolean hasEvents = group.decide();
     if (hasEvents) {
-      mayBeStored = true;
+      phase = Phase.MAY_BE_STORED;
       ask(group::append, this::appended, this::appendFailed);
     } else if (isConsistent) {
       // The decisions count without an append.
+      assert basis != Basis.CACHE
+          : TRUE_ANSWERS.violated("a read or an append checks each decision", basis);
       ask(
           () -> Stages.all(streams, Folding::acknowledge),
           done -> end(group.stored(/* appended= */ Map.of())),
           this::fail);
-    } else if (reads > maxAttempts) {
+    } else if (attempts > maxAttempts) {
       // Without an append, the next read checks an attempt. Each one has found a stream changed.
       Folding<?, ?> changed =
           streams.stream().filter(Folding::hasChanged).findFirst().orElseThrow();
       ConcurrencyException conflict = changed.change();
       fail(conflict.afterAttempts(maxAttempts));
-    } else if (reads > 1) {
+    } else if (basis == Basis.REREAD) {
       readWithLocks(); // A stream has changed between two reads, so there is a rival.
     } else {
       read();
@@ -185,20 +216,23 @@ final class Handling {
   }
 
   private void appendFailed(Throwable failure) {
+    assert phase == Phase.MAY_BE_STORED : AT_MOST_ONCE.violated("an append ends once", phase);
     boolean isRejected = failure instanceof RejectedException;
     boolean isUnavailable = failure instanceof UnavailableException;
-    mayBeStored = !(isRejected || isUnavailable || failure instanceof ConcurrencyException);
+    if (isRejected || isUnavailable || failure instanceof ConcurrencyException) {
+      phase = Phase.DECIDING;
+    }
     boolean isEarlyConflict =
-        failure instanceof ConcurrencyException && reads < Math.min(2, maxAttempts);
+        failure instanceof ConcurrencyException && basis != Basis.REREAD && hasAttemptsLeft();
     if (group.first().isTransaction() && group.isShared() && !isEarlyConflict) {
       fail(failure); // A stream of just one transaction may be the cause.
     } else if (isRejected && !(failure instanceof StreamClosedException) && group.halve()) {
       decide(); // The batch was too large, or one of its commands is invalid.
-    } else if (reads == 0 && (isRejected || failure instanceof ConcurrencyException)) {
+    } else if (basis == Basis.CACHE && (isRejected || failure instanceof ConcurrencyException)) {
       read(); // The cached state may be outdated, so this attempt does not count.
     } else if (isRejected
-        && reads == 1
-        && maxAttempts > 1
+        && basis == Basis.FIRST_READ
+        && hasAttemptsLeft()
         && !streams.stream().allMatch(Folding::confirmSubjects)) {
       read(); // The append may have met an erasure that the state did not know.
     } else if (failure instanceof ConcurrencyException conflict) {
@@ -211,15 +245,19 @@ final class Handling {
   }
 
   private void retryAfterConflict(ConcurrencyException conflict) {
-    if (reads >= maxAttempts) {
-      end(group.notStored(conflict.afterAttempts(reads)));
+    if (!hasAttemptsLeft()) {
+      end(group.notStored(conflict.afterAttempts(attempts)));
     } else if (holdsAllLocks()) {
       // There are no locks, or they have not kept the rival out, so back off.
-      long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(reads) + 1);
+      long pauseMillis = ThreadLocalRandom.current().nextLong(maxPauseMillis(attempts) + 1);
       ask(() -> Stages.after(Duration.ofMillis(pauseMillis)), done -> readWithLocks(), this::fail);
     } else {
       readWithLocks();
     }
+  }
+
+  private boolean hasAttemptsLeft() {
+    return attempts < maxAttempts;
   }
 
   private boolean holdsAllLocks() {
@@ -263,12 +301,15 @@ final class Handling {
   }
 
   private void fail(Throwable failure) {
-    end(mayBeStored ? group.notStored(failure) : Group.failed(group.commands, failure));
+    end(
+        phase == Phase.MAY_BE_STORED
+            ? group.notStored(failure)
+            : Group.failed(group.commands, failure));
   }
 
   private void end(Group.End end) {
-    if (!hasEnded) {
-      hasEnded = true;
+    if (phase != Phase.ENDED) {
+      phase = Phase.ENDED;
       try {
         streams.forEach(Folding::release); // returns mutable states to the cache
       } finally {
