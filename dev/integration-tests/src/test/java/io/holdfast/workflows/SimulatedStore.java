@@ -89,7 +89,7 @@ final class SimulatedStore {
               }
               arguments[0] = withBug(arguments[0]);
               CompletionStage<?> result = (CompletionStage<?>) method.invoke(store, arguments);
-              result.thenAccept(this::note);
+              result.thenAccept(this::observe);
               return hasCrashed() ? failedFuture(new Crash()) : result;
             });
   }
@@ -99,11 +99,11 @@ final class SimulatedStore {
     return hasCrashed;
   }
 
-  private void note(Object result) {
+  private void observe(Object result) {
     if (result instanceof AppendBatchResult batch) {
       batch.events().forEach(stored);
     } else if (result instanceof Map<?, ?> batches) {
-      new TreeMap<>(batches).values().forEach(this::note);
+      new TreeMap<>(batches).values().forEach(this::observe);
     }
   }
 

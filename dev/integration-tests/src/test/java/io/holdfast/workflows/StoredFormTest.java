@@ -110,7 +110,7 @@ class StoredFormTest {
             .after(new WorkflowEvent.ProcessCommandQueued("a", "target"))
             .after(new WorkflowEvent.ProcessDeadlineSet("b", "", 5))
             .after(new ProcessCommandAnswered("end-when-answered", true));
-    assertThat(json(Notes.asState(state.toSnapshot())))
+    assertThat(json(Memos.asState(state.toSnapshot())))
         .isEqualTo("ProcessCommandQueued{'id':'note','target':'ENDING;3;a;b;0:0:true,1:5:false'}");
     assertThat(ProcessState.restored("own", "ENDING;3;a;b;0:0:true,1:5:false", 1)).contains(state);
     assertThat(ProcessState.restored("own", "ENDING;3;a;b", 1)).isEmpty();
@@ -135,16 +135,16 @@ class StoredFormTest {
   }
 
   @Test
-  void ofAFormerReceipt() {
-    NewEvent<?> receipt =
-        Notes.of(Map.of("process", "1", "afterVersion", 7))
+  void ofAFormerOffer() {
+    NewEvent<?> offer =
+        Memos.of(Map.of("process", "1", "afterVersion", 7))
             .withTags("6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
-    await(Notes.append(store, "Ring.inputs|2809b523-c1ad-3a37-ab1a-03d69c132962", receipt));
+    await(Memos.append(store, "Ring.inputs|2809b523-c1ad-3a37-ab1a-03d69c132962", offer));
     var event = new StreamDomainEvent<>("e1", "Bell|1", "Rang", 1, 5, "Ada", EventMetadata.empty());
     List<Offer> found = new ArrayList<>();
 
     await(
-        new FormerReceipts("Ring", store.streams("Ring.process", Object.class))
+        new FormerOffers("Ring", store.streams("Ring.process", Object.class))
             .allow(event, offer -> completedFuture(found.add(offer))));
 
     assertThat(found).containsExactly(Offer.of(event, "1", 7));

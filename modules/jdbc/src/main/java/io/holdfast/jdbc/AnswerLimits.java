@@ -35,7 +35,7 @@ final class AnswerLimits {
     return failure;
   }
 
-  /** The application's statements run only after the transaction has marked its offset. */
+  /** The application's statements run only after the transaction has locked its offset. */
   private static boolean mayNeedMoreTime(Failure failure) {
     return failure.hasOffset() && SqlFailures.isUnanswered(failure.cause());
   }

@@ -52,7 +52,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>This class also guards Holdfast's tables. {@link #prepare} creates and checks them. Their
  * <em>stamp</em> consists of numbers from the database's catalog, which change when a restore
  * replaces the tables. The {@link OffsetMemory} knows whether an offset has ever been seen: {@code
- * remember} notes that, and from then on {@code check} fails if the database has no offsets.
+ * remember} records that, and from then on {@code check} fails if the database has no offsets.
  */
 final class Database {
   private final Definition definition;
@@ -419,12 +419,14 @@ final class Database {
   }
 
   /**
-   * A transaction locks its offset by writing a provisional value, which it calls its mark. The
-   * handler may have committed that value, as with {@code CREATE TABLE}. If it stayed, the instance
-   * would take the changed offset for a restore, and never count the failure.
+   * A transaction locks its offset by writing a placeholder. The handler may have committed that
+   * value, as with {@code CREATE TABLE}. If it stayed, the instance would take the changed offset
+   * for a restore, and never count the failure.
    */
   private void undoOffsetLock(Transaction failed) {
-    failed.removalOfMark().ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
+    failed
+        .removalOfPlaceholder()
+        .ifPresent(removal -> attemptPlain(t -> t.ledger().storeOffset(removal)));
   }
 
   /** Like {@link #classify}, but tells the caller to retry at once if it has only lost a race. */
@@ -502,7 +504,8 @@ final class Database {
   }
 
   /**
-   * Names the sessions that lock the offsets. On PostgreSQL, it also ends those of silent nodes.
+   * Names the sessions that lock the offsets. On PostgreSQL, it also ends those of unresponsive
+   * nodes.
    */
   private String confrontHolders(WaitLimits limits) {
     List<String> found = new ArrayList<>();

@@ -21,8 +21,8 @@ import javax.sql.DataSource;
  * {@link #end} after its commit or rollback. The methods that subclasses override have three tasks:
  *
  * <ul>
- *   <li>They bound the waits for locks, and end the transaction of a <em>silent</em> node: one that
- *       has frozen or lost its network while it holds locks.
+ *   <li>They bound the waits for locks, and end the transaction of an <em>unresponsive</em> node:
+ *       one that has frozen or lost its network while it holds locks.
  *   <li>They check the definitions of Holdfast's tables: {@link #repairs} and {@link #upgrades}.
  *   <li>They detect the restore of a backup, for the {@link RestoreRule}. The <em>stamp</em> is a
  *       set of numbers from the catalog that change when the tables are created anew. The <em>first
@@ -87,7 +87,7 @@ class Dialect {
     }
   }
 
-  // Waits for locks, and silent nodes
+  // Waits for locks, and unresponsive nodes
 
   /** Bounds the waits. It is the first statement of a transaction of the named read model. */
   void begin(String name, WaitLimits limits) throws SQLException {}
@@ -111,15 +111,15 @@ class Dialect {
 
   /**
    * A statement without an effect, which is sent while a handler pauses, so that the database does
-   * not take the node for silent. Empty if the database ends no transaction for its silence.
+   * not take the node for unresponsive. Empty if the database ends no transaction for being idle.
    */
   Optional<String> signOfLife() {
     return Optional.empty();
   }
 
   /**
-   * Describes the sessions that have long held offsets of a read model, and ends those of silent
-   * nodes.
+   * Describes the sessions that have long held offsets of a read model, and ends those of
+   * unresponsive nodes.
    */
   List<String> confrontHolders(String name, WaitLimits limits) throws SQLException {
     return List.of();

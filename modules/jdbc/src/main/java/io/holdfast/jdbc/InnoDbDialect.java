@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * One transaction of a read model, as far as MariaDB and MySQL agree: it bounds the waits, checks
  * the definitions of the ledger's tables, and detects the restore of a dump.
  *
- * <p>The server itself ends the transaction of a silent node. Neither database has timeouts for one
- * transaction, so those of the session are changed and put back.
+ * <p>The server itself ends the transaction of an unresponsive node. Neither database has timeouts
+ * for one transaction, so those of the session are changed and put back.
  *
  * <p>The {@link RestoreRule} notices a restore by the <em>stamp</em>: a map with each table's
  * creation time under the key {@code #name}, and with the server. The read model stores a copy of
@@ -42,10 +42,7 @@ abstract class InnoDbDialect extends Dialect {
   /** Identifies a server. The id alone would not: the nodes of a Galera cluster may share it. */
   static final String SERVER = "CRC32(CONCAT(@@global.server_id, '/', @@hostname))";
 
-  /** The key of {@code 0_holdfast} in a stamp. */
-  private static final String FIRST_TABLE_KEY = "#" + LedgerSchema.FIRST_TABLE;
-
-  /** Lacks the name of its last variable, which is {@link #silenceVariable}. */
+  /** Lacks the name of its last variable, which is {@link #idleVariable}. */
   private static final String SESSION =
       "SELECT CONNECTION_ID(), "
           + SERVER
@@ -99,14 +96,17 @@ abstract class InnoDbDialect extends Dialect {
    */
   record Session(long id, String server, String schema, String limits) {}
 
-  /** The setting for how long the server waits for a silent node, one that sends no statement. */
-  private final String silenceVariable;
+  /**
+   * The setting for how long the server waits for an unresponsive node, one that sends no
+   * statement.
+   */
+  private final String idleVariable;
 
   private volatile @Nullable Session session;
 
-  InnoDbDialect(Connection connection, DatabaseFacts facts, String silenceVariable) {
+  InnoDbDialect(Connection connection, DatabaseFacts facts, String idleVariable) {
     super(connection, facts, /* joinsStatements= */ false);
-    this.silenceVariable = silenceVariable;
+    this.idleVariable = idleVariable;
   }
 
   final Session session() {
@@ -136,10 +136,10 @@ abstract class InnoDbDialect extends Dialect {
 
   @Override
   final void begin(String name, WaitLimits limits) throws SQLException {
-    pipeline.query(SESSION + silenceVariable, List.of(), this::rememberSession);
+    pipeline.query(SESSION + idleVariable, List.of(), this::rememberSession);
     int lock = WaitLimits.seconds(limits.lock());
-    execute(setTimeoutsSql(lock, lock, WaitLimits.seconds(limits.silence())));
-    findSchema(SCHEMA, /* quote= */ "`"); // Notes it in the facts, unless they have it.
+    execute(setTimeoutsSql(lock, lock, WaitLimits.seconds(limits.idle())));
+    findSchema(SCHEMA, /* quote= */ "`"); // Records it in the facts, unless they have it.
   }
 
   private void rememberSession(ResultSet row) throws SQLException {
@@ -148,13 +148,13 @@ abstract class InnoDbDialect extends Dialect {
     String schema = String.valueOf(row.getString(3));
     long rowLock = row.getLong(4);
     long tableLock = row.getLong(5);
-    long silence = row.getLong(6);
-    session = new Session(id, server, schema, setTimeoutsSql(rowLock, tableLock, silence));
+    long idle = row.getLong(6);
+    session = new Session(id, server, schema, setTimeoutsSql(rowLock, tableLock, idle));
   }
 
-  private String setTimeoutsSql(long rowLock, long tableLock, long silence) {
+  private String setTimeoutsSql(long rowLock, long tableLock, long idle) {
     return "SET innodb_lock_wait_timeout = %s, lock_wait_timeout = %s, %s = %s"
-        .formatted(rowLock, tableLock, silenceVariable, silence);
+        .formatted(rowLock, tableLock, idleVariable, idle);
   }
 
   @Override
@@ -187,21 +187,21 @@ abstract class InnoDbDialect extends Dialect {
     pipeline.query(
         CREATION_TIMES,
         List.of(schema()),
-        row -> stamp.put("#" + row.getString(1), row.getLong(2)));
+        row -> stamp.put(HoldfastStreamsKeys.ofTable(row.getString(1)), row.getLong(2)));
     stamp.values().removeIf(time -> time == 0); // JDBC reads a creation time of NULL as 0.
-    stamp.put(RestoreRule.SERVER, Long.valueOf(session().server));
+    stamp.put(HoldfastStreamsKeys.SERVER, Long.valueOf(session().server));
     return new Tables(/* token= */ "", stamp); // Only PostgreSQL has a token.
   }
 
   @Override
   final boolean lacksFirstTable() throws SQLException {
-    return !tables().stamp().containsKey(FIRST_TABLE_KEY);
+    return !tables().stamp().containsKey(HoldfastStreamsKeys.FIRST_TABLE);
   }
 
   /** A warning if these are tables of MariaDB or MySQL, and lack the first one. */
   static Optional<String> missingGuard(Tables tables) {
-    return tables.stamp().containsKey(RestoreRule.SERVER)
-            && !tables.stamp().containsKey(FIRST_TABLE_KEY)
+    return tables.stamp().containsKey(HoldfastStreamsKeys.SERVER)
+            && !tables.stamp().containsKey(HoldfastStreamsKeys.FIRST_TABLE)
         ? Optional.of(
             "the table %s is missing or may not be read, so events can be lost or applied twice while a dump is loaded. It needs the same grants as holdfast_offsets. To add it, run: %s"
                 .formatted(LedgerSchema.FIRST_TABLE, LedgerSchema.CREATE_FIRST_TABLE))
@@ -211,7 +211,7 @@ abstract class InnoDbDialect extends Dialect {
   @Override
   final void holdFirstTable() throws SQLException {
     Tables lastAccepted = facts.restores.trust().tables();
-    if (lastAccepted.stamp().containsKey(FIRST_TABLE_KEY)) {
+    if (lastAccepted.stamp().containsKey(HoldfastStreamsKeys.FIRST_TABLE)) {
       // Even a query without rows holds the table's metadata lock until the transaction ends.
       execute("SELECT 1 FROM " + LedgerSchema.FIRST_TABLE + " WHERE 1 = 0");
     }
@@ -230,16 +230,20 @@ abstract class InnoDbDialect extends Dialect {
           List.of(),
           row ->
               stamp.putAll(
-                  Map.of(RestoreRule.SERVER, row.getLong(1), FIRST_TABLE_KEY, row.getLong(2))));
+                  Map.of(
+                      HoldfastStreamsKeys.SERVER,
+                      row.getLong(1),
+                      HoldfastStreamsKeys.FIRST_TABLE,
+                      row.getLong(2))));
     }
     return stamp;
   }
 
   @Override
   final void storeInFirstTable(Map<String, Long> stamp) throws SQLException {
-    Long created = stamp.get(FIRST_TABLE_KEY);
+    Long created = stamp.get(HoldfastStreamsKeys.FIRST_TABLE);
     if (created != null) {
-      Long server = requireNonNull(stamp.get(RestoreRule.SERVER));
+      Long server = requireNonNull(stamp.get(HoldfastStreamsKeys.SERVER));
       pipeline.update(
           "INSERT INTO %s VALUES (1, ?, ?) ON DUPLICATE KEY UPDATE server_hash = ?, created_at = ?"
               .formatted(LedgerSchema.FIRST_TABLE),
@@ -257,7 +261,8 @@ abstract class InnoDbDialect extends Dialect {
     long now = Long.parseLong(column("SELECT UNIX_TIMESTAMP()").get(0));
     long started = now - status(connection(), "Uptime");
     return tables.stamp().entrySet().stream()
-        .allMatch(part -> part.getKey().equals(RestoreRule.SERVER) || part.getValue() <= started);
+        .allMatch(
+            part -> part.getKey().equals(HoldfastStreamsKeys.SERVER) || part.getValue() <= started);
   }
 
   static long status(Connection connection, String variable) throws SQLException {

@@ -97,9 +97,9 @@ public final class JdbcReadModelBuilder {
 
   /**
    * Sets whether the tables of {@link JdbcReadModel#schema} are created if a start or a rebuild
-   * finds them missing, and altered if an earlier release created them with an unsuitable
-   * definition; by default they are. Otherwise the read model waits for them. It also waits if a
-   * read model in the database would continue from its offset without the rows of a missing table.
+   * finds them missing, and altered if Holdfast itself created them with an unsuitable definition;
+   * by default they are. Otherwise the read model waits for them. It also waits if a read model in
+   * the database would continue from its offset without the rows of a missing table.
    */
   public JdbcReadModelBuilder createTables(boolean create) {
     this.createsTables = create;

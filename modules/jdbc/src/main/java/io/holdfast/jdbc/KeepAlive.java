@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Shows the database that the node is alive while the application's code pauses in a transaction.
- * So only the transaction of a frozen or lost node is ended for its silence. Thread-safe.
+ * So only the transaction of a frozen or lost node is ended for being idle. Thread-safe.
  */
 final class KeepAlive {
   private final Connection connection;
@@ -27,7 +27,7 @@ final class KeepAlive {
   KeepAlive(Connection connection, String statement, WaitLimits limits) {
     this.connection = connection;
     this.statement = statement;
-    this.interval = limits.silence().dividedBy(3);
+    this.interval = limits.idle().dividedBy(3);
   }
 
   /** Schedules the next statement. */

@@ -105,7 +105,7 @@ record Ledger(Dialect dialect, String name) {
     return new Contents(offsets, parked);
   }
 
-  /** Describes the sessions that have long locked offsets, and ends those of silent nodes. */
+  /** Describes the sessions that have long locked offsets, and ends those of unresponsive nodes. */
   List<String> confrontHolders(WaitLimits limits) throws SQLException {
     return dialect.confrontHolders(name, limits);
   }

@@ -359,7 +359,7 @@ final class LedgerTransactions implements LedgerStore {
     // Any other rebuild may keep rows, so it always runs the callback for all erasures again.
     boolean isComplete =
         from.map(List.of(FeedOffset.beginning(), FeedOffset.streamsFirst())::contains).orElse(true);
-    boolean keepsMarks = isComplete && host.skipsEarlierErasures();
+    boolean keepsCursors = isComplete && host.skipsEarlierErasures();
     database.rebuild(
         transaction -> {
           Ledger ledger = transaction.ledger();
@@ -375,7 +375,7 @@ final class LedgerTransactions implements LedgerStore {
             ledger.overwriteOffset(
                 instance,
                 LedgerStore.keepingErasures(
-                    offsets.get(instance), keepsMarks ? locked.get(instance) : null));
+                    offsets.get(instance), keepsCursors ? locked.get(instance) : null));
           }
           transaction.call(clear);
           // Removes the parked events from Cassandra. Fails if the number of instances changes.

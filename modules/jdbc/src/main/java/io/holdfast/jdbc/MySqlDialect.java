@@ -8,7 +8,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * MySQL. The server must end the transaction of a silent node, but has no timeout for idle
+ * MySQL. The server must end the transaction of an unresponsive node, but has no timeout for idle
  * transactions. So this dialect sets the timeout for idle sessions, which has the same effect.
  */
 final class MySqlDialect extends InnoDbDialect {

@@ -18,7 +18,7 @@ import javax.sql.DataSource;
  * outlast the transaction.
  *
  * <p>PostgreSQL's own timeout for idle transactions misses a node that freezes in the middle of a
- * batch of statements. So the node that waits for an offset ends a silent holder. With the default
+ * batch of statements. So the node that waits for an offset ends an idle holder. With the default
  * {@link WaitLimits}:
  *
  * <ol>
@@ -108,29 +108,30 @@ final class PostgresDialect extends Dialect {
           .formatted(LedgerSchema.TABLES_AS_ROWS, LedgerSchema.MIN_TEXT_LENGTH);
 
   /**
-   * Describes the sessions that have long held offsets, and ends this read model's silent ones. A
-   * holder has the advisory lock of {@link #BEGIN} ({@code marked}), or has locked an offset's row
-   * ({@code xmax}). It is ended only if it is marked, has the same user, and waits for its client.
+   * Describes the sessions that have long held offsets, and ends this read model's idle ones. A
+   * holder has the advisory lock of {@link #BEGIN} ({@code ours}), or has locked an offset's row
+   * ({@code xmax}). It is ended only if it has that advisory lock, has the same user, and waits for
+   * its client.
    *
    * <p>{@code pg_locks} shows an advisory lock's two keys as {@code classid} and {@code objid},
    * with {@code objsubid = 2}. A transaction has a {@code backend_xid} once it has written.
    * PostgreSQL may hide the {@code xact_start} of other users, whose sessions are then listed at
    * any age.
    *
-   * <p>The parameters are the hash of the read model's name, the longest silence, the name, and the
+   * <p>The parameters are the hash of the read model's name, the idle timeout, the name, and the
    * age from which a transaction is listed.
    */
   private static final String HOLDERS =
       """
-      WITH marked AS (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2
+      WITH ours AS (SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND objsubid = 2
         AND classid = to_regclass('holdfast_offsets') AND objid = ?::oid)
       SELECT concat('session ', pid, ' of ', usename, '@', host(client_addr), ' (', state, ')',
-        CASE WHEN pid IN (TABLE marked) AND usename = session_user AND wait_event_type = 'Client'
+        CASE WHEN pid IN (TABLE ours) AND usename = session_user AND wait_event_type = 'Client'
           AND clock_timestamp() - greatest(state_change, query_start) > ? * interval '1 ms'
-        THEN CASE WHEN pg_terminate_backend(pid) THEN ', now ended because its node is silent' END END)
+        THEN CASE WHEN pg_terminate_backend(pid) THEN ', now ended because its node is unresponsive' END END)
       FROM pg_stat_activity
       WHERE datname = current_database() AND backend_xid IS NOT NULL
-        AND (pid IN (TABLE marked) OR backend_xid IN (SELECT xmax FROM holdfast_offsets WHERE read_model = ?))
+        AND (pid IN (TABLE ours) OR backend_xid IN (SELECT xmax FROM holdfast_offsets WHERE read_model = ?))
         AND (xact_start IS NULL OR clock_timestamp() - xact_start > ? * interval '1 ms')""";
 
   /** PostgreSQL itself looks for each deadlock only after a second. */
@@ -164,7 +165,7 @@ final class PostgresDialect extends Dialect {
     if (limits.readsCommitted()) {
       pipeline.updateLater("SET TRANSACTION ISOLATION LEVEL READ COMMITTED", List.of(), rows -> {});
     }
-    findSchema(SCHEMA, /* quote= */ "\""); // Notes it in the facts, unless they have it.
+    findSchema(SCHEMA, /* quote= */ "\""); // Records it in the facts, unless they have it.
     pipeline.queryLater(
         BEGIN,
         List.of(WaitLimits.millis(limits.lock()) + "ms", name.hashCode()),
@@ -240,7 +241,7 @@ final class PostgresDialect extends Dialect {
         List.of(),
         row -> {
           String token = row.getString(1);
-          Map<String, Long> stamp = Map.of("#holdfast_offsets", row.getLong(2));
+          Map<String, Long> stamp = Map.of(HoldfastStreamsKeys.OFFSETS_TABLE, row.getLong(2));
           found.add(new Tables(token, stamp));
         });
     return found.get(0);
@@ -256,7 +257,7 @@ final class PostgresDialect extends Dialect {
     return column(
         HOLDERS,
         name.hashCode(),
-        WaitLimits.millis(limits.silence()),
+        WaitLimits.millis(limits.idle()),
         name,
         WaitLimits.millis(limits.lock()));
   }

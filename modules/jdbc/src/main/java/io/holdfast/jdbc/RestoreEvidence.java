@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -28,15 +27,6 @@ import java.util.TreeMap;
  * for a moment during a restore. All read models use that one copy, the {@link #sharedStamp}.
  */
 record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
-  private static final Set<String> STAMP_KEYS =
-      Set.of(
-          RestoreRule.SERVER,
-          "#" + LedgerSchema.FIRST_TABLE,
-          "#holdfast_offsets",
-          "#holdfast_streams",
-          "#holdfast_batches",
-          "#holdfast_parked");
-
   /** Overwrites a part that the stamp no longer has. Reads leave such a row out. */
   private static final Long REMOVED = 0L;
 
@@ -47,7 +37,7 @@ record RestoreEvidence(Ledger ledger) implements RestoreRule.Evidence {
 
   @Override
   public Map<String, Long> storedStamp() throws SQLException {
-    Map<String, Long> stamp = new HashMap<>(ledger.versions(STAMP_KEYS));
+    Map<String, Long> stamp = new HashMap<>(ledger.versions(HoldfastStreamsKeys.STAMP));
     stamp.values().removeIf(REMOVED::equals);
     return stamp;
   }

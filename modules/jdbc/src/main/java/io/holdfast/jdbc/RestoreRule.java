@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * tables at each poll, and a database without offsets does not count as a new one.
  */
 final class RestoreRule {
-  /** The part of a stamp that names the server, if its replicas create their own tables. */
-  static final String SERVER = "#server";
-
   /**
    * Holdfast's tables, as the database's catalog describes them now.
    *
@@ -58,9 +55,10 @@ final class RestoreRule {
      * failover to a replica, so that the numbers cannot be compared.
      */
     boolean follow(Map<String, Long> earlier) {
-      Long server = earlier.get(SERVER);
+      Long server = earlier.get(HoldfastStreamsKeys.SERVER);
       return stamp.entrySet().containsAll(earlier.entrySet())
-          || (server != null && !server.equals(stamp.getOrDefault(SERVER, server)));
+          || (server != null
+              && !server.equals(stamp.getOrDefault(HoldfastStreamsKeys.SERVER, server)));
     }
   }
 
@@ -144,7 +142,7 @@ final class RestoreRule {
   }
 
   /**
-   * Notes that {@code holdfast_offsets} is missing.
+   * Records that {@code holdfast_offsets} is missing.
    *
    * @param before the trust from before the look, because a rebuild may have created tables since
    */

@@ -20,23 +20,24 @@ import org.jspecify.annotations.Nullable;
  * One transaction of a read model, on one thread.
  *
  * <p>A database may roll a transaction back under the application's code, and silently begin
- * another one. So a unique mark is written into an offset before that code runs, and the last
- * statement replaces the mark with the real offset. If the mark is gone, nothing is committed.
+ * another one. So a unique placeholder is written into an offset before that code runs, and the
+ * last statement replaces the placeholder with the real offset. If the placeholder is gone, nothing
+ * is committed.
  *
  * <p>A stored offset has the form {@code instances#comment/place}, and the comment is optional. The
- * mark is the former offset with a random comment. With 4 instances, the offset goes from {@code
- * 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
+ * placeholder is the former offset with a random comment. With 4 instances, the offset goes from
+ * {@code 4/old} to {@code 4#uuid/old}, and then to {@code 4/new}.
  *
- * <p>Without the mark, a handler that catches a deadlock and goes on would commit the new offset
- * with only the second half of its changes. This mark has nothing to do with that of erasures.
+ * <p>Without the placeholder, a handler that catches a deadlock and goes on would commit the new
+ * offset with only the second half of its changes.
  *
  * <p>{@link Database} creates one object for each attempt, and calls {@link #runWith}. The runner,
  * which may be a framework's, then calls back:
  *
  * <ol>
- *   <li>{@link #work} sets the time limits, and runs the {@link Work}. That writes the mark with
- *       {@link #advance}, and runs the application's code with {@link #call}.
- *   <li>{@link #beforeCommit} replaces the mark.
+ *   <li>{@link #work} sets the time limits, and runs the {@link Work}. That writes the placeholder
+ *       with {@link #advance}, and runs the application's code with {@link #call}.
+ *   <li>{@link #beforeCommit} replaces the placeholder.
  *   <li>{@link #afterCompletion} gives the connection its former settings.
  * </ol>
  */
@@ -63,7 +64,8 @@ final class Transaction implements TransactionRunner.Participant {
   /**
    * A failure, and how far the transaction had come.
    *
-   * @param hasOffset whether it had marked an offset. If not, no code of the application has run
+   * @param hasOffset whether it had written its placeholder. If not, no code of the application has
+   *     run
    * @param isCommitting whether it may be committed all the same
    */
   record Failure(
@@ -85,13 +87,13 @@ final class Transaction implements TransactionRunner.Participant {
   private @Nullable Connection connection;
   private @Nullable Ledger ledger;
 
-  /** The change from the mark to the new offset; null until {@link #advance}. */
-  private @Nullable OffsetChange markToFinal;
+  /** The change from the placeholder to the new offset; null until {@link #advance}. */
+  private @Nullable OffsetChange placeholderToFinal;
 
-  /** The offset before the mark; the mark itself if the instance had none. */
+  /** The offset before the placeholder; the placeholder itself if the instance had none. */
   private String offsetToRestore = "";
 
-  private boolean isMarkWritten;
+  private boolean isPlaceholderWritten;
   private boolean hasCalledApplication;
   private boolean isCommitting;
 
@@ -123,7 +125,8 @@ final class Transaction implements TransactionRunner.Participant {
       // A failure of the rollback may have replaced the first one.
       Exception cause = firstFailure == null ? e : firstFailure;
       boolean hasConnection = connection != null;
-      return Optional.of(new Failure(cause, culprit, hasConnection, isMarkWritten, isCommitting));
+      return Optional.of(
+          new Failure(cause, culprit, hasConnection, isPlaceholderWritten, isCommitting));
     }
   }
 
@@ -132,15 +135,15 @@ final class Transaction implements TransactionRunner.Participant {
   }
 
   /**
-   * Locks an offset by writing the mark, which {@link #beforeCommit} replaces. If the offset is not
-   * the expected one, this call fails. The {@link Pipeline} may send the write only with the next
-   * statement, which then fails instead.
+   * Locks an offset by writing the placeholder, which {@link #beforeCommit} replaces. If the offset
+   * is not the expected one, this call fails. The {@link Pipeline} may send the write only with the
+   * next statement, which then fails instead.
    */
   void advance(OffsetChange change) throws SQLException {
-    String mark = markFor(change);
+    String placeholder = placeholderFor(change);
     ledger()
         .storeOffsetUnlessRestoring(
-            new OffsetChange(change.instance(), change.before(), mark),
+            new OffsetChange(change.instance(), change.before(), placeholder),
             isStored -> {
               if (!isStored) {
                 throw new OutageException(
@@ -148,23 +151,27 @@ final class Transaction implements TransactionRunner.Participant {
                         .formatted(change.instance()),
                     null);
               }
-              isMarkWritten = true;
+              isPlaceholderWritten = true;
             });
-    markToFinal = new OffsetChange(change.instance(), Optional.of(mark), change.after());
-    offsetToRestore = change.before().orElse(mark);
+    placeholderToFinal =
+        new OffsetChange(change.instance(), Optional.of(placeholder), change.after());
+    offsetToRestore = change.before().orElse(placeholder);
   }
 
-  /** The change that restores the offset, if the application's code has committed the mark. */
-  Optional<OffsetChange> removalOfMark() {
-    return Optional.ofNullable(markToFinal)
+  /**
+   * The change that restores the offset, if the application's code has committed the placeholder.
+   */
+  Optional<OffsetChange> removalOfPlaceholder() {
+    return Optional.ofNullable(placeholderToFinal)
         .map(change -> new OffsetChange(change.instance(), change.before(), offsetToRestore));
   }
 
   /**
-   * A statement such as {@code CREATE TABLE} may commit the mark, so it must mean the same as the
-   * former offset. If there was none, the mark has no place, which stands for the beginning.
+   * A statement such as {@code CREATE TABLE} may commit the placeholder, so it must mean the same
+   * as the former offset. If there was none, the placeholder names no position, which stands for
+   * the beginning.
    */
-  private static String markFor(OffsetChange change) {
+  private static String placeholderFor(OffsetChange change) {
     String instances = change.before().orElse(change.after()).split("[#/]", 2)[0];
     String place = change.before().map(old -> old.substring(old.indexOf('/') + 1)).orElse("");
     return instances + "#" + UUID.randomUUID() + "/" + place;
@@ -172,15 +179,15 @@ final class Transaction implements TransactionRunner.Participant {
 
   /** Runs the application's code. An offset must be locked. */
   void call(JdbcWork code) throws Exception {
-    // A replay or a rebuild has locked all offsets, and marked none. Any of them can hold the mark.
-    if (markToFinal == null) {
+    // A replay or a rebuild has locked all offsets, and changed none. Any can hold the placeholder.
+    if (placeholderToFinal == null) {
       Map.Entry<Integer, String> any = ledger().lockOffsets().entrySet().iterator().next();
       advance(new OffsetChange(any.getKey(), Optional.of(any.getValue()), any.getValue()));
     }
     Connection guarded = ledger().connection(); // It refuses to end the transaction.
     hasCalledApplication = true;
     culprit = Culprit.APPLICATION;
-    // The database may end a silent transaction, so send statements while the code pauses.
+    // The database may end an idle transaction, so send statements while the code pauses.
     Optional<KeepAlive> keepAlive =
         ledger()
             .dialect()
@@ -206,7 +213,7 @@ final class Transaction implements TransactionRunner.Participant {
   }
 
   /**
-   * Creates the ledger, and sets the isolation level and the time limits. Notes in {@link #undo}
+   * Creates the ledger, and sets the isolation level and the time limits. Records in {@link #undo}
    * how to reset them.
    */
   private void begin(Connection given) throws SQLException {
@@ -254,12 +261,12 @@ final class Transaction implements TransactionRunner.Participant {
 
   @Override
   public void beforeCommit() throws Exception {
-    runAndBlame(unused -> replaceMark());
+    runAndBlame(unused -> replacePlaceholder());
     isCommitting = true;
   }
 
-  private void replaceMark() throws SQLException {
-    if (markToFinal != null && !ledger().storeOffset(markToFinal)) {
+  private void replacePlaceholder() throws SQLException {
+    if (placeholderToFinal != null && !ledger().storeOffset(placeholderToFinal)) {
       throw new SQLTransactionRollbackException(
           "the transaction was rolled back while the application's code ran, perhaps after a deadlock. That code should not catch such a failure",
           "40001");

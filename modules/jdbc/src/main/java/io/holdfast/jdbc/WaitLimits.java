@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * them on the connection. Without a {@code handlerTimeout}, they are:
  *
  * <pre>
- * kind          work                            lock   answer   silence
+ * kind          work                            lock   answer   idle
  * bookkeeping   Holdfast's statements alone      5 s    30 s     30 s
  * batch         the handler gets new events      5 s    5 min    30 s
  * exclusive     a replay, or a rescaling        60 s    5 min    30 s
@@ -24,19 +24,19 @@ import java.util.stream.Stream;
  *
  * @param lock how long a statement waits for a lock
  * @param answer how long the node waits for the server, unless the driver has a socket timeout
- * @param silence how long the server waits for a node that holds locks
+ * @param idle how long the server waits for a node that holds locks
  * @param readsCommitted whether the transaction needs "read committed", whatever its session has.
  *     It then sees all that was committed while it waited, and fails for no conflict of reads
  */
-record WaitLimits(Duration lock, Duration answer, Duration silence, boolean readsCommitted) {
+record WaitLimits(Duration lock, Duration answer, Duration idle, boolean readsCommitted) {
   private static final Duration LOCK = Duration.ofSeconds(5);
-  private static final Duration SILENCE = Duration.ofSeconds(30);
+  private static final Duration IDLE = Duration.ofSeconds(30);
 
   /** For transactions without the application's code. */
   static WaitLimits ofBookkeeping(Optional<Duration> handlerTimeout) {
     WaitLimits batch = ofBatch(handlerTimeout);
     return new WaitLimits(
-        batch.lock, Duration.ofSeconds(30), batch.silence, /* readsCommitted= */ true);
+        batch.lock, Duration.ofSeconds(30), batch.idle, /* readsCommitted= */ true);
   }
 
   /** A lock fails before the handler's timeout, so that the status names the lock. */
@@ -47,7 +47,7 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
             .filter(half -> half.compareTo(LOCK) < 0)
             .orElse(LOCK),
         longer(Duration.ofMinutes(5), handlerTimeout),
-        longer(SILENCE, handlerTimeout),
+        longer(IDLE, handlerTimeout),
         /* readsCommitted= */ false);
   }
 
@@ -55,14 +55,14 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
   static WaitLimits ofExclusive(Optional<Duration> handlerTimeout) {
     WaitLimits batch = ofBatch(handlerTimeout);
     return new WaitLimits(
-        batch.silence.multipliedBy(2), batch.answer, batch.silence, /* readsCommitted= */ true);
+        batch.idle.multipliedBy(2), batch.answer, batch.idle, /* readsCommitted= */ true);
   }
 
   /** A retry waits like an exclusive transaction, but at the isolation level of its session. */
   static WaitLimits ofRetry(Optional<Duration> handlerTimeout) {
     WaitLimits exclusive = ofExclusive(handlerTimeout);
     return new WaitLimits(
-        exclusive.lock, exclusive.answer, exclusive.silence, /* readsCommitted= */ false);
+        exclusive.lock, exclusive.answer, exclusive.idle, /* readsCommitted= */ false);
   }
 
   /** A rebuild's statements empty whole tables, so their answers may take long. */
@@ -71,12 +71,12 @@ record WaitLimits(Duration lock, Duration answer, Duration silence, boolean read
     return new WaitLimits(
         exclusive.lock,
         longer(Duration.ofHours(1), handlerTimeout),
-        exclusive.silence,
+        exclusive.idle,
         /* readsCommitted= */ true);
   }
 
   WaitLimits withAnswerOfAtLeast(Duration limit) {
-    return new WaitLimits(lock, longer(answer, Optional.of(limit)), silence, readsCommitted);
+    return new WaitLimits(lock, longer(answer, Optional.of(limit)), idle, readsCommitted);
   }
 
   private static Duration longer(Duration usual, Optional<Duration> other) {

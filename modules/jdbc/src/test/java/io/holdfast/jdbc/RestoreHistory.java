@@ -222,7 +222,7 @@ final class RestoreHistory implements RestoreRule.Evidence {
       stamp.replaceAll((table, at) -> 1L);
     }
     if (!isPostgres && !has(PlantedBug.IGNORES_SERVER)) {
-      stamp.put(RestoreRule.SERVER, server);
+      stamp.put(HoldfastStreamsKeys.SERVER, server);
     }
     return answer(new Tables(isPostgres ? server + "/" + serverStart + hasKeys : "", stamp));
   }
@@ -235,7 +235,7 @@ final class RestoreHistory implements RestoreRule.Evidence {
   @Override
   public Map<String, Long> sharedStamp() {
     Map<String, Long> part = new HashMap<>(shared);
-    part.keySet().retainAll(List.of("0_holdfast", RestoreRule.SERVER));
+    part.keySet().retainAll(List.of("0_holdfast", HoldfastStreamsKeys.SERVER));
     return answer(has(PlantedBug.STORES_STAMP_IN_ONE_TABLE) ? Map.of() : part);
   }
 
@@ -258,7 +258,9 @@ final class RestoreHistory implements RestoreRule.Evidence {
         && !has(PlantedBug.IGNORES_START_OF_SERVER)
         && tables.stamp().entrySet().stream()
             .allMatch(
-                part -> part.getKey().equals(RestoreRule.SERVER) || part.getValue() <= serverStart);
+                part ->
+                    part.getKey().equals(HoldfastStreamsKeys.SERVER)
+                        || part.getValue() <= serverStart);
   }
 
   @Override

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies {@code holdfast.spring.safe-defaults}. A compiler cannot warn of the starter's older
- * defaults, so this class notes where an application relies on them, and logs one line.
+ * defaults, so this class records where an application relies on them, and logs one line.
  * Thread-safe.
  */
 final class Defaults {

@@ -88,7 +88,7 @@ record SpringTransactions(List<PlatformTransactionManager> managers) implements 
   /**
    * Runs a handler's code so that its {@code @Transactional} methods join the open transaction.
    * JPA's manager does not mark its connection as being in a transaction, so a manager for JDBC
-   * would commit it. During the call, Spring therefore gets a holder that has this mark.
+   * would commit it. During the call, Spring therefore gets a holder that has this flag.
    */
   @Override
   public void call(DataSource given, Connection connection, JdbcWork code) throws Exception {

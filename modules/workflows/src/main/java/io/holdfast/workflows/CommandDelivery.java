@@ -115,12 +115,12 @@ record CommandDelivery(
             serviceOf(command)
                 .tryHandleOnce(target, command.id(), event.payload(), command.metadata());
     return processes
-        .receipts
+        .formerOffers
         .isSettled(event)
         .thenCompose(
             isSettled ->
                 isSettled ? completedFuture(true) : StageFailures.ignoringClosed(send.get()))
-        .thenCompose(sent -> processes.receipts.settle(event));
+        .thenCompose(sent -> processes.formerOffers.settle(event));
   }
 
   /** Refuses a command that is erased, or that an upcaster drops. */

@@ -35,7 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>An entry goes through these steps:
  *
  * <ol>
- *   <li>{@link #readGrownSlots} notes its time.
+ *   <li>{@link #readGrownSlots} records its time.
  *   <li>If it is far ahead, {@link FarSlot#move} later stores it in a nearer slot, where it begins
  *       again.
  *   <li>When it is due, the {@link Watermark} waits for the earlier events.
@@ -199,7 +199,7 @@ final class DeadlineRunner {
     return !slots.isEmpty();
   }
 
-  /** Notes the times of the slot's next page of entries. Returns whether more follow. */
+  /** Records the times of the slot's next page of entries. Returns whether more follow. */
   private boolean catchUp(String slotId) {
     NearSlot slot = near.get(slotId);
     if (slot == null) {

@@ -152,7 +152,7 @@ final class DeadlineThread {
 
   /** The feed begins before the runner looks at the slots, so no deadline falls between them. */
   private void runWhileHosting(SharedKillSwitch feedEnd) throws InterruptedException {
-    await(engine.start.marks()); // Its first note must precede the first answer.
+    await(engine.start.marks()); // Its first memo must precede the first answer.
     Watermark watermark = new Watermark(host, engine.routing, signals::release);
     DeadlineRunner own =
         new DeadlineRunner(wheel, watermark, engine.targetOf(wheel), signals::release);

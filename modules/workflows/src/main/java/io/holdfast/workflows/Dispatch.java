@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *   <li>{@link ProcessCommandQueued}, in the stream of a process: the {@link Outbox} begins to
  *       send. If that takes more than a moment, the rest becomes a {@linkplain TimingWheel#chore
  *       chore}, and the subscription goes on.
- *   <li>A note that a command has failed: it is sent here, so that it is retried and parked.
+ *   <li>A memo that a command has failed: it is sent here, so that it is retried and parked.
  *   <li>{@link ProcessDeadlineSet}: the deadline is added to the {@link TimingWheel}, which stores
  *       it until it is due.
  * </ul>
@@ -130,10 +130,10 @@ record Dispatch(Engine engine, TimingWheel wheel, Host host) implements FeedBatc
       } else if (!asksToSend(event)) {
         return completedFuture(event);
       }
-      boolean isNote = Outbox.isSentBySubscription(event, marks);
+      boolean isMemo = Outbox.isSentBySubscription(event, marks);
       boolean isLast = lastRequests.getOrDefault(event.streamId(), 0L) == event.version();
       CompletionStage<?> sent =
-          isNote
+          isMemo
               ? host.throughOutages(() -> engine.outbox.sendFor(owner.get(), event.version()))
               : completedFuture(event);
       return isLast ? sent.thenCompose(done -> sendBriefly(owner.get(), event)) : sent;

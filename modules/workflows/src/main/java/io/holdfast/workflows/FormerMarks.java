@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * for each set of input types. They keep out earlier events if the {@link ProgressLog} has no
  * position, as in a backup of that release. Thread-safe.
  *
- * <p>The stream's first note tells that release, and this one, since when timed messages get
+ * <p>The stream's first memo tells that release, and this one, since when timed messages get
  * answers.
  */
 final class FormerMarks {
@@ -47,7 +47,7 @@ final class FormerMarks {
 
   /**
    * @param firstVersion rises if an operator deletes the stream, to let the manager act on its past
-   * @param firstMillis when the first note was stored
+   * @param firstMillis when the first memo was stored
    * @param builds the input types of each build of release a2bd545d
    * @param addedMillis by input type, the start of a function that was added during a reset
    */
@@ -129,7 +129,7 @@ final class FormerMarks {
     return marks();
   }
 
-  /** Stores the first note if it is missing. No event is to blame for a failure. */
+  /** Stores the first memo if it is missing. No event is to blame for a failure. */
   CompletionStage<Marks> marks() {
     return loadedOr(() -> oneAtATime.run(streamId, () -> loadedOr(this::load)))
         .exceptionally(
@@ -151,18 +151,18 @@ final class FormerMarks {
   private CompletionStage<Marks> load() {
     return Reads.all(store, streamId, ReadStreamOptions.all())
         .thenCompose(
-            notes -> {
-              if (notes.isEmpty()) {
+            memos -> {
+              if (memos.isEmpty()) {
                 return append(List.of(Map.of())).thenCompose(stored -> load());
               }
-              Marks marks = parse(notes);
+              Marks marks = parse(memos);
               loaded = marks;
               return completedFuture(marks);
             });
   }
 
-  private static Stream<List<?>> typesIn(StreamDomainEvent<?> note) {
-    return note.metadata().entries().get(TYPES) instanceof List<?> list
+  private static Stream<List<?>> typesIn(StreamDomainEvent<?> memo) {
+    return memo.metadata().entries().get(TYPES) instanceof List<?> list
         ? Stream.of(list)
         : Stream.of();
   }
@@ -176,30 +176,30 @@ final class FormerMarks {
             .toList();
   }
 
-  private static Marks parse(List<StreamDomainEvent<?>> notes) {
+  private static Marks parse(List<StreamDomainEvent<?>> memos) {
     List<FormerMark> marks = new ArrayList<>();
     Map<Optional<String>, Map<String, Long>> owedByMark = new HashMap<>();
     Map<Optional<String>, Map<String, FormerMark.Passed>> passedByMark = new HashMap<>();
     Map<String, Long> added = new HashMap<>();
-    for (StreamDomainEvent<?> note : notes) {
-      var owed = owedByMark.computeIfAbsent(Notes.string(note, MARK), id -> new HashMap<>());
-      var passed = passedByMark.computeIfAbsent(Notes.string(note, MARK), id -> new HashMap<>());
-      long version = Notes.number(note, VERSION).orElse(0L);
-      long until = Notes.number(note, UNTIL).orElse(Long.MAX_VALUE);
-      Notes.string(note, ADDED).ifPresent(type -> added.putIfAbsent(type, until));
-      Notes.string(note, STREAM).ifPresent(stream -> owed.put(stream, version));
-      Notes.string(note, PASSED)
+    for (StreamDomainEvent<?> memo : memos) {
+      var owed = owedByMark.computeIfAbsent(Memos.string(memo, MARK), id -> new HashMap<>());
+      var passed = passedByMark.computeIfAbsent(Memos.string(memo, MARK), id -> new HashMap<>());
+      long version = Memos.number(memo, VERSION).orElse(0L);
+      long until = Memos.number(memo, UNTIL).orElse(Long.MAX_VALUE);
+      Memos.string(memo, ADDED).ifPresent(type -> added.putIfAbsent(type, until));
+      Memos.string(memo, STREAM).ifPresent(stream -> owed.put(stream, version));
+      Memos.string(memo, PASSED)
           .ifPresent(stream -> passed.put(stream, new FormerMark.Passed(version, until)));
-      Notes.string(note, OFFSET)
+      Memos.string(memo, OFFSET)
           .ifPresent(
               place ->
                   marks.add(
                       0,
                       new FormerMark(
-                          FeedOffset.parse(place), note.timestamp(), until, owed, passed)));
+                          FeedOffset.parse(place), memo.timestamp(), until, owed, passed)));
     }
-    List<List<?>> builds = notes.stream().flatMap(FormerMarks::typesIn).toList();
-    return new Marks(marks, notes.get(0).version(), notes.get(0).timestamp(), builds, added);
+    List<List<?>> builds = memos.stream().flatMap(FormerMarks::typesIn).toList();
+    return new Marks(marks, memos.get(0).version(), memos.get(0).timestamp(), builds, added);
   }
 
   /** Gives the functions that no build of that release had only the events after its last step. */
@@ -214,15 +214,15 @@ final class FormerMarks {
   /** Keeps out the events up to a time, except some. For a feed that lacks all stored positions. */
   CompletionStage<?> markByTime(long untilMillis, Collection<UnhandledEvents> owed) {
     String id = UUID.randomUUID().toString();
-    List<Map<String, ?>> notes = new ArrayList<>();
+    List<Map<String, ?>> memos = new ArrayList<>();
     owed.forEach(
-        it -> notes.add(Map.of(MARK, id, STREAM, it.streamId(), VERSION, it.fromVersion())));
-    notes.add(Map.of(MARK, id, OFFSET, IN_NO_FEED, UNTIL, untilMillis));
-    return append(notes).thenCompose(done -> reload());
+        it -> memos.add(Map.of(MARK, id, STREAM, it.streamId(), VERSION, it.fromVersion())));
+    memos.add(Map.of(MARK, id, OFFSET, IN_NO_FEED, UNTIL, untilMillis));
+    return append(memos).thenCompose(done -> reload());
   }
 
-  private CompletionStage<Void> append(List<Map<String, ?>> notes) {
+  private CompletionStage<Void> append(List<Map<String, ?>> memos) {
     return Appends.inBatches(
-        store, streamId, notes.stream().<NewEvent<?>>map(Notes::of).toList(), () -> {});
+        store, streamId, memos.stream().<NewEvent<?>>map(Memos::of).toList(), () -> {});
   }
 }

@@ -120,7 +120,7 @@ final class Inputs {
     // An operator has reopened the past, whose offers are gone. A step may be anywhere in its
     // process.
     boolean isReopened = marks.firstVersion() > 1 && event.timestamp() <= marks.firstMillis();
-    boolean mayHaveReceipts =
+    boolean mayHaveFormerOffers =
         isReopened || (!marks.builds().isEmpty() && event.timestamp() <= beganMillis);
     List<Offer> earlier =
         isReopened
@@ -129,8 +129,8 @@ final class Inputs {
     return Loop.allPass(earlier, processes::lacksStep)
         .thenCompose(
             isFresh ->
-                isFresh && mayHaveReceipts
-                    ? processes.receipts.allow(event, processes::lacksStep)
+                isFresh && mayHaveFormerOffers
+                    ? processes.formerOffers.allow(event, processes::lacksStep)
                     : completedFuture(isFresh));
   }
 

@@ -64,7 +64,7 @@ final class LostWork {
     return slices.min() <= slice && slice <= slices.max();
   }
 
-  /** Checks all offers in the log, and notes the events that were parked at these positions. */
+  /** Checks all offers in the log, and records the events that were parked at these positions. */
   CompletionStage<Void> findInputs(Collection<ProgressLog.Saved> positions) {
     Set<String> ids = positions.stream().map(ProgressLog.Saved::id).collect(Collectors.toSet());
     Map<String, Offer> page = new LinkedHashMap<>(); // The last offer of an input decides.

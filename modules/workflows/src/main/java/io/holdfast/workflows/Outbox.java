@@ -19,10 +19,10 @@ import java.util.function.Supplier;
  * <p>A stage completes with false if its work must wait, and the caller must come back.
  *
  * <p>Commands are sent beside the subscription, but only the subscription can park. So a command
- * that fails gets a note in its process's stream, and the subscription {@linkplain #sendFor sends
- * it} for that note. Later commands wait. If the subscription has passed the note and the command
+ * that fails gets a memo in its process's stream, and the subscription {@linkplain #sendFor sends
+ * it} for that memo. Later commands wait. If the subscription has passed the memo and the command
  * has no answer, an operator has discarded it. Earlier releases sent each command for its envelope,
- * so their envelopes count as such notes.
+ * so their envelopes count as such memos.
  */
 final class Outbox {
   /** Calls that wait for their process do not count, and all sends to one target count as one. */
@@ -44,9 +44,9 @@ final class Outbox {
   private final Lanes byStream;
 
   /**
-   * @param note the version at which the subscription sends the command; 0 if it does not
+   * @param memo the version at which the subscription sends the command; 0 if it does not
    */
-  record Open(StoredMessage command, long note) {}
+  record Open(StoredMessage command, long memo) {}
 
   Outbox(
       ProcessStreams processes,
@@ -64,9 +64,9 @@ final class Outbox {
     this.byStream = new Lanes(MAX_SENDS_TO_TARGET, host.executor());
   }
 
-  /** Whether an event is the note of a failure, or counts as one. */
+  /** Whether an event is the memo of a failure, or counts as one. */
   static boolean isSentBySubscription(StreamDomainEvent<?> event, FormerMarks.Marks marks) {
-    return StoredMessage.isNoteOfFailure(event)
+    return StoredMessage.isMemoOfFailure(event)
         || (event.payload() instanceof ProcessCommandQueued && marks.predate(event));
   }
 
@@ -84,21 +84,21 @@ final class Outbox {
   }
 
   /**
-   * The subscription has reached a note. Sends its command, or fails. Earlier ones go first, unless
+   * The subscription has reached a memo. Sends its command, or fails. Earlier ones go first, unless
    * they wait for a timed command.
    */
-  CompletionStage<?> sendFor(String processId, long note) {
+  CompletionStage<?> sendFor(String processId, long memo) {
     return load(processId)
         .thenCompose(state -> open(processId, state))
-        .thenApply(all -> all.subList(0, all.stream().map(Open::note).toList().indexOf(note) + 1))
+        .thenApply(all -> all.subList(0, all.stream().map(Open::memo).toList().indexOf(memo) + 1))
         .thenCompose(
             upToIt ->
                 Loop.each(
                     upToIt.stream()
-                        .filter(it -> it.note() > 0 || it.command().inputMillis().isEmpty())
+                        .filter(it -> it.memo() > 0 || it.command().inputMillis().isEmpty())
                         .toList(),
                     open ->
-                        open.note() > 0 && open.note() < note
+                        open.memo() > 0 && open.memo() < memo
                             ? answerDiscarded(open.command())
                             : deliver(open.command(), () -> true)));
   }
@@ -120,20 +120,21 @@ final class Outbox {
     return limited(() -> processes.messages.withIds(processId, state.commandIds()))
         .thenCombine(
             start.marks(),
-            (all, marks) -> all.stream().map(it -> new Open(it, noteOf(it, marks))).toList());
+            (all, marks) -> all.stream().map(it -> new Open(it, memoOf(it, marks))).toList());
   }
 
-  private static long noteOf(StoredMessage command, FormerMarks.Marks marks) {
+  private static long memoOf(StoredMessage command, FormerMarks.Marks marks) {
     return marks.predate(command.envelope()) ? command.envelope().version() : command.failedAt();
   }
 
   CompletionStage<Boolean> send(List<Open> commands, BooleanSupplier goesOn) {
     return Loop.allPass(
-        commands, it -> it.note() == 0 ? sendOrNote(it.command(), goesOn) : refuseIfPassed(it));
+        commands,
+        it -> it.memo() == 0 ? sendOrRecordFailure(it.command(), goesOn) : refuseIfPassed(it));
   }
 
   private CompletionStage<Boolean> refuseIfPassed(Open open) {
-    return host.isHandled(open.command().envelope().streamId(), open.note())
+    return host.isHandled(open.command().envelope().streamId(), open.memo())
         .thenCompose(
             isPassed ->
                 isPassed ? counted(answerDiscarded(open.command())) : completedFuture(false));
@@ -150,14 +151,15 @@ final class Outbox {
                     : delivery.refuseDiscarded(command));
   }
 
-  private CompletionStage<Boolean> sendOrNote(StoredMessage command, BooleanSupplier goesOn) {
+  private CompletionStage<Boolean> sendOrRecordFailure(
+      StoredMessage command, BooleanSupplier goesOn) {
     return counted(
         StageFailures.<Boolean>caught(() -> deliver(command, goesOn))
             .exceptionallyCompose(
                 failure ->
                     StageFailures.isOutage(failure)
                         ? failedFuture(failure)
-                        : processes.noteFailure(command).thenApply(noted -> false)));
+                        : processes.recordFailure(command).thenApply(recorded -> false)));
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage message, BooleanSupplier goesOn) {

@@ -209,12 +209,12 @@ final class Positions implements PositionLog {
     FeedFilter filter =
         engine.routing.filter().slices(restart.slices().min(), restart.slices().max());
     Map<String, Long> first = new HashMap<>();
-    Host.Visitor noteFirst =
+    Host.Visitor recordFirst =
         (stream, version, event) -> {
           first.put(stream, version);
           return false;
         };
-    return host.scan(filter, restart.offset(), noteFirst)
+    return host.scan(filter, restart.offset(), recordFirst)
         .thenCompose(
             end ->
                 first.isEmpty()
@@ -279,7 +279,7 @@ final class Positions implements PositionLog {
       return completedFuture(true);
     }
     LongSummaryStatistics steps = new LongSummaryStatistics();
-    Host.Visitor note =
+    Host.Visitor recordStep =
         (stream, version, event) -> {
           event.ifPresent(step -> steps.accept(step.timestamp()));
           return true;
@@ -291,7 +291,7 @@ final class Positions implements PositionLog {
                 .filter()
                 .slices(restart.slices().min(), restart.slices().max()),
             restart.offset(),
-            note)
+            recordStep)
         .thenCompose(end -> engine.start.startAddedFunctions(marks, steps.getMax()));
   }
 }

@@ -70,7 +70,7 @@ final class ProcessDecider<S, E>
   }
 
   /**
-   * Notes that a command has failed, by repeating its envelope without a message. An earlier
+   * Records that a command has failed, by repeating its envelope without a message. An earlier
    * release fails at that, and so keeps it parked during a rollback.
    */
   record Requeue(ProcessCommandQueued envelope) implements Call {}

@@ -248,7 +248,7 @@ public final class ProcessReader {
                 /* failedAt= */ 0);
         StoredMessage.idIn(known.get()).ifPresent(it -> messages.putIfAbsent(it, message));
         if (known.get() instanceof ProcessCommandAnswered answer) {
-          Notes.string(event, Refusals.EXCEPTION).ifPresent(it -> refusals.put(answer.id(), it));
+          Memos.string(event, Refusals.EXCEPTION).ifPresent(it -> refusals.put(answer.id(), it));
         }
       }
     }
@@ -316,7 +316,7 @@ public final class ProcessReader {
         } else if (isWantedProcess.test(entry.processId())) {
           attempts.merge(
               entry,
-              new Attempt(entry.failures(), Notes.string(event, TimingWheel.ERROR)),
+              new Attempt(entry.failures(), Memos.string(event, TimingWheel.ERROR)),
               (a, b) -> a.failures() >= b.failures() ? a : b);
         }
         if (attempts.size() > MAX_ENTRIES) {

@@ -68,7 +68,7 @@ final class ProcessSnapshots<S> extends ForwardingEventStore {
       return completedFuture(null); // The snapshot would hide an event that is not folded.
     }
     StreamSnapshot<?> open =
-        with(whole, whole.name() + OPEN_MESSAGES, Notes.asState(state.toSnapshot()));
+        with(whole, whole.name() + OPEN_MESSAGES, Memos.asState(state.toSnapshot()));
     return hasState()
         ? super.saveSnapshot(with(whole, whole.name(), state.own()))
             .thenCompose(saved -> super.saveSnapshot(open))
@@ -86,7 +86,7 @@ final class ProcessSnapshots<S> extends ForwardingEventStore {
   }
 
   private Optional<StreamSnapshot<?>> join(StreamSnapshot<?> open, StreamSnapshot<?> own) {
-    Optional<String> ids = Notes.contentOf(open);
+    Optional<String> ids = Memos.contentOf(open);
     if (open.version() != own.version()
         || ids.isEmpty()
         || (hasState() && !options.stateType().isInstance(own.state()))) {

@@ -117,7 +117,7 @@ record ProcessState<S>(
     return queue;
   }
 
-  /** The note of a failure repeats an envelope, which keeps its place. */
+  /** The memo of a failure repeats an envelope, which keeps its place. */
   private static HashMap<String, Queued> with(HashMap<String, Queued> queue, Queued added) {
     return queue.contains(added.id()) ? queue : queue.updated(added.id(), added);
   }

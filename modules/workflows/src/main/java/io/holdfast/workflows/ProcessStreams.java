@@ -69,7 +69,7 @@ final class ProcessStreams {
   /** By process, the version at which this node has ended it without a timed command to come. */
   private final Map<String, Long> finished = BoundedMap.of(MAX_FINISHED);
 
-  final FormerReceipts receipts;
+  final FormerOffers formerOffers;
   final StoredMessages messages;
 
   private final TypedStreams<Object> streams;
@@ -84,7 +84,7 @@ final class ProcessStreams {
     this.manager = manager;
     this.streams = streams;
     this.targets = targets;
-    this.receipts = new FormerReceipts(manager.storedName(), streams);
+    this.formerOffers = new FormerOffers(manager.storedName(), streams);
     this.messages = new StoredMessages(streams);
     this.processes = serviceOf(manager, streams, targets);
     for (Class<?> type : manager.commandTypes()) {
@@ -181,7 +181,8 @@ final class ProcessStreams {
     return entry.version() < finished.getOrDefault(entry.processId(), 0L);
   }
 
-  private <D extends Decided<? extends ProcessState<?>, Object>> D noted(String processId, D step) {
+  private <D extends Decided<? extends ProcessState<?>, Object>> D recorded(
+      String processId, D step) {
     ProcessState<?> state = step.state();
     if (state.phase() == ProcessState.Phase.ENDED && state.timedToCome().findAny().isEmpty()) {
       step.events().stream()
@@ -206,7 +207,7 @@ final class ProcessStreams {
     return StageFailures.ignoringClosed(
         processes
             .handleOnce(take.processId(), commandId(take.id()), take, metadata)
-            .thenApply(step -> noted(take.processId(), step)));
+            .thenApply(step -> recorded(take.processId(), step)));
   }
 
   Commands inTransaction(Answer answer) {
@@ -214,7 +215,7 @@ final class ProcessStreams {
   }
 
   ProcessState<?> stateAfter(Committed transaction, String processId) {
-    return noted(processId, transaction.decided(processes, processId)).state();
+    return recorded(processId, transaction.decided(processes, processId)).state();
   }
 
   /** Stores an answer alone; empty if its message has one already. */
@@ -223,7 +224,7 @@ final class ProcessStreams {
     return processes
         .handle(answer.processId(), answer, metadata)
         .<Optional<Decided<? extends ProcessState<?>, Object>>>thenApply(
-            step -> Optional.of(noted(answer.processId(), step)))
+            step -> Optional.of(recorded(answer.processId(), step)))
         .exceptionallyCompose(
             failure ->
                 StageFailures.unwrap(failure) instanceof ProcessDecider.AnsweredException
@@ -231,7 +232,7 @@ final class ProcessStreams {
                     : failedFuture(failure));
   }
 
-  CompletionStage<?> noteFailure(StoredMessage command) {
+  CompletionStage<?> recordFailure(StoredMessage command) {
     return processes.handle(
         command.processId(),
         new ProcessDecider.Requeue(command.envelope().payloadAs(ProcessCommandQueued.class)),

@@ -127,11 +127,11 @@ final class ProgressLog {
     return records;
   }
 
-  /** A serializer that takes only registered classes gets a note, so it needs no new class. */
+  /** A serializer that takes only registered classes gets a memo, so it needs no new class. */
   private NewEvent<?> record(String type, Map<String, ?> entries) {
     return isStorable.computeIfAbsent(type, this::readsBack)
-        ? NewEvent.of(type, Map.of()).withMetadata(Notes.metadata(entries))
-        : Notes.of(entries);
+        ? NewEvent.of(type, Map.of()).withMetadata(Memos.metadata(entries))
+        : Memos.of(entries);
   }
 
   private boolean readsBack(String type) {
@@ -161,7 +161,7 @@ final class ProgressLog {
   /** None unless the record belongs to a position with such an id. */
   static List<UnhandledEvents> unhandledIn(
       StreamDomainEvent<?> record, Predicate<String> isOfPosition) {
-    return Notes.string(record, POSITION).filter(isOfPosition).isEmpty()
+    return Memos.string(record, POSITION).filter(isOfPosition).isEmpty()
         ? List.of()
         : rows(record, UNHANDLED)
             .map(row -> new UnhandledEvents((String) row.get(0), number(row, 1), number(row, 2)))
@@ -174,11 +174,11 @@ final class ProgressLog {
     }
     return Optional.of(
         new Saved(
-            Notes.string(record, POSITION).orElseThrow(),
+            Memos.string(record, POSITION).orElseThrow(),
             new SliceRange((int) number(slices, 0), (int) number(slices, 1)),
-            Notes.string(record, BOOKMARK).orElseThrow(),
-            Notes.number(record, START).orElseThrow(),
-            Notes.number(record, PASSED).orElseThrow(),
+            Memos.string(record, BOOKMARK).orElseThrow(),
+            Memos.number(record, START).orElseThrow(),
+            Memos.number(record, PASSED).orElseThrow(),
             record.timestamp()));
   }
 

@@ -159,7 +159,7 @@ final class Refusals {
                         /* schemaVersion= */ 1,
                         process.firstVersion(),
                         command.envelope().version(),
-                        Notes.asState(message),
+                        Memos.asState(message),
                         subject)));
   }
 
@@ -170,7 +170,7 @@ final class Refusals {
         page -> {
           for (StreamDomainEvent<?> event : page.events()) {
             if (event.payload() instanceof ProcessCommandAnswered answer
-                && Notes.string(event, EXCEPTION).isPresent()
+                && Memos.string(event, EXCEPTION).isPresent()
                 && answers.size() < MAX_LISTED) {
               answers.put(answer.id(), event);
             }
@@ -199,7 +199,7 @@ final class Refusals {
                 new ProcessInfo.RefusedCommand(
                     command.toMessage(),
                     answer.recordedAt(),
-                    Notes.string(answer, EXCEPTION).orElseThrow(),
-                    saved.flatMap(Notes::contentOf)));
+                    Memos.string(answer, EXCEPTION).orElseThrow(),
+                    saved.flatMap(Memos::contentOf)));
   }
 }

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
  * @param envelope the {@link ProcessCommandQueued} or {@link ProcessDeadlineSet} that follows the
  *     message, and says when and where it goes
  * @param parts the message, unless it is deleted, or an upcaster drops or splits it
- * @param failedAt the version of the first note that says that the command has failed; 0 if none
+ * @param failedAt the version of the first memo that says that the command has failed; 0 if none
  */
 record StoredMessage(
     String processId,
     StreamDomainEvent<?> envelope,
     List<StreamDomainEvent<?>> parts,
     long failedAt) {
-  /** The entry of the metadata that marks a repeated envelope as the note of a failure. */
+  /** The entry of the metadata that marks a repeated envelope as the memo of a failure. */
   static final String FAILED = "failedCommand";
 
   /** The entry of the metadata that has the time of a step for an event. */
@@ -39,9 +39,9 @@ record StoredMessage(
     return payload instanceof ProcessCommandQueued it ? Optional.of(it.id()) : Optional.empty();
   }
 
-  static boolean isNoteOfFailure(StreamDomainEvent<?> event) {
+  static boolean isMemoOfFailure(StreamDomainEvent<?> event) {
     return event.payload() instanceof ProcessCommandQueued
-        && Notes.string(event, FAILED).isPresent();
+        && Memos.string(event, FAILED).isPresent();
   }
 
   String id() {
@@ -63,7 +63,7 @@ record StoredMessage(
 
   /** When the event that has caused it was recorded; empty if a deadline or an answer has. */
   Optional<Long> inputMillis() {
-    return Notes.number(envelope, INPUT_TIME);
+    return Memos.number(envelope, INPUT_TIME);
   }
 
   /** Whether there is nothing to deliver. */

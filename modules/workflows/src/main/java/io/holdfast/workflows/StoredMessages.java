@@ -95,7 +95,7 @@ record StoredMessages(TypedStreams<Object> streams) {
 
     private void add(StreamDomainEvent<?> event) {
       Optional<String> id = StoredMessage.idIn(event.payload());
-      if (StoredMessage.isNoteOfFailure(event)) {
+      if (StoredMessage.isMemoOfFailure(event)) {
         failedAt.put(id.orElseThrow(), event.version());
       } else if (event.version() == oldestMessageVersion()) {
         found.getFirst().parts().add(event);

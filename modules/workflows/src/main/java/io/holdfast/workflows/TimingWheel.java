@@ -146,7 +146,7 @@ final class TimingWheel {
       DeadlineQueued deadline = withoutStaleBackoff(given, now);
       String slot = isChore(deadline) ? choresId() : slotFor(deadline.attemptMillis(), now);
       String error = errors.get(given);
-      EventMetadata metadata = Notes.metadata(error == null ? Map.of() : Map.of(ERROR, error));
+      EventMetadata metadata = Memos.metadata(error == null ? Map.of() : Map.of(ERROR, error));
       bySlot
           .computeIfAbsent(slot, id -> new ArrayList<>())
           .add(NewEvent.of(deadline).withMetadata(metadata));

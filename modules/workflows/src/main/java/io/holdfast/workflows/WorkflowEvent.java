@@ -30,7 +30,7 @@ public sealed interface WorkflowEvent {
 
   /**
    * An input had no effect. The event has the input's id, so that it is not processed again. The
-   * module's notes, whose content is their metadata, have this payload, too.
+   * module's bookkeeping events, whose content is their metadata, have this payload, too.
    */
   record ProcessInputIgnored() implements WorkflowEvent {}
 

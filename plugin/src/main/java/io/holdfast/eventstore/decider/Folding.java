@@ -101,7 +101,7 @@ final class Folding<S, E> {
   }
 
   /** Supplies the state after the events that are decided by now. Use it when they are stored. */
-  Supplier<S> mark() {
+  Supplier<S> capture() {
     return service.decider instanceof WholeStream<?, ?, ?>
         ? model()::state // the present model, which has these events already
         : () -> folded.model().state(); // the later model, which gets them with the append

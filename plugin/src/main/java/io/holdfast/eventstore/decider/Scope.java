@@ -16,12 +16,12 @@ import java.util.function.Supplier;
  * The streams on which a decision depends, and their combined state {@code S}. A command to one
  * stream uses {@link #of}. A transfer joins the scopes of two accounts with {@link #and}.
  *
- * @param mark notes the present point, and returns a supplier of the state there, for use after the
- *     append. If commands 1 and 2 share an append, {@link Group} marks between their decisions. So
- *     the result of 1 has the state with the events of 1, but without those of 2
+ * @param capture records the present point, and returns a supplier of the state there, for use
+ *     after the append. If commands 1 and 2 share an append, {@link Group} captures between their
+ *     decisions. So the result of 1 has the state with the events of 1, but without those of 2
  * @param shown runs a decision on the present state, and returns its new events by stream id
  */
-record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, Shown<S> shown) {
+record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> capture, Shown<S> shown) {
   /** Lends the state for one call, so that a decision's changes to it do not last. */
   interface Shown<S> {
     Map<String, ? extends List<?>> to(Function<S, Map<String, ? extends List<?>>> decision);
@@ -52,7 +52,7 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
   }
 
   static <S> Scope<S> of(String streamId, Folding<S, ?> stream) {
-    return new Scope<>(Map.of(streamId, stream), stream::mark, stream::show);
+    return new Scope<>(Map.of(streamId, stream), stream::capture, stream::show);
   }
 
   /** See {@link Folding#savepoint}. */
@@ -65,8 +65,8 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
   <R> Scope<R> map(Function<S, R> convert) {
     return new Scope<>(
         streams,
-        /* mark= */ () -> {
-          Supplier<S> state = mark.get();
+        /* capture= */ () -> {
+          Supplier<S> state = capture.get();
           return () -> convert.apply(state.get());
         },
         /* shown= */ decision -> shown.to(convert.andThen(decision)));
@@ -77,9 +77,9 @@ record Scope<S>(Map<String, Folding<?, ?>> streams, Supplier<Supplier<S>> mark, 
     all.putAll(others.streams);
     return new Scope<>(
         all,
-        /* mark= */ () -> {
-          Supplier<S> these = mark.get();
-          Supplier<T> those = others.mark.get();
+        /* capture= */ () -> {
+          Supplier<S> these = capture.get();
+          Supplier<T> those = others.capture.get();
           return () -> join.apply(these.get(), those.get());
         },
         /* shown= */ decision ->

@@ -39,7 +39,7 @@ record Step(
     Runnable undo = scope.savepoint();
     try {
       Map<String, List<NewEvent<?>>> events = applyToState(command, scope, decided);
-      Supplier<S> state = scope.mark().get();
+      Supplier<S> state = scope.capture().get();
       return new Step(command, events, results, () -> command.reply().accepting(state, results));
     } catch (Throwable thrown) { // The decision itself has not thrown it, so it is no refusal.
       undo.run();

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.GroupCommit;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.StorageException;
+import io.holdfast.internal.reserved.ReservedSubjects;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.apache.pekko.util.ByteString;
  *
  * <p>The log is stored in the table of keys. Its rows look like erased subjects, so that earlier
  * releases skip them. A row's value stands in place of the encrypted key. If {@code anna} is the
- * seventh erasure, it has these rows, each with the {@link #PREFIX}:
+ * seventh erasure, it has these rows, each with a {@linkplain ReservedSubjects prefix}:
  *
  * <ul>
  *   <li>{@code 7 = anna}, the entry. The first conditional write wins a number;
@@ -37,23 +38,17 @@ import org.apache.pekko.util.ByteString;
  * {@code of:anna}, because a retry raises {@code last} to it.
  */
 public final class ErasureLog {
-  /** Earlier releases reserved no prefix. The random part keeps it clear of their subjects. */
-  public static final String PREFIX = "holdfast:erasure:1980842d41385a41:";
-
-  private static final String LAST = PREFIX + "last";
-  private static final String OF_SUBJECT = PREFIX + "of:";
-
   /**
    * A reader's place: the last entry that it has handled.
    *
    * @param millis tells the entry from another one that gets its number after a restore
    */
-  public record Mark(long number, long millis) {
-    public static final Mark NONE = new Mark(0, 0);
+  public record Cursor(long number, long millis) {
+    public static final Cursor NONE = new Cursor(0, 0);
 
-    public static Mark parse(String text) {
+    public static Cursor parse(String text) {
       String[] parts = text.split(":", 2);
-      return new Mark(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
+      return new Cursor(Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
     public String text() {
@@ -61,7 +56,7 @@ public final class ErasureLog {
     }
   }
 
-  public record Entry(Mark mark, String subject) {}
+  public record Entry(Cursor cursor, String subject) {}
 
   private final SubjectKeyStore rows;
 
@@ -97,7 +92,7 @@ public final class ErasureLog {
             .thenCompose(
                 found ->
                     found.isPresent()
-                        ? raiseLast(found.get().mark().number())
+                        ? raiseLast(found.get().cursor().number())
                         : appends.join(subject)));
   }
 
@@ -121,16 +116,20 @@ public final class ErasureLog {
     if (left.isEmpty()) {
       return completedFuture(filledTo);
     }
-    return completedFuture(LAST) // If the store throws, the stage fails.
+    // If the store throws, the stage fails.
+    return completedFuture(ReservedSubjects.LAST_ERASURE)
         .thenCompose(this::readNumber)
         .thenCompose(last -> fill(Math.max(last, filledTo) + 1, left, numbers))
         .thenCompose(end -> insert(left, end, numbers));
   }
 
-  /** Offers consecutive numbers to the subjects, notes the winners, and returns the last number. */
+  /**
+   * Offers consecutive numbers to the subjects, records the winners, and returns the last number.
+   */
   private CompletionStage<Long> fill(long first, List<String> subjects, Map<String, Long> numbers) {
     return Stages.results(
-            subjects.size(), i -> rows.create(row(PREFIX + (first + i), subjects.get(i))))
+            subjects.size(),
+            i -> rows.create(row(ReservedSubjects.erasure(first + i), subjects.get(i))))
         .thenApply(
             winners -> {
               for (int i = 0; i < winners.size(); i++) {
@@ -145,12 +144,14 @@ public final class ErasureLog {
         subjects,
         subject ->
             rows.overwrite(
-                row(OF_SUBJECT + subject, requireNonNull(numbers.get(subject)).toString())));
+                row(
+                    ReservedSubjects.erasureOf(subject),
+                    requireNonNull(numbers.get(subject)).toString())));
   }
 
   private CompletionStage<Void> raiseLast(long number) {
-    StoredKey wanted = row(LAST, Long.toString(number));
-    return rows.read(LAST)
+    StoredKey wanted = row(ReservedSubjects.LAST_ERASURE, Long.toString(number));
+    return rows.read(ReservedSubjects.LAST_ERASURE)
         .thenCompose(
             found -> found.isPresent() ? completedFuture(found.get()) : rows.create(wanted))
         .thenCompose(
@@ -178,7 +179,7 @@ public final class ErasureLog {
   private CompletionStage<Optional<Entry>> readEntry(long number) {
     return number == 0
         ? completedFuture(Optional.empty())
-        : rows.read(PREFIX + number)
+        : rows.read(ReservedSubjects.erasure(number))
             .thenApply(
                 found ->
                     found.filter(row -> row.encrypted().nonEmpty()).map(row -> entry(number, row)));
@@ -186,12 +187,12 @@ public final class ErasureLog {
 
   private static Entry entry(long number, StoredKey row) {
     long millis = requireNonNull(row.erasedAt()).toEpochMilli();
-    return new Entry(new Mark(number, millis), row.encrypted().utf8String());
+    return new Entry(new Cursor(number, millis), row.encrypted().utf8String());
   }
 
   /** A number that includes all completed erasures; 0 if there is none. */
   public CompletionStage<Long> last() {
-    return readNumber(LAST);
+    return readNumber(ReservedSubjects.LAST_ERASURE);
   }
 
   /** The first entry after a number, up to another one. A restore may have left gaps. */
@@ -209,30 +210,32 @@ public final class ErasureLog {
         .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
   }
 
-  /** The mark of a reader that has handled all completed erasures. */
-  public CompletionStage<Mark> end() {
+  /** The cursor of a reader that has handled all completed erasures. */
+  public CompletionStage<Cursor> end() {
     return last()
         .thenCompose(this::readEntry)
-        .thenApply(found -> found.map(Entry::mark).orElse(Mark.NONE));
+        .thenApply(found -> found.map(Entry::cursor).orElse(Cursor.NONE));
   }
 
   public CompletionStage<Optional<Entry>> find(String subject) {
-    return readNumber(OF_SUBJECT + subject)
+    return readNumber(ReservedSubjects.erasureOf(subject))
         .thenCompose(this::readEntry)
         .thenApply(found -> found.filter(entry -> entry.subject().equals(subject)));
   }
 
-  /** The mark; or {@link Mark#NONE} if it is of another log, or a restore has lost its entry. */
-  public CompletionStage<Mark> verified(Mark mark) {
-    return readEntry(mark.number())
-        .thenApply(found -> found.map(Entry::mark).filter(mark::equals).orElse(Mark.NONE));
+  /**
+   * The cursor; or {@link Cursor#NONE} if it is of another log, or a restore has lost its entry.
+   */
+  public CompletionStage<Cursor> verified(Cursor cursor) {
+    return readEntry(cursor.number())
+        .thenApply(found -> found.map(Entry::cursor).filter(cursor::equals).orElse(Cursor.NONE));
   }
 
-  /** The mark that all these readers have reached. Only verified marks can be compared. */
-  public CompletionStage<Mark> earliest(List<Mark> marks) {
-    return Stages.results(marks.stream().distinct().toList(), this::verified)
+  /** The cursor that all these readers have reached. Only verified cursors can be compared. */
+  public CompletionStage<Cursor> earliest(List<Cursor> cursors) {
+    return Stages.results(cursors.stream().distinct().toList(), this::verified)
         .thenApply(
-            all -> all.stream().min(Comparator.comparingLong(Mark::number)).orElse(Mark.NONE));
+            all -> all.stream().min(Comparator.comparingLong(Cursor::number)).orElse(Cursor.NONE));
   }
 
   /** Whether the key is destroyed, by a read that begins now. */

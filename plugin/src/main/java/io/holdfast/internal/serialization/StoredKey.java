@@ -3,6 +3,7 @@ package io.holdfast.internal.serialization;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.reserved.ReservedSubjects;
 import java.time.Instant;
 import java.util.Optional;
 import org.apache.pekko.util.ByteString;
@@ -18,12 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredKey(
     String subject, ByteString encrypted, @Nullable Instant createdAt, @Nullable Instant erasedAt) {
-  /**
-   * A subject without payloads. A node makes no key before it has decrypted the key of this one.
-   * Otherwise, a node with a wrong master key would store keys that no other node could use.
-   */
-  public static final String MASTER_KEY_CHECK = "holdfast:master-key";
-
   public StoredKey {
     requireNonNull(subject, "subject");
     requireNonNull(encrypted, "encrypted");
@@ -31,12 +26,12 @@ public record StoredKey(
 
   /** Why an application cannot have a subject with this id; empty if it can. */
   public static Optional<String> problem(String subject) {
-    if (subject.startsWith(ErasureLog.PREFIX)) {
+    if (ReservedSubjects.isInErasureLog(subject)) {
       return Optional.of(
           "subject '%s' begins with '%s', which belongs to Holdfast's log of erasures; use another id"
-              .formatted(subject, ErasureLog.PREFIX));
+              .formatted(subject, ReservedSubjects.ERASURE_PREFIX));
     }
-    return subject.equals(MASTER_KEY_CHECK)
+    return subject.equals(ReservedSubjects.MASTER_KEY_CHECK)
         ? Optional.of(
             "subject '%s' belongs to Holdfast: its key shows whether a master key is the right one"
                 .formatted(subject))

@@ -114,7 +114,7 @@ public final class MemorySubscriptions implements SubscriptionStore {
         : failure;
   }
 
-  /** Throws if the subscription is missing, or is marked as deleted or renamed. */
+  /** Throws if the subscription is missing, or is retired by a deletion or renaming. */
   private synchronized Subscription requireInService(String name) {
     return Retirement.requireInService(stored(name));
   }

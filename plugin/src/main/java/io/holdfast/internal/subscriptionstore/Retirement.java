@@ -3,6 +3,7 @@ package io.holdfast.internal.subscriptionstore;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.holdfast.internal.reserved.SubscriptionsKeys;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -11,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mark that takes a subscription's name out of service, while {@code SubscriptionNames} deletes
- * or renames it. The mark is stored as {@code ! STAGE token copy other build} in the column that
+ * Takes a subscription's name out of service, while {@code SubscriptionNames} deletes or renames
+ * it. The retirement is stored as {@code ! STAGE token copy other build} in the column that
  * otherwise names the build whose nodes may run the subscription. So every node stops its
  * instances. Nodes of earlier releases cannot parse it, and never replace it.
  *
@@ -20,12 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param copy an id for each insert of the new name's row. {@code RENAMED} repeats that of the row
  *     that got the offsets, so that a stalled caller's later, empty row never goes into service
  * @param other the other name of a renaming; empty in a deletion
- * @param build the one that the mark has replaced
+ * @param build the one that the retirement has replaced
  */
 public record Retirement(Stage stage, UUID token, UUID copy, String other, @Nullable String build) {
-  private static final String PREFIX = "! ";
-
-  /** The mark that begins a deletion or renaming. Its {@code copy} has no meaning yet. */
+  /** The retirement that begins a deletion or renaming. Its {@code copy} has no meaning yet. */
   public static Retirement first(Stage stage, UUID token, String other, @Nullable String build) {
     return new Retirement(stage, token, token, other, build);
   }
@@ -50,7 +49,7 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
   }
 
   public static Optional<Retirement> in(@Nullable String column) {
-    if (column == null || !column.startsWith(PREFIX)) {
+    if (column == null || !column.startsWith(SubscriptionsKeys.RETIREMENT_PREFIX)) {
       return Optional.empty();
     }
     String[] words = column.split(" ", 6);
@@ -66,14 +65,14 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
   /**
    * The definition of a subscription that is in service.
    *
-   * @throws RetiredException if there is none, or if it is marked
+   * @throws RetiredException if there is none, or if it is retired
    */
   public static Subscription requireInService(Optional<Subscription> found) {
     Subscription stored =
         found.orElseThrow(() -> new RetiredException("it was deleted; start it again"));
-    Optional<Retirement> mark = in(stored.build());
-    if (mark.isPresent()) {
-      throw new RetiredException(mark.get().explanation());
+    Optional<Retirement> retirement = in(stored.build());
+    if (retirement.isPresent()) {
+      throw new RetiredException(retirement.get().explanation());
     }
     return stored;
   }
@@ -86,7 +85,13 @@ public record Retirement(Stage stage, UUID token, UUID copy, String other, @Null
   public String text() {
     String encodedOther = URLEncoder.encode(other, UTF_8);
     return "%s%s %s %s %s %s"
-        .formatted(PREFIX, stage, token, copy, encodedOther, build == null ? "" : build);
+        .formatted(
+            SubscriptionsKeys.RETIREMENT_PREFIX,
+            stage,
+            token,
+            copy,
+            encodedOther,
+            build == null ? "" : build);
   }
 
   public String explanation() {

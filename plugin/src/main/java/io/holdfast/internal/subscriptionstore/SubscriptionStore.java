@@ -194,7 +194,7 @@ public interface SubscriptionStore {
   /** The definition. Fails with {@link Retirement.RetiredException} if deleted or renamed. */
   CompletionStage<Subscription> read(String name);
 
-  /** Like {@link #read}, but also if its {@code build} marks it as deleted or renamed. */
+  /** Like {@link #read}, but also if its {@code build} is a {@link Retirement}. */
   CompletionStage<Optional<Subscription>> find(String name);
 
   /** Stores a definition as it is. Returns false if there is one of that name. */
@@ -216,7 +216,7 @@ public interface SubscriptionStore {
   /** The definitions of some subscriptions, with one request. */
   CompletionStage<Map<String, Subscription>> readEach(List<String> names);
 
-  /** All definitions by name, also those that are marked as deleted or renamed. */
+  /** All definitions by name, also those that have a {@link Retirement}. */
   CompletionStage<SortedMap<String, Subscription>> findAll();
 
   /** A request, which has the row of an instance that cannot exist. */

@@ -96,7 +96,7 @@ final class WayBack {
 
   private static StorageException tooEarly(String feature, SchemaVersion version) {
     return new StorageException(
-        ("%s needs schema version 8, and the keyspace has schema version %s, whose earlier builds"
+        ("%s needs schema version 8, and the keyspace has schema version %s. A node that supports only that version"
                 + " could not run the subscription any more. When all nodes have this build, run"
                 + " `holdfast schema migrate`")
             .formatted(feature, version.number()),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.serialization;
 
-import static io.holdfast.internal.serialization.ErasureLog.PREFIX;
+import static io.holdfast.internal.reserved.ReservedSubjects.ERASURE_PREFIX;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -103,7 +103,7 @@ class ErasureLogTest {
     final List<Runnable> pending = new ArrayList<>();
     final Set<String> followed = new HashSet<>();
     int conditionalWrites;
-    private long mark;
+    private long cursor;
 
     Table(Bug bug, Supplier<Boolean> fails) {
       this.bug = bug;
@@ -120,8 +120,8 @@ class ErasureLogTest {
         pending.add(
             () -> {
               T result = effect.get();
-              while (mark < number("last")) {
-                value(Long.toString(++mark)).ifPresent(followed::add);
+              while (cursor < number("last")) {
+                value(Long.toString(++cursor)).ifPresent(followed::add);
               }
               answer.complete(result);
             });
@@ -130,7 +130,8 @@ class ErasureLogTest {
     }
 
     private Optional<String> value(String name) {
-      return Optional.ofNullable(rows.get(PREFIX + name)).map(row -> row.encrypted().utf8String());
+      return Optional.ofNullable(rows.get(ERASURE_PREFIX + name))
+          .map(row -> row.encrypted().utf8String());
     }
 
     private long number(String name) {
@@ -139,11 +140,11 @@ class ErasureLogTest {
 
     private static StoredKey row(String name, Object value) {
       ByteString bytes = ByteString.fromString(value.toString());
-      return new StoredKey(PREFIX + name, bytes, null, Instant.EPOCH);
+      return new StoredKey(ERASURE_PREFIX + name, bytes, null, Instant.EPOCH);
     }
 
     private long set(String name, long number) {
-      rows.put(PREFIX + name, row(name, number));
+      rows.put(ERASURE_PREFIX + name, row(name, number));
       return number;
     }
 
@@ -178,7 +179,7 @@ class ErasureLogTest {
     }
 
     private StoredKey plant(StoredKey stored) {
-      String name = stored.subject().substring(PREFIX.length());
+      String name = stored.subject().substring(ERASURE_PREFIX.length());
       boolean isEntry = Character.isDigit(name.charAt(0));
       if (isEntry && bug == Bug.INDEXES_EARLY) {
         set("of:" + stored.encrypted().utf8String(), Long.parseLong(name));

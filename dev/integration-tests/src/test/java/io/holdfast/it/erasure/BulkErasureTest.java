@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.SingleNode;
 import io.holdfast.eventstore.subscription.DurableSubscription;
-import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestConfig;
@@ -72,7 +72,8 @@ class BulkErasureTest {
   }
 
   private static boolean writesEntry(CqlGate.Request request) {
-    return isConditional(request) && request.keys().get(0).matches(ErasureLog.PREFIX + "\\d+");
+    return isConditional(request)
+        && request.keys().get(0).matches(ReservedSubjects.ERASURE_PREFIX + "\\d+");
   }
 
   /** {@code ErasureLogTest} counts the round trips, and the writes of the row {@code last}. */
@@ -84,7 +85,7 @@ class BulkErasureTest {
     assertThat(
             requests.stream()
                 .filter(BulkErasureTest::isConditional)
-                .filter(request -> !request.mentions(ErasureLog.PREFIX + "last"))
+                .filter(request -> !request.mentions(ReservedSubjects.LAST_ERASURE))
                 .count())
         .isEqualTo(2L * subjects.size());
 

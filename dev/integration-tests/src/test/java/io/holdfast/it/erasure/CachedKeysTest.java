@@ -15,7 +15,7 @@ import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
-import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.it.erasure.ErasureGuideTest.BookingEvent;
 import io.holdfast.it.erasure.ErasureGuideTest.Guests;
@@ -230,7 +230,7 @@ class CachedKeysTest {
     get(
         rows.overwrite(
             new StoredKey(
-                ErasureLog.PREFIX + "last", ByteString.fromString("?"), null, Instant.EPOCH)));
+                ReservedSubjects.LAST_ERASURE, ByteString.fromString("?"), null, Instant.EPOCH)));
 
     failure(newStore().subjects().erase("ann"), UnknownOutcomeException.class);
 

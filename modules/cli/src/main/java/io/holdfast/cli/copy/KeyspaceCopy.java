@@ -20,6 +20,7 @@ import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.StreamOwnership;
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -133,7 +134,7 @@ final class KeyspaceCopy {
     retryOrReport(
         id,
         () -> {
-          if (key.subject().startsWith(ErasureLog.PREFIX)) {
+          if (ReservedSubjects.isInErasureLog(key.subject())) {
             return; // No key, but a row of the log. The target numbers its erasures itself.
           } else if (key.isErased()) {
             Answers.get(erasures.erase(key.subject()));
@@ -143,7 +144,7 @@ final class KeyspaceCopy {
           if (stored.isErased()) {
             addProblem(id, "it is erased in the target, so its events cannot be read there");
           } else if (!Objects.equals(stored.createdAt(), key.createdAt())
-              && !key.subject().equals(StoredKey.MASTER_KEY_CHECK)) {
+              && !key.subject().equals(ReservedSubjects.MASTER_KEY_CHECK)) {
             // The time of creation tells keys apart. The key of MASTER_KEY_CHECK may differ,
             // because it encrypts no payload.
             addProblem(

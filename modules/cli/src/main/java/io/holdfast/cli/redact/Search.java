@@ -15,7 +15,7 @@ import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
-import io.holdfast.internal.subscription.operations.StoredRequest;
+import io.holdfast.internal.reserved.SubscriptionInstancesKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -132,7 +132,7 @@ final class Search {
 
   private void checkInstance(Row row, Supplier<String> place) {
     boolean isSuspect = !events.streams().isEmpty();
-    if (row.getInt("instance") <= StoredRequest.FIRST_ROW && secret.isIn(row)) {
+    if (SubscriptionInstancesKeys.isRequest(row.getInt("instance")) && secret.isIn(row)) {
       planWrite(Plan.Kind.REQUEST, place.get(), DELETE_REQUEST, row);
     } else {
       checkError(row, place, INSTANCE_ERROR, isSuspect);

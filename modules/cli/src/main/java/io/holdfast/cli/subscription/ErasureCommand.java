@@ -10,8 +10,8 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.KeyspaceReader;
 import io.holdfast.internal.serialization.ErasureLog;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.node.ErasureReport;
 import io.holdfast.internal.subscriptionstore.Retirement;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -60,7 +60,7 @@ final class ErasureCommand extends KeyspaceCommand {
       Optional<Entry> erasure = Answers.get(log.find(subject));
       if (erasure.isEmpty()) {
         return absent(
-            "Subscriptions know of no erasure of subject '%s'. Check the id, and run 'holdfast erase', also if an earlier release has erased it."
+            "Subscriptions know of no erasure of subject '%s'. Check the id, and run 'holdfast erase', even if its key is already destroyed."
                 .formatted(Printable.of(subject)));
       }
       SubscriptionStore store = node.subscriptions();
@@ -95,12 +95,12 @@ final class ErasureCommand extends KeyspaceCommand {
     List<Integer> waiting = new ArrayList<>();
     for (int instance = 0; instance < found.instances(); instance++) {
       // Erasures are numbered. An instance with a callback reports the last one it has handled.
-      Optional<Mark> handled =
+      Optional<Cursor> handled =
           Answers.get(new ErasureReport(store, name, instance).read(found.generation()));
       hasCallback |= handled.isPresent();
       // After a restore, the reported number may belong to another erasure. It then counts as none.
-      long handledTo = Answers.get(log.verified(handled.orElse(Mark.NONE))).number();
-      if (handledTo < erasure.mark().number()) {
+      long handledTo = Answers.get(log.verified(handled.orElse(Cursor.NONE))).number();
+      if (handledTo < erasure.cursor().number()) {
         waiting.add(instance);
       }
     }

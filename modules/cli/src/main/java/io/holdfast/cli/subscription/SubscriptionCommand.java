@@ -30,7 +30,7 @@ abstract class SubscriptionCommand extends KeyspaceCommand {
           "There is no subscription '%s' in keyspace '%s'. There are: %s"
               .formatted(name, keyspace.keyspace(), all.keySet()));
     }
-    // A deletion or a renaming leaves its mark in the place of the subscription's build.
+    // A deletion or a renaming leaves its retirement in the place of the subscription's build.
     Optional<Retirement> retirement =
         Retirement.in(subscription == null ? null : subscription.build());
     if (retirement.isPresent() && needsService()) {

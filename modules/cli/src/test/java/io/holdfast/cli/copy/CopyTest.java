@@ -23,6 +23,7 @@ import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.SubjectKeyStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.StoredSnapshot;
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -109,8 +110,8 @@ class CopyTest {
       get(keys.create(key("bob", 1)));
       get(new ErasureLog(keys).erase("bob"));
       // Each keyspace that was used has one; it belongs to no event.
-      get(keys.create(key(StoredKey.MASTER_KEY_CHECK, 1)));
-      get(copies.create(key(StoredKey.MASTER_KEY_CHECK, 2)));
+      get(keys.create(key(ReservedSubjects.MASTER_KEY_CHECK, 1)));
+      get(copies.create(key(ReservedSubjects.MASTER_KEY_CHECK, 2)));
       assertThat(copy().code()).isEqualTo(ExitCode.FINE);
       assertThat(get(copies.read("ann"))).contains(ann);
       assertThat(get(new ErasureLog(copies).find("bob"))).isPresent();

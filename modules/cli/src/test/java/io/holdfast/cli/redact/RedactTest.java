@@ -36,7 +36,7 @@ import io.holdfast.internal.cassandra.events.EventRow.StreamEvent;
 import io.holdfast.internal.cassandra.events.EventRows;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.fence.StreamOwnership;
-import io.holdfast.internal.subscription.operations.StoredRequest;
+import io.holdfast.internal.reserved.SubscriptionInstancesKeys;
 import io.holdfast.serialization.CompressingEventSerializer;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.JsonEventSerializer;
@@ -222,7 +222,7 @@ class RedactTest {
     // The answer to a command that was killed.
     execute(
         "INSERT INTO KS.subscription_instances (name, instance, owner, state) VALUES ('mail', %s, now(), '%s') IF NOT EXISTS"
-            .formatted(StoredRequest.FIRST_ROW, PASSWORD));
+            .formatted(SubscriptionInstancesKeys.FIRST_REQUEST, PASSWORD));
 
     // Each run cleans the four streams again, and then makes a few more changes.
     Result run = assertCode(3, tool.failingAt("Change 3 ", "redact", secret, "--apply", "-y"));

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * The application's own tables stay as they are. Thread-safe.
  *
  * <p>{@link SubscriptionNames} calls this, for {@code JdbcReadModel} and for the command-line tool.
- * Before a change, it has stored a <em>mark</em> in Cassandra, which stops the read model's
+ * Before a change, it has stored a <em>retirement</em> in Cassandra, which stops the read model's
  * <em>instances</em>: the workers that share its streams, each with one row in {@code
  * holdfast_offsets}. A slow instance may still be in a transaction. So each change is one
  * transaction with these steps, here for a read model with 2 instances:
@@ -30,9 +30,9 @@ import java.util.concurrent.CompletionStage;
  *   <li>Lock the offsets that exist, say that of instance 0. This waits for its transaction.
  *   <li>Insert an offset for instance 1, which has stored none yet. A missing row cannot be locked,
  *       but now that instance's own first insert has to wait.
- *   <li>Confirm that the mark is still in Cassandra, and roll back if not. Another caller may have
- *       finished the deletion meanwhile, and the rows may be those of a new read model with this
- *       name.
+ *   <li>Confirm that the retirement is still in Cassandra, and roll back if not. Another caller may
+ *       have finished the deletion meanwhile, and the rows may be those of a new read model with
+ *       this name.
  *   <li>Delete or rename the rows in all four tables.
  * </ol>
  */

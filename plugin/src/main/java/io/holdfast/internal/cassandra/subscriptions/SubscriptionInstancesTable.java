@@ -14,6 +14,7 @@ import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.reserved.SubscriptionInstancesKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -91,12 +92,6 @@ public final class SubscriptionInstancesTable {
       DEFINITION.statement(
           "SELECT name, owner, generation, feed_offset, state, attempts, error, reported_at, pulse"
               + " FROM %s.subscription_instances WHERE name IN ? AND instance = ?");
-
-  /** The {@code instance} of a pulse's row. Its {@code name} is the pulse's id. */
-  private static final int PULSE = -2;
-
-  /** The {@code instance} of the row whose owner may replay parked events. */
-  private static final int REPLAYS = -1;
 
   private record BeatRead(String pulse, CompletableFuture<Optional<Instant>> beat) {}
 
@@ -204,7 +199,9 @@ public final class SubscriptionInstancesTable {
     int seconds = (int) Math.min(kept.toSeconds() + 1, Duration.ofDays(365).toSeconds());
     return requests
         .send(
-            statements.get(BEAT).bind(seconds, at, pulse.toString(), PULSE),
+            statements
+                .get(BEAT)
+                .bind(seconds, at, pulse.toString(), SubscriptionInstancesKeys.PULSE),
             "report the idle subscriptions of pulse %s",
             pulse)
         .thenApply(stored -> null);
@@ -223,7 +220,7 @@ public final class SubscriptionInstancesTable {
             reads.stream().map(BeatRead::pulse).distinct().toList(),
             some ->
                 requests.readAll(
-                    statements.get(SELECT_BEATS).bind(some, PULSE),
+                    statements.get(SELECT_BEATS).bind(some, SubscriptionInstancesKeys.PULSE),
                     () -> "read the pulses of subscriptions"))
         .thenAccept(
             rows -> {
@@ -241,7 +238,14 @@ public final class SubscriptionInstancesTable {
       String name, @Nullable UUID before, @Nullable UUID next, Duration time) {
     return requests
         .send(
-            statements.get(LEASE).bind((int) time.toSeconds(), next, name, REPLAYS, before),
+            statements
+                .get(LEASE)
+                .bind(
+                    (int) time.toSeconds(),
+                    next,
+                    name,
+                    SubscriptionInstancesKeys.REPLAY_LOCK,
+                    before),
             "change the lease for replays of subscription '%s'",
             name)
         .thenApply(result -> result.wasApplied() || isHeldAlready(result, next));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore.encryption;
 
-import static io.holdfast.internal.serialization.StoredKey.MASTER_KEY_CHECK;
+import static io.holdfast.internal.reserved.ReservedSubjects.MASTER_KEY_CHECK;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 

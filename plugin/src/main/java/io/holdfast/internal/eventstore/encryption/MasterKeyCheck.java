@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore.encryption;
 
-import static io.holdfast.internal.serialization.StoredKey.MASTER_KEY_CHECK;
+import static io.holdfast.internal.reserved.ReservedSubjects.MASTER_KEY_CHECK;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
 import java.time.Duration;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a store with a wrong master key from making keys that other nodes cannot read: it must
- * decrypt the test key {@link StoredKey#MASTER_KEY_CHECK}. Each check reads that key, because a
- * {@link KeyRotation} on any node may have changed it. Only its decryption is cached. Thread-safe.
+ * decrypt the test key {@link ReservedSubjects#MASTER_KEY_CHECK}. Each check reads that key,
+ * because a {@link KeyRotation} on any node may have changed it. Only its decryption is cached.
+ * Thread-safe.
  */
 final class MasterKeyCheck {
   private record Passed(ByteString encrypted, long sinceNanos) {}

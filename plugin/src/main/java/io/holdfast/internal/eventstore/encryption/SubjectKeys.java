@@ -191,10 +191,10 @@ public final class SubjectKeys {
 
   /** See {@link io.holdfast.eventstore.Subjects#erase}. */
   public CompletionStage<Boolean> erase(String subject) {
-    return erasures.erase(subject, () -> noteErased(subject));
+    return erasures.erase(subject, () -> recordErased(subject));
   }
 
-  private void noteErased(String subject) {
+  private void recordErased(String subject) {
     synchronized (known) {
       known.put(subject, new Known(completedFuture(Optional.of(ERASED)), System.nanoTime()));
     }
@@ -222,7 +222,7 @@ public final class SubjectKeys {
                 .read(subject)
                 .thenAccept(
                     row -> {
-                      row.filter(StoredKey::isErased).ifPresent(erased -> noteErased(subject));
+                      row.filter(StoredKey::isErased).ifPresent(erased -> recordErased(subject));
                       if (row.map(StoredKey::isErased).orElse(true)) {
                         lacksOne.set(true);
                       }

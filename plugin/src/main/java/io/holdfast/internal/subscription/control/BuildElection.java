@@ -49,7 +49,7 @@ public final class BuildElection {
   private final Members members;
   private final Clocks clocks;
   private final Duration heartbeat;
-  private final Duration maxSilence;
+  private final Duration reportTimeout;
 
   /** The subscription's row at the first read of {@link #start}. */
   private volatile @Nullable Subscription rowAtStart;
@@ -68,7 +68,7 @@ public final class BuildElection {
     this.members = members;
     this.clocks = local.clocks();
     this.heartbeat = local.settings().heartbeatInterval();
-    this.maxSilence = heartbeat.multipliedBy(3);
+    this.reportTimeout = heartbeat.multipliedBy(3);
     this.lastWriteAt = clocks.now();
   }
 
@@ -178,21 +178,21 @@ public final class BuildElection {
       otherReportedAt = clocks.now();
     }
     if (last != null && last.token().equals(other.token()) && !hasNewReport) {
-      return clocks.remaining(maxSilence, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
+      return clocks.remaining(reportTimeout, last.since()).isZero() ? Life.NONE : Life.UNCERTAIN;
     }
     lastSign = new SignOfLife(other.token(), report, clocks.now());
     return hasNewReport ? Life.SEEN : Life.UNCERTAIN;
   }
 
-  /** Cassandra could not be read, so the silence of other nodes says nothing. */
+  /** Cassandra could not be read, so missing reports of other nodes prove nothing. */
   synchronized void missedPoll() {
     lastSign = null;
   }
 
   /** For the metrics: how long the reports of another build's instances have been overdue. */
   synchronized Duration unattended() {
-    long silentNanos = otherReportedAt == null ? 0 : clocks.nanosSince(otherReportedAt);
-    return Duration.ofNanos(Math.max(0, silentNanos - maxSilence.toNanos()));
+    long reportAgeNanos = otherReportedAt == null ? 0 : clocks.nanosSince(otherReportedAt);
+    return Duration.ofNanos(Math.max(0, reportAgeNanos - reportTimeout.toNanos()));
   }
 
   private RejectedException refusal(Stored other) {

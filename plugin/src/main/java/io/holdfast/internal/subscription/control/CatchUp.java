@@ -146,7 +146,7 @@ public final class CatchUp {
     private void giveUpIfHandlerIsBusy() {
       if (local.handling().calls().isHandling(instance)) {
         EventsAhead.read(local.reads(definition, instance), definition.offsetOf(instance, reported))
-            .thenAccept(ahead -> noteLag(ahead.lag()))
+            .thenAccept(ahead -> recordLag(ahead.lag()))
             .thenRun(CatchUp.this::giveUp);
       }
     }
@@ -166,7 +166,7 @@ public final class CatchUp {
     private CompletionStage<Optional<Duration>> awaitEvents(Position from, EventsAhead ahead) {
       boolean isListIncomplete = ahead.lag().atLeast(); // too many events, or an unreadable one
       if (isListIncomplete) {
-        noteLag(ahead.lag());
+        recordLag(ahead.lag());
         return completedFuture(Optional.of(local.settings().heartbeatInterval()));
       }
       State state = state();
@@ -199,8 +199,8 @@ public final class CatchUp {
       return local
           .progress()
           .erased(definition, instance)
-          .thenCompose(log::verified) // A mark that the log does not have counts as none.
-          .thenCompose(mark -> log.next(mark.number(), lastErasure))
+          .thenCompose(log::verified) // A cursor that the log does not have counts as none.
+          .thenCompose(cursor -> log.next(cursor.number(), lastErasure))
           .handle(
               (next, failure) ->
                   failure != null
@@ -219,14 +219,14 @@ public final class CatchUp {
       return reported.map(new StatusReader(local)::state).orElse(State.UNKNOWN);
     }
 
-    private void noteLag(Lag lag) {
+    private void recordLag(Lag lag) {
       State state = state();
       var behind = new HandledAnswer.Behind(state, reported.map(Progress::error).orElse(null), lag);
       obstacle =
           timedOut(state, lag, "instance %s %s".formatted(instance, WaitingCalls.text(behind)));
     }
 
-    /** Notes the obstacle, and returns the delay until the next check. */
+    /** Records the obstacle, and returns the delay until the next check. */
     private Optional<Duration> notYet(State state, String details) {
       obstacle = timedOut(state, /* lag= */ null, details);
       return Optional.of(local.settings().pollInterval());

@@ -32,7 +32,7 @@ import org.apache.pekko.pattern.Patterns;
  * alone. Thread-safe.
  *
  * <p>A node shows a fact by running an actor with an agreed name, and others look that name up. The
- * <em>caller</em> shows that it has the subscription, the <em>marker</em> its build, and the
+ * <em>caller</em> shows that it has the subscription, the <em>beacon</em> its build, and the
  * children of the <em>keeper</em> its instances. The <em>witness</em> shows that it has seen an
  * offset in the read model's database: if that database is empty now, it is not new.
  */
@@ -48,10 +48,10 @@ final class ClusterMembers implements Members, OffsetWitnesses {
   private final boolean isHost; // Whether this node has the role for instances.
   private final Duration keepAlive; // How often instances that have ended are started again.
 
-  /** The addresses of the nodes with this build's marker actor, as the receptionist lists them. */
+  /** The addresses of the nodes with this build's beacon actor, as the receptionist lists them. */
   private volatile Set<String> nodesWithOwnBuild = Set.of();
 
-  /** False while the {@link BuildMarker} is withdrawn. */
+  /** False while the {@link BuildBeacon} is withdrawn. */
   private volatile boolean isOffering = true;
 
   ClusterMembers(
@@ -73,8 +73,8 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     this.keepAlive = isAlone ? pollInterval : config.getDuration(SETTINGS + "keep-alive-interval");
   }
 
-  /** The marker runs from before the subscription's start until its stop. */
-  String markerName(Build build) {
+  /** The beacon runs from before the subscription's start until its stop. */
+  String beaconName(Build build) {
     return actorName(build.id());
   }
 
@@ -152,7 +152,7 @@ final class ClusterMembers implements Members, OffsetWitnesses {
 
   @Override
   public CompletionStage<Boolean> anyHas(Build build) {
-    return anyHasActor(others(), List.of(markerName(build)));
+    return anyHasActor(others(), List.of(beaconName(build)));
   }
 
   @Override
@@ -188,7 +188,9 @@ final class ClusterMembers implements Members, OffsetWitnesses {
     return others().filter(member -> !unreachable.contains(member));
   }
 
-  /** Fails if a member is silent. Questions that may ignore lost nodes ask {@link #reachable}. */
+  /**
+   * Fails if a member does not answer. Questions that may ignore lost nodes ask {@link #reachable}.
+   */
   private CompletionStage<Boolean> anyHasActor(Stream<Member> members, List<String> paths) {
     return members
         .flatMap(member -> paths.stream().map(path -> hasActor(member, path)))

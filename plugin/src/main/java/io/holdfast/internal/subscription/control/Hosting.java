@@ -108,7 +108,7 @@ public final class Hosting {
             if (failure == null) {
               polled(local.definition()); // A read may have found a later row meanwhile.
             } else {
-              election.missedPoll(); // Without Cassandra, the silence of others proves nothing.
+              election.missedPoll(); // Without Cassandra, missing reports prove nothing.
               pollLater();
             }
           });
@@ -197,7 +197,7 @@ public final class Hosting {
     }
   }
 
-  /** False while a member is unreachable, or a removed one may still run. Notes new removals. */
+  /** False while a member is unreachable, or a removed one may still run. Records new removals. */
   private boolean canAskAll() {
     Members.View view = members.view();
     if (!removedMembers.containsAll(view.removed())) {

@@ -25,15 +25,15 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * The actor of a node's {@link Hosting}. The instances are its children. A child is at first only a
  * name, which shows other nodes that its number is reserved. {@code BEGIN} makes it an instance.
  *
- * <p>Each node of a build registers a <em>marker</em> actor with Pekko's receptionist. When the
- * list of markers changes, the instances are placed anew.
+ * <p>Each node of a build registers a <em>beacon</em> actor with Pekko's receptionist. When the
+ * list of beacons changes, the instances are placed anew.
  */
 final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   private enum Begin implements Message, NoSerializationVerificationNeeded {
     BEGIN
   }
 
-  private record Markers(Receptionist.Listing listing) implements Message {}
+  private record Beacons(Receptionist.Listing listing) implements Message {}
 
   private final LocalSubscription local;
   private final SubscriptionRegistry registry;
@@ -57,13 +57,13 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
     this.callerActor = callerActor;
     this.hosting = new Hosting(local, /* loop= */ this, members, election, /* instances= */ this);
     ActorRef<Receptionist.Listing> adapter =
-        context.messageAdapter(Receptionist.Listing.class, Markers::new);
+        context.messageAdapter(Receptionist.Listing.class, Beacons::new);
     context.getSystem().receptionist().tell(Receptionist.subscribe(keyOf(local, members), adapter));
   }
 
   /** The key under which the nodes of a build find each other. */
   static ServiceKey<Message> keyOf(LocalSubscription local, ClusterMembers members) {
-    return ServiceKey.create(Message.class, members.markerName(local.build()));
+    return ServiceKey.create(Message.class, members.beaconName(local.build()));
   }
 
   /** Starts the actors of this node, and returns the one for calls of {@code awaitHandled}. */
@@ -116,10 +116,10 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
     callerActor.tell(new CallerActor.Rescaled(instances));
   }
 
-  private void markersChanged(Receptionist.Listing listing) {
+  private void beaconsChanged(Receptionist.Listing listing) {
     members.offeredBy(
         listing.getAllServiceInstances(keyOf(local, members)).stream()
-            .map(marker -> marker.path().address().toString())
+            .map(beacon -> beacon.path().address().toString())
             .collect(Collectors.toSet()));
     hosting.place();
   }
@@ -132,7 +132,7 @@ final class InstanceKeeper extends LoopActor implements Hosting.Instances {
   @Override
   public Receive<Message> createReceive() {
     return receiveCallbacks()
-        .onMessage(Markers.class, markers -> run(() -> markersChanged(markers.listing())))
+        .onMessage(Beacons.class, beacons -> run(() -> beaconsChanged(beacons.listing())))
         .onSignal(
             Terminated.class,
             child -> run(() -> ended(Integer.parseInt(child.getRef().path().name()))))

@@ -201,12 +201,12 @@ final class PassCheck {
         .withRetried()
         .thenApply(
             rows -> {
-              rows.forEach(this::note);
+              rows.forEach(this::remember);
               return List.copyOf(unhandled.values());
             });
   }
 
-  private void note(ParkedEvent row) {
+  private void remember(ParkedEvent row) {
     String stream = row.streamId();
     Optional<AwaitedEvents> awaited =
         Optional.ofNullable(ahead.get(stream)).filter(it -> it.toVersion() >= row.version());

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li><b>Registering:</b> stores the subscription's row, unless it exists.
- *   <li><b>Electing:</b> starts the <em>marker</em>, an empty actor whose name shows other nodes
+ *   <li><b>Electing:</b> starts the <em>beacon</em>, an empty actor whose name shows other nodes
  *       which build (version of the application) runs here. Then the {@link BuildElection} decides
  *       which build may handle events.
  *   <li><b>Started:</b> the {@link InstanceKeeper} runs this node's share of the instances.
@@ -229,22 +229,22 @@ final class SubscriptionStart {
     ClusterMembers members =
         new ClusterMembers(system, actors, prefix, inMemory, registry.settings().pollInterval());
     BuildElection election = new BuildElection(local, members);
-    Optional<BuildMarker> marker = startMarker(local, members);
+    Optional<BuildBeacon> beacon = startBeacon(local, members);
     return retried(election::start)
         .thenApply(
             done -> {
               local.meters(); // Registers them, so that a node without instances shows zeros.
               local.progress().meet(members); // An empty ledger asks them if it has lost offsets.
-              marker.ifPresent(actor -> publishMarker(local, election, actor));
+              beacon.ifPresent(actor -> publishBeacon(local, election, actor));
               return new Started(
                   local, InstanceKeeper.start(actors, local, registry, members, election));
             });
   }
 
-  private Optional<BuildMarker> startMarker(LocalSubscription local, ClusterMembers members) {
+  private Optional<BuildBeacon> startBeacon(LocalSubscription local, ClusterMembers members) {
     return members.view().isHost() // Other nodes lack the role for instances.
         ? Optional.of(
-            new BuildMarker(system, actors, members, InstanceKeeper.keyOf(local, members)))
+            new BuildBeacon(system, actors, members, InstanceKeeper.keyOf(local, members)))
         : Optional.empty();
   }
 
@@ -259,22 +259,22 @@ final class SubscriptionStart {
   }
 
   /**
-   * Publishes the marker, so that other nodes leave a share of the instances to this one. It counts
+   * Publishes the beacon, so that other nodes leave a share of the instances to this one. It counts
    * as work from {@code begin} to {@code end}: {@code local.close()} runs {@code leave}, and waits.
    */
-  private void publishMarker(LocalSubscription local, BuildElection election, BuildMarker marker) {
+  private void publishBeacon(LocalSubscription local, BuildElection election, BuildBeacon beacon) {
     Runnable leave = new Runnable() { // No lambda, because it passes itself to end().
           @Override
           public void run() {
             CompletableFuture<Boolean> leaving =
-                marker.stop().thenCompose(gone -> election.leave()).toCompletableFuture();
+                beacon.stop().thenCompose(gone -> election.leave()).toCompletableFuture();
             CompletionStage<Boolean> left =
                 Stages.limited(LEAVING_TIME, leaving, SharedThreads.workers());
             left.whenComplete((done, failure) -> local.end(this)); // Lets close() complete.
           }
         };
     if (local.begin(leave)) { // False if it is closed already.
-      marker.publish(registry.store()::isFit);
+      beacon.publish(registry.store()::isFit);
     }
   }
 

@@ -26,25 +26,25 @@ import java.util.function.Predicate;
  *
  * <p>An instance may decrypt an event before its subject is erased, and handle it after the
  * callback has cleaned up. That would write the data back. So each instance reads the {@link
- * ErasureLog} between its events; its <em>mark</em> is the last erasure that it has handled. It
- * keeps one invariant: <em>an event takes effect in clear only while the instance's mark is before
- * its erasure.</em>
+ * ErasureLog} between its events; its <em>cursor</em> is the last erasure that it has handled. It
+ * keeps one invariant: <em>an event takes effect in clear only while the instance's cursor is
+ * before its erasure.</em>
  *
  * <ul>
- *   <li>An instance that moves its mark drops the key, and the events that it has decrypted with
+ *   <li>An instance that moves its cursor drops the key, and the events that it has decrypted with
  *       it.
- *   <li>With transactions, the mark is a part of the offset. A late transaction expects the former
- *       offset, and fails. A restore takes the mark back together with the data.
+ *   <li>With transactions, the cursor is a part of the offset. A late transaction expects the
+ *       former offset, and fails. A restore takes the cursor back together with the data.
  *   <li>A replay {@linkplain #requireUnerased reads the key} after it has read or locked the
  *       offset.
  *   <li>Without transactions, nothing can stop a late call. {@code LateEffects} calls back after
  *       it.
  * </ul>
  *
- * <p>A lost mark is harmless, because the callback then runs again for each erasure. But that takes
- * long in an old store. So a rescale gives all new instances the earliest mark, and with {@code
- * skipsEarlier}, a rebuild keeps each stored one. Neither passes an erasure whose callback has not
- * run.
+ * <p>A lost cursor is harmless, because the callback then runs again for each erasure. But that
+ * takes long in an old store. So a rescale gives all new instances the earliest cursor, and with
+ * {@code skipsEarlier}, a rebuild keeps each stored one. Neither passes an erasure whose callback
+ * has not run.
  *
  * @param forgetKeys removes keys from the cache of the store
  * @param skipsEarlier whether the handler has no personal data before its first start

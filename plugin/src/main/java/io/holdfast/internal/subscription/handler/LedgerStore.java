@@ -113,7 +113,7 @@ public interface LedgerStore extends TransactionalFeedHandler {
    */
   static String keepingErasures(String beginning, @Nullable String locked) {
     OffsetText next = OffsetText.parse(Optional.of(beginning));
-    return next.with(OffsetText.parse(Optional.ofNullable(locked)).markFor(next.instances()))
+    return next.with(OffsetText.parse(Optional.ofNullable(locked)).cursorFor(next.instances()))
         .text();
   }
 

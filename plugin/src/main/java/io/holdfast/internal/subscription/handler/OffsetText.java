@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.handler;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * An offset as a handler stores it. Once the number of instances has changed, the string begins
  * with the number that it is meant for. So an instance never continues from the offset of other
- * slices. The form is {@code offset}, or {@code instances[#erased:mark][#comment]/[offset]}.
+ * slices. The form is {@code offset}, or {@code instances[#erased:cursor][#comment]/[offset]}.
  *
  * <p>For example, a rescaling from 2 to 4 instances changes instance 1's string from {@code X} to
  * {@code 0/X} (frozen), and then to {@code 4/Y}. A late instance 1 of 2 accepts neither of these.
@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * @param offset empty if the instance begins where the subscription began
  * @param erased the last erasure that was handled. Earlier releases skip it as a comment
  */
-public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased) {
+public record OffsetText(int instances, Optional<FeedOffset> offset, Cursor erased) {
   /** The string has no number. */
   public static final int ANY = -1;
 
@@ -34,7 +34,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
       Pattern.compile("(\\d{1,4})(?:#erased:(\\d+:\\d+))?(?:#[^/]+)?/(.*)");
 
   public OffsetText(int instances, Optional<FeedOffset> offset) {
-    this(instances, offset, Mark.NONE);
+    this(instances, offset, Cursor.NONE);
   }
 
   public static OffsetText parse(Optional<String> stored) {
@@ -43,7 +43,7 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
         ? new OffsetText(
             Integer.parseInt(numbered.group(1)),
             Optional.of(numbered.group(3)).filter(text -> !text.isEmpty()).map(FeedOffset::parse),
-            Optional.ofNullable(numbered.group(2)).map(Mark::parse).orElse(Mark.NONE))
+            Optional.ofNullable(numbered.group(2)).map(Cursor::parse).orElse(Cursor.NONE))
         : new OffsetText(ANY, stored.map(FeedOffset::parse));
   }
 
@@ -61,13 +61,13 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
         : Optional.empty();
   }
 
-  public OffsetText with(Mark mark) {
-    return new OffsetText(instances, offset, mark);
+  public OffsetText with(Cursor cursor) {
+    return new OffsetText(instances, offset, cursor);
   }
 
-  /** The mark, if the string is meant for this number of instances. */
-  public Mark markFor(int number) {
-    return instances == number ? erased : Mark.NONE;
+  /** The cursor, if the string is meant for this number of instances. */
+  public Cursor cursorFor(int number) {
+    return instances == number ? erased : Cursor.NONE;
   }
 
   public String text() {
@@ -76,6 +76,6 @@ public record OffsetText(int instances, Optional<FeedOffset> offset, Mark erased
 
   /** The part before the slash. */
   private String head() {
-    return instances + (erased.equals(Mark.NONE) ? "" : "#erased:" + erased.text());
+    return instances + (erased.equals(Cursor.NONE) ? "" : "#erased:" + erased.text());
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
 
 /**
  * Events that a handler's offset has passed, but whose effects its database lacks. An {@link
- * OwedNote} stores them. Immutable.
+ * OwedAnnotation} stores them. Immutable.
  */
 public final class OwedEvents {
   public static final OwedEvents NONE = new OwedEvents(new TreeMap<>());

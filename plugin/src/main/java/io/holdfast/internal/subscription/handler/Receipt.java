@@ -10,8 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A note in the offset that a transactional handler stores: "this transaction has applied that
- * parked event". With it, {@code HandlerTransactions} keeps a crash from applying the event twice:
+ * An annotation in the offset that a transactional handler stores: "this transaction has applied
+ * that parked event". With it, {@code HandlerTransactions} keeps a crash from applying the event
+ * twice:
  *
  * <ol>
  *   <li>Event 7 of stream "a" is parked: a row in Cassandra keeps it for a replay.
@@ -22,8 +23,8 @@ import java.util.regex.Pattern;
  *   <li>The next node finds the receipt, and removes the row without calling the handler.
  * </ol>
  *
- * <p>Earlier releases skip the note as a comment of the {@link OffsetText}. A comment must follow a
- * number of instances, so {@link #addTo} adds one if the offset has none.
+ * <p>Earlier releases skip the annotation as a comment of the {@link OffsetText}. A comment must
+ * follow a number of instances, so {@link #addTo} adds one if the offset has none.
  *
  * @param part one of the events into which an upcaster has split the stored one; empty for all
  */
@@ -33,32 +34,32 @@ public record Receipt(String stream, long version, OptionalInt part) {
   private static final String UNNUMBERED = "u";
   private static final String ABSENT = "a";
 
-  /** The head has the instances, the last handled erasure, and the {@link OwedNote}. */
-  private static final Pattern NOTED =
+  /** The head has the instances, the last handled erasure, and the {@link OwedAnnotation}. */
+  private static final Pattern ANNOTATED =
       Pattern.compile(
           "(?<head>\\d+(?:#erased:\\d+:\\d+)?(?:#owed:[^#/]*)?)#parked:(?<form>[nua])"
               + ":(?<version>\\d+):(?<part>\\d*):(?<stream>[^/]*)/(?<offset>.*)");
 
   public static Optional<Receipt> in(Optional<String> stored) {
-    return stored.map(NOTED::matcher).filter(Matcher::matches).map(Receipt::parse);
+    return stored.map(ANNOTATED::matcher).filter(Matcher::matches).map(Receipt::parse);
   }
 
-  private static Receipt parse(Matcher noted) {
-    String part = noted.group("part");
+  private static Receipt parse(Matcher annotated) {
+    String part = annotated.group("part");
     return new Receipt(
-        new String(Base64.getUrlDecoder().decode(noted.group("stream")), UTF_8),
-        Long.parseLong(noted.group("version")),
+        new String(Base64.getUrlDecoder().decode(annotated.group("stream")), UTF_8),
+        Long.parseLong(annotated.group("version")),
         part.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(part)));
   }
 
   /** The offset as it was before {@link #addTo}. */
   public static Optional<String> without(Optional<String> stored) {
-    Matcher noted = NOTED.matcher(stored.orElse(""));
-    return !noted.matches()
+    Matcher annotated = ANNOTATED.matcher(stored.orElse(""));
+    return !annotated.matches()
         ? stored
-        : switch (noted.group("form")) {
-          case NUMBERED -> Optional.of(noted.group("head") + "/" + noted.group("offset"));
-          case UNNUMBERED -> Optional.of(noted.group("offset"));
+        : switch (annotated.group("form")) {
+          case NUMBERED -> Optional.of(annotated.group("head") + "/" + annotated.group("offset"));
+          case UNNUMBERED -> Optional.of(annotated.group("offset"));
           default -> Optional.empty();
         };
   }

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.node.ErasureReport;
@@ -36,13 +36,13 @@ import org.slf4j.LoggerFactory;
  * destroyed, and reports the progress in a row; see {@link ErasureHandling}. The instance's steps
  * call these methods. A result of false means that the instance must open its session again.
  *
- * <p>The <em>mark</em> is the erasure up to which all callbacks have succeeded. If one fails, that
- * erasure is the <em>obstacle</em>, and the mark stays before it. Later callbacks still run, so
- * that their subjects need not wait, and run again when the mark reaches them. For example, of the
- * erasures 4–6, only 5 fails. The mark stays at 4. When a retry of 5 succeeds, 6 runs again.
+ * <p>The <em>cursor</em> is the erasure up to which all callbacks have succeeded. If one fails,
+ * that erasure is the <em>obstacle</em>, and the cursor stays before it. Later callbacks still run,
+ * so that their subjects need not wait, and run again when the cursor reaches them. For example, of
+ * the erasures 4–6, only 5 fails. The cursor stays at 4. When a retry of 5 succeeds, 6 runs again.
  *
- * <p>After a first start or a reset, the mark may be years behind. New erasures then
- * <em>overtake</em> the old ones, and also run again when the mark reaches them.
+ * <p>After a first start or a reset, the cursor may be years behind. New erasures then
+ * <em>overtake</em> the old ones, and also run again when the cursor reaches them.
  */
 final class ErasureSteps {
   /** The most erasures of a step. It also ends after a poll interval, so that events go on. */
@@ -72,7 +72,7 @@ final class ErasureSteps {
 
   private volatile @Nullable Obstacle obstacle;
 
-  /** The number of the last erasure that was tried; that of the mark if there is no obstacle. */
+  /** The number of the last erasure that was tried; that of the cursor if there is no obstacle. */
   private long lastTriedNr;
 
   /** The number after which erasures are new, and have not overtaken the old ones yet. */
@@ -81,8 +81,8 @@ final class ErasureSteps {
   /** Erasures that have overtaken, and failed. Each step retries the first one if it is due. */
   private final Deque<Obstacle> failedAhead = new ConcurrentLinkedDeque<>();
 
-  private Mark mark = Mark.NONE;
-  private Optional<Mark> reported = Optional.empty();
+  private Cursor cursor = Cursor.NONE;
+  private Optional<Cursor> reported = Optional.empty();
 
   ErasureSteps(
       LocalSubscription local,
@@ -102,10 +102,11 @@ final class ErasureSteps {
             : Optional.empty();
   }
 
-  /** Finds the mark. Call it after the session is open, and before the feed is. */
+  /** Finds the cursor. Call it after the session is open, and before the feed is. */
   CompletionStage<Boolean> open(UUID generation, FeedOffset offset) {
     return asOwner(
-        () -> ifTrue(findMark(generation, offset), () -> asOwner(() -> reportMark(generation))));
+        () ->
+            ifTrue(findCursor(generation, offset), () -> asOwner(() -> reportCursor(generation))));
   }
 
   /** Reads first who owns the instance now, so that a former owner leaves the report alone. */
@@ -113,16 +114,16 @@ final class ErasureSteps {
     return ifTrue(local.store().isOwner(local.name(), reportRow.instance(), owner), step);
   }
 
-  private CompletionStage<Boolean> findMark(UUID generation, FeedOffset offset) {
+  private CompletionStage<Boolean> findCursor(UUID generation, FeedOffset offset) {
     return reportRow
-        .take(generation, owner) // Reads the reported mark, and shuts former owners out.
+        .take(generation, owner) // Reads the reported cursor, and shuts former owners out.
         .thenCompose(
             found -> {
               reported = found;
-              Mark stored = session.erased().or(() -> found).orElse(Mark.NONE);
+              Cursor stored = session.erased().or(() -> found).orElse(Cursor.NONE);
               // An instance reports before its first event, so without a report it has had none.
-              boolean isFirstStart = found.isEmpty() && stored.equals(Mark.NONE);
-              // A mark whose entry a restore has lost is verified as NONE.
+              boolean isFirstStart = found.isEmpty() && stored.equals(Cursor.NONE);
+              // A cursor whose entry a restore has lost is verified as NONE.
               return isFirstStart && emptyAt.equals(Optional.of(offset))
                   ? erasures.log().end().thenCompose(end -> skipTo(end, offset))
                   : erasures
@@ -133,7 +134,7 @@ final class ErasureSteps {
             });
   }
 
-  private CompletionStage<Boolean> skipTo(Mark end, FeedOffset offset) {
+  private CompletionStage<Boolean> skipTo(Cursor end, FeedOffset offset) {
     return session
         .skipErasures(end, offset)
         .thenApply(
@@ -146,10 +147,10 @@ final class ErasureSteps {
             });
   }
 
-  private void beginAt(Mark found) {
-    setMark(found);
+  private void beginAt(Cursor found) {
+    setCursor(found);
     erasedSubjects.clear();
-    // Empty the cache of keys, because this instance has not dropped those before the mark.
+    // Empty the cache of keys, because this instance has not dropped those before the cursor.
     erasures.forgetKeys().accept(anySubject -> true);
   }
 
@@ -164,10 +165,10 @@ final class ErasureSteps {
         && erasedSubjects.contains(given.event().event().subject());
   }
 
-  /** Reports "no mark" when the session cannot open: a restore may be undoing the callbacks. */
+  /** Reports "no cursor" when the session cannot open: a restore may be undoing the callbacks. */
   CompletionStage<Boolean> retract(UUID generation) {
-    setMark(Mark.NONE);
-    return !local.progress().storesOffsets() || reported.equals(Optional.of(mark))
+    setCursor(Cursor.NONE);
+    return !local.progress().storesOffsets() || reported.equals(Optional.of(cursor))
         ? completedFuture(true)
         : asOwner(
             () ->
@@ -177,17 +178,17 @@ final class ErasureSteps {
                         taken ->
                             taken.isEmpty() && emptyAt.isPresent()
                                 ? completedFuture(true) // The first start is still to come.
-                                : reportMark(generation)));
+                                : reportCursor(generation)));
   }
 
-  /** Names the erasure that holds the mark up. Thread-safe. */
+  /** Names the erasure that holds the cursor up. Thread-safe. */
   Optional<String> failure() {
     return Optional.ofNullable(obstacle)
         .or(() -> Optional.ofNullable(failedAhead.peek()))
         .map(Obstacle::error);
   }
 
-  /** Retries the obstacle if that is due, runs the untried erasures, and reports the mark. */
+  /** Retries the obstacle if that is due, runs the untried erasures, and reports the cursor. */
   CompletionStage<Boolean> follow(UUID generation, FeedOffset offset) {
     Moment began = local.clocks().now();
     CompletionStage<Long> lastNr = erasures.log().last();
@@ -204,7 +205,7 @@ final class ErasureSteps {
                   ifTrue(retryObstacle(offset), () -> retryAhead(offset)),
                   () -> runUntried(offset, last, MAX_PER_STEP, began));
             });
-    return ifTrue(followed, () -> reportMark(generation))
+    return ifTrue(followed, () -> reportCursor(generation))
         // Opening again empties the set, which bounds its memory.
         .thenApply(goesOn -> goesOn && erasedSubjects.size() < MAX_ERASED_SUBJECTS);
   }
@@ -223,7 +224,7 @@ final class ErasureSteps {
           return ifTrue(
               overtakes
                   ? overtake(next.get(), 1, offset)
-                  : runCallback(next.get(), /* movesMark= */ obstacle == null, offset),
+                  : runCallback(next.get(), /* movesCursor= */ obstacle == null, offset),
               () ->
                   quota == 1 || isOver(local.settings().pollInterval(), began)
                       ? completedFuture(true)
@@ -232,13 +233,13 @@ final class ErasureSteps {
   }
 
   private CompletionStage<Boolean> overtake(Entry erasure, int attempt, FeedOffset offset) {
-    return erase(new Entry(mark, erasure.subject()), offset)
+    return erase(new Entry(cursor, erasure.subject()), offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Displaced) {
                 return false;
               }
-              lastOldNr = Math.max(lastOldNr, erasure.mark().number());
+              lastOldNr = Math.max(lastOldNr, erasure.cursor().number());
               failedAhead.removeIf(failed -> failed.erasure().equals(erasure));
               if (commit instanceof Commit.Refused refused) {
                 failedAhead.add(logFailure(erasure, refused.error(), attempt));
@@ -248,7 +249,7 @@ final class ErasureSteps {
   }
 
   private CompletionStage<Boolean> retryAhead(FeedOffset offset) {
-    failedAhead.removeIf(failed -> failed.erasure().mark().number() <= lastTriedNr);
+    failedAhead.removeIf(failed -> failed.erasure().cursor().number() <= lastTriedNr);
     Obstacle first = failedAhead.peek();
     return first != null && isOver(local.settings().backoff(first.attempts()), first.at())
         ? overtake(first.erasure(), first.attempts() + 1, offset)
@@ -261,11 +262,11 @@ final class ErasureSteps {
       return completedFuture(true);
     }
     return ifTrue(
-        runCallback(first.erasure(), /* movesMark= */ true, offset),
+        runCallback(first.erasure(), /* movesCursor= */ true, offset),
         () ->
             laterFailures.isEmpty()
                 ? completedFuture(true)
-                : runCallback(laterFailures.remove(), /* movesMark= */ false, offset));
+                : runCallback(laterFailures.remove(), /* movesCursor= */ false, offset));
   }
 
   private boolean isOver(Duration time, Moment since) {
@@ -273,18 +274,18 @@ final class ErasureSteps {
   }
 
   private CompletionStage<Boolean> runCallback(
-      Entry erasure, boolean movesMark, FeedOffset offset) {
+      Entry erasure, boolean movesCursor, FeedOffset offset) {
 
-    lastTriedNr = Math.max(lastTriedNr, erasure.mark().number());
-    // The session may store the entry's mark, which must not pass the obstacle.
-    Entry toStore = movesMark ? erasure : new Entry(mark, erasure.subject());
+    lastTriedNr = Math.max(lastTriedNr, erasure.cursor().number());
+    // The session may store the entry's cursor, which must not pass the obstacle.
+    Entry toStore = movesCursor ? erasure : new Entry(cursor, erasure.subject());
     return erase(toStore, offset)
         .thenApply(
             commit -> {
               if (commit instanceof Commit.Refused refused) {
-                noteFailure(erasure, movesMark, refused.error());
-              } else if (movesMark) {
-                setMark(erasure.mark()); // If it was displaced, open() finds the true mark again.
+                recordFailure(erasure, movesCursor, refused.error());
+              } else if (movesCursor) {
+                setCursor(erasure.cursor()); // If it was displaced, open() finds the true one.
               }
               return !(commit instanceof Commit.Displaced);
             });
@@ -296,15 +297,15 @@ final class ErasureSteps {
     return session.erase(toStore, offset);
   }
 
-  private void setMark(Mark next) {
-    mark = next;
+  private void setCursor(Cursor next) {
+    cursor = next;
     lastTriedNr = next.number();
     obstacle = null;
     laterFailures.clear();
   }
 
-  private void noteFailure(Entry erasure, boolean movesMark, String cause) {
-    if (!movesMark) {
+  private void recordFailure(Entry erasure, boolean movesCursor, String cause) {
+    if (!movesCursor) {
       laterFailures.add(erasure);
       return;
     }
@@ -327,16 +328,16 @@ final class ErasureSteps {
     return first.thenCompose(goesOn -> goesOn ? next.get() : completedFuture(false));
   }
 
-  private CompletionStage<Boolean> reportMark(UUID generation) {
-    if (reported.equals(Optional.of(mark))) {
+  private CompletionStage<Boolean> reportCursor(UUID generation) {
+    if (reported.equals(Optional.of(cursor))) {
       return completedFuture(true);
     }
     reported = Optional.empty(); // If the write fails, the row's content is unknown.
     return reportRow
-        .write(generation, owner, mark, local.clocks().wall().instant())
+        .write(generation, owner, cursor, local.clocks().wall().instant())
         .thenApply(
             isOwner -> {
-              reported = isOwner ? Optional.of(mark) : Optional.empty();
+              reported = isOwner ? Optional.of(cursor) : Optional.empty();
               return isOwner;
             });
   }

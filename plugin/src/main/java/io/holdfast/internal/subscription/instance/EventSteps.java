@@ -258,7 +258,7 @@ final class EventSteps {
           .thenCompose(removed -> decide(event, offer, /* receipt= */ Optional.empty()));
     }
     // Here a late transaction may move that offset past the event. So the store removes the rows
-    // only after it has committed a receipt, which marks one part or the whole event as handled.
+    // only after it has committed a receipt, which names the handled part or the whole event.
     ParkedEvent row = ownRows.get(0);
     OptionalInt part = ownRows.size() == 1 ? row.part() : OptionalInt.empty();
     return decide(event, offer, Optional.of(new Receipt(row.streamId(), row.version(), part)));

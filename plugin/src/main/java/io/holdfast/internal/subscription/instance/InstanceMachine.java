@@ -165,7 +165,7 @@ record InstanceMachine(
       } else if (input instanceof InstanceInput.Defined defined) {
         ordersRead(defined.orders());
       } else if (input instanceof InstanceInput.Retrying retrying) {
-        noteRetried(retrying.event());
+        recordRetried(retrying.event());
       } else if (input instanceof InstanceInput.Delivered delivered) {
         changeBacklog(empty -> Backlog.of(delivered.deliveries()));
       } else if (input instanceof InstanceInput.FeedWaits waits) {
@@ -239,7 +239,7 @@ record InstanceMachine(
       }
     }
 
-    /** Only notes the cause. The next inspection shows it, which limits reports to one a poll. */
+    /** Only records the cause. The next inspection shows it, which limits reports to one a poll. */
     private void heldUp(InstanceInput.FeedWaits waits) {
       if (reading instanceof Following following) {
         Instant steadyAt = newSteadyAt().plus(waits.interval());
@@ -248,7 +248,7 @@ record InstanceMachine(
     }
 
     /** The instance's own failure, or its call that hangs, goes first in the status. */
-    private void noteRetried(Optional<String> event) {
+    private void recordRetried(Optional<String> event) {
       boolean isOverdue = phase instanceof Busy busy && busy.overdueAt().equals(ALREADY_OVERDUE);
       if (!event.equals(retryStatus) && !isOverdue) {
         retryStatus = event;

@@ -16,8 +16,8 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.LogPositions;
-import io.holdfast.internal.subscription.node.Discards;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -220,7 +220,7 @@ final class PositionSteps {
         .thenCompose(
             own ->
                 own.isEmpty()
-                    ? new Discards(rows).isMarked(stream, version)
+                    ? new Resolutions(rows).isResolved(stream, version)
                     : completedFuture(true))
         .thenCompose(
             isKnown ->

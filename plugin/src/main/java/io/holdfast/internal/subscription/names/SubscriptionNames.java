@@ -11,6 +11,7 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.reserved.SubscriptionInstancesKeys;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.handler.LedgerRows;
 import io.holdfast.internal.subscription.names.RetiredName.OvertakenException;
@@ -34,24 +35,25 @@ import org.jspecify.annotations.Nullable;
  * Deletes and renames subscriptions. Thread-safe.
  *
  * <p>A subscription has rows in several tables, which cannot change together. So the work begins
- * with a <em>mark</em>, a {@link Retirement} in place of the stored build. All nodes then stop it.
- * Each call reads the marks, and continues from there. So a repeated call finishes the work after a
- * crash, and several callers may work at once. Each write of a mark, as by {@code setBuild}, is
- * conditional. Before any other change, a caller <em>confirms</em> the mark: it reads it again, and
- * stops if another caller has <em>overtaken</em> it.
+ * with a {@link Retirement} in place of the stored build. All nodes then stop it. Each call reads
+ * the retirements, and continues from there. So a repeated call finishes the work after a crash,
+ * and several callers may work at once. Each write of a retirement, as by {@code setBuild}, is
+ * conditional. Before any other change, a caller <em>confirms</em> the retirement: it reads it
+ * again, and stops if another caller has <em>overtaken</em> it.
  *
  * <pre>
  * old name    new name    next step
- * in service  -           beginDeletion or beginRenaming marks the old name
- * DELETING    -           finishDeletion removes all rows, and the mark last
+ * in service  -           beginDeletion or beginRenaming retires the old name
+ * DELETING    -           finishDeletion removes all rows, and the retirement last
  * LEAVING     -           reserveAndTransfer inserts the new name
  * LEAVING     ARRIVING    transfer copies offsets and parked events, and moves the SQL rows
  * RENAMED     ARRIVING    finishRenaming puts the new name into service,
- * RENAMED     in service  and then removes the old name's rows, except for its mark
+ * RENAMED     in service  and then removes the old name's rows, except for its retirement
  * </pre>
  *
- * <p>The two names are never in service together, or both would handle the same events. Their marks
- * share the renaming's {@code token}. A mark's {@code copy} identifies one insert of the new name.
+ * <p>The two names are never in service together, or both would handle the same events. Their
+ * retirements share the renaming's {@code token}. A retirement's {@code copy} identifies one insert
+ * of the new name.
  *
  * @param ledger the database of a read model in SQL
  */
@@ -71,11 +73,11 @@ public record SubscriptionNames(
         .find(name)
         .thenCompose(
             found -> {
-              RetiredName retired = found.flatMap(row -> ifMarked(name, row)).orElse(null);
+              RetiredName retired = found.flatMap(row -> ifRetired(name, row)).orElse(null);
               if (retired == null) {
                 return beginDeletion(name, found, found.map(Subscription::build));
-              } else if (retired.mark().stage() == Stage.DELETING) {
-                requireLedger(name, Optional.ofNullable(retired.mark().build()));
+              } else if (retired.retirement().stage() == Stage.DELETING) {
+                requireLedger(name, Optional.ofNullable(retired.retirement().build()));
                 return finishDeletion(retired);
               }
               return findPartner(retired).thenCompose(partner -> deleteIfRenamed(retired, partner));
@@ -84,45 +86,49 @@ public record SubscriptionNames(
 
   /** Deletes a name that a renaming has left behind. Refuses while that renaming is unfinished. */
   private CompletionStage<Void> deleteIfRenamed(RetiredName old, Optional<RetiredName> partner) {
-    if (old.mark().stage() == Stage.LEAVING) {
-      throw rejected(old.name(), old.mark().explanation());
-    } else if (partner.isPresent()) { // The other name still has its mark.
+    if (old.retirement().stage() == Stage.LEAVING) {
+      throw rejected(old.name(), old.retirement().explanation());
+    } else if (partner.isPresent()) { // The other name still has its retirement.
       throw rejected(old.name(), "its renaming is unfinished; repeat that first");
     }
     return beginDeletion(old.name(), Optional.of(old.row()), /* build= */ Optional.empty());
   }
 
-  /** The mark keeps the {@code build}, which tells later callers whether there are SQL rows. */
+  /**
+   * The retirement keeps the {@code build}, which tells later callers whether there are SQL rows.
+   */
   private CompletionStage<Void> beginDeletion(
       String name, Optional<Subscription> found, Optional<String> build) {
     requireLedger(name, build);
-    Retirement mark =
+    Retirement retirement =
         Retirement.first(Stage.DELETING, ids.get(), /* other= */ "", build.orElse(null));
-    // A name without a subscription needs a row for the mark: one instance, never rescaled.
+    // A name without a subscription needs a row for the retirement: one instance, never rescaled.
     Subscription placeholder =
-        new Subscription(1, mark.token(), FeedOffset.beginning(), /* paused= */ false, 0, 0);
+        new Subscription(1, retirement.token(), FeedOffset.beginning(), /* paused= */ false, 0, 0);
     Subscription row = found.orElse(placeholder);
-    RetiredName old = new RetiredName(store, clocks, name, row, mark);
+    RetiredName old = new RetiredName(store, clocks, name, row, retirement);
     // The query only tests the SQL database: if that fails, the subscription stays in service.
     var sqlTest = ledger.map(sql -> sql.has(name)).orElse(completedFuture(false));
     return sqlTest
         .thenCompose(
             answered ->
                 found.isPresent()
-                    ? store.setBuild(name, row.build(), mark.text())
-                    : store.insert(name, row.withBuild(mark.text())))
-        .thenCompose(isMarked -> isMarked ? finishDeletion(old) : continueDeletion(name));
+                    ? store.setBuild(name, row.build(), retirement.text())
+                    : store.insert(name, row.withBuild(retirement.text())))
+        .thenCompose(isRetired -> isRetired ? finishDeletion(old) : continueDeletion(name));
   }
 
   private CompletionStage<Void> finishDeletion(RetiredName old) {
     return ignoreOvertaken(
         old.awaitInstances()
             .thenCompose(stopped -> changeLedger(sql -> sql.delete(old.held())))
-            .thenCompose(deleted -> old.clear()) // all rows but the one with the mark
-            .thenCompose(cleared -> store.remove(old.name(), old.mark().text())));
+            .thenCompose(deleted -> old.clear()) // all rows but the one with the retirement
+            .thenCompose(cleared -> store.remove(old.name(), old.retirement().text())));
   }
 
-  /** Does nothing without a ledger. {@link RetiredName#held} lets the change confirm the mark. */
+  /**
+   * Does nothing without a ledger. {@link RetiredName#held} lets the change confirm the retirement.
+   */
   private CompletionStage<Void> changeLedger(Function<LedgerRows, CompletionStage<Void>> change) {
     return ledger.map(change).orElse(completedFuture(null));
   }
@@ -131,20 +137,22 @@ public record SubscriptionNames(
     return translated(from, "renamed", continueRenaming(from, to));
   }
 
-  /** Does the next step of the table above, and then reads the marks again. */
+  /** Does the next step of the table above, and then reads the retirements again. */
   private CompletionStage<Void> continueRenaming(String from, String to) {
     return store
         .find(from)
         .thenCompose(
             found -> {
               Subscription row = found.orElseThrow(() -> rejected(from, "it does not exist"));
-              RetiredName old = ifMarked(from, row).orElse(null);
+              RetiredName old = ifRetired(from, row).orElse(null);
               if (old == null) {
                 return beginRenaming(from, row, to).thenCompose(done -> continueRenaming(from, to));
-              } else if (!old.mark().other().equals(to) || old.mark().stage() == Stage.ARRIVING) {
-                throw rejected(from, old.mark().explanation()); // a deletion, or another renaming
+              } else if (!old.retirement().other().equals(to)
+                  || old.retirement().stage() == Stage.ARRIVING) {
+                // A deletion or another renaming has the name.
+                throw rejected(from, old.retirement().explanation());
               }
-              return old.mark().stage() == Stage.LEAVING
+              return old.retirement().stage() == Stage.LEAVING
                   ? ignoreOvertaken(reserveAndTransfer(old, to))
                       .thenCompose(done -> continueRenaming(from, to))
                   : finishRenaming(old);
@@ -153,18 +161,23 @@ public record SubscriptionNames(
 
   private CompletionStage<?> beginRenaming(String from, Subscription row, String to) {
     requireLedger(from, Optional.ofNullable(row.build()));
-    Retirement mark = Retirement.first(Stage.LEAVING, ids.get(), to, row.build());
+    Retirement retirement = Retirement.first(Stage.LEAVING, ids.get(), to, row.build());
     return obstacle(from, row, to)
         .thenCompose(
             reason ->
                 reason.isEmpty()
-                    ? store.setBuild(from, row.build(), mark.text()).thenAccept(isMarked -> {})
+                    ? store
+                        .setBuild(from, row.build(), retirement.text())
+                        .thenAccept(isRetired -> {})
                     : store.find(from).thenAccept(now -> rejectUnmarked(from, now, reason.get())));
   }
 
-  /** A mark overrules the obstacle: another caller of this renaming may have taken the new name. */
+  /**
+   * A retirement overrules the obstacle: another caller of this renaming may have taken the new
+   * name.
+   */
   private void rejectUnmarked(String from, Optional<Subscription> now, String obstacle) {
-    if (now.flatMap(row -> ifMarked(from, row)).isEmpty()) {
+    if (now.flatMap(row -> ifRetired(from, row)).isEmpty()) {
       throw rejected(from, obstacle);
     }
   }
@@ -199,7 +212,7 @@ public record SubscriptionNames(
   }
 
   private CompletionStage<Void> reserveAndTransfer(RetiredName old, String to) {
-    Retirement leaving = old.mark();
+    Retirement leaving = old.retirement();
     requireLedger(old.name(), Optional.ofNullable(leaving.build()));
     Retirement arriving =
         new Retirement(Stage.ARRIVING, leaving.token(), ids.get(), old.name(), leaving.build());
@@ -207,19 +220,20 @@ public record SubscriptionNames(
         .thenCompose(stopped -> store.insert(to, old.row().withBuild(arriving.text())))
         .thenCompose(inserted -> findPartner(old)) // Another caller's insert is as good.
         // No partner means that the name is taken, unless another caller has finished the renaming.
-        .thenCompose(next -> old.confirm().thenApply(marked -> next))
+        .thenCompose(next -> old.confirm().thenApply(confirmed -> next))
         .thenApply(next -> next.orElseThrow(() -> rejected(old.name(), taken(to))))
         .thenCompose(next -> transfer(old, next));
   }
 
   private CompletionStage<Void> transfer(RetiredName old, RetiredName next) {
-    UUID copy = next.mark().copy();
+    UUID copy = next.retirement().copy();
     Retirement renamed =
-        new Retirement(Stage.RENAMED, old.mark().token(), copy, next.name(), /* build= */ null);
+        new Retirement(
+            Stage.RENAMED, old.retirement().token(), copy, next.name(), /* build= */ null);
     return copyOffsets(old, next)
         .thenCompose(copied -> copyParked(old, next))
         .thenCompose(copied -> changeLedger(sql -> sql.rename(old.held(), next.name())))
-        .thenCompose(moved -> store.setBuild(old.name(), old.mark().text(), renamed.text()))
+        .thenCompose(moved -> store.setBuild(old.name(), old.retirement().text(), renamed.text()))
         .thenAccept(done -> {});
   }
 
@@ -227,7 +241,9 @@ public record SubscriptionNames(
   private CompletionStage<Void> copyOffsets(RetiredName old, RetiredName next) {
     List<Integer> rowNrs =
         IntStream.range(0, next.row().instances())
-            .flatMap(instance -> IntStream.of(instance, ErasureReport.rowOf(instance)))
+            .flatMap(
+                instance ->
+                    IntStream.of(instance, SubscriptionInstancesKeys.erasureReport(instance)))
             .boxed()
             .toList();
     return store
@@ -241,8 +257,8 @@ public record SubscriptionNames(
    * after this copy, and store an offset past it. The new name would lose that event.
    */
   private CompletionStage<Void> copyParked(RetiredName old, RetiredName next) {
-    return old.eachParked( // It confirms the guard's mark before it writes.
-        /* guard= */ next, row -> store.park(next.name(), withNewId(row, old.mark())));
+    return old.eachParked( // It confirms the guard's retirement before it writes.
+        /* guard= */ next, row -> store.park(next.name(), withNewId(row, old.retirement())));
   }
 
   /** First becomes the owner of the old row, so that its instance cannot change it any more. */
@@ -264,7 +280,7 @@ public record SubscriptionNames(
     Progress copy =
         new Progress(last.generation(), last.offset(), state, 0, /* error= */ null, last.at());
     return next.confirm()
-        .thenCompose(marked -> store.replaceInstance(next.name(), rowNr, owner, copy))
+        .thenCompose(confirmed -> store.replaceInstance(next.name(), rowNr, owner, copy))
         .thenAccept(done -> {});
   }
 
@@ -272,8 +288,9 @@ public record SubscriptionNames(
    * A removed row can never be stored again, so a renaming from A to B and back needs new ids. They
    * are derived from the renaming's token, so that all callers write the same copy.
    */
-  private static ParkedEvent withNewId(ParkedEvent row, Retirement mark) {
-    long salt = mark.token().getMostSignificantBits() ^ mark.token().getLeastSignificantBits();
+  private static ParkedEvent withNewId(ParkedEvent row, Retirement retirement) {
+    long salt =
+        retirement.token().getMostSignificantBits() ^ retirement.token().getLeastSignificantBits();
     long saltBelowVariant = salt >>> 2; // The two highest bits are the UUID's variant.
     UUID id = row.generation(); // It identifies the row, and is not the subscription's generation.
     return new ParkedEvent(
@@ -291,7 +308,8 @@ public record SubscriptionNames(
     return findPartner(old)
         .thenCompose(
             next ->
-                next.map(own -> activateOrRemove(own, old.mark())).orElse(completedFuture(null)))
+                next.map(own -> activateOrRemove(own, old.retirement()))
+                    .orElse(completedFuture(null)))
         .thenCompose(released -> ignoreOvertaken(old.clear()));
   }
 
@@ -301,26 +319,27 @@ public record SubscriptionNames(
    * and then the insert arrives. That row has no offsets, and is removed.
    */
   private CompletionStage<Void> activateOrRemove(RetiredName next, Retirement renamed) {
-    Retirement mark = next.mark();
-    return mark.copy().equals(renamed.copy())
-        ? store.setBuild(next.name(), mark.text(), mark.build()).thenAccept(done -> {})
-        : store.remove(next.name(), mark.text());
+    Retirement retirement = next.retirement();
+    return retirement.copy().equals(renamed.copy())
+        ? store.setBuild(next.name(), retirement.text(), retirement.build()).thenAccept(done -> {})
+        : store.remove(next.name(), retirement.text());
   }
 
-  /** The other name, while it has a mark of the same renaming. */
+  /** The other name, while it has a retirement of the same renaming. */
   private CompletionStage<Optional<RetiredName>> findPartner(RetiredName one) {
-    String name = one.mark().other();
+    String name = one.retirement().other();
     return store
         .find(name)
         .thenApply(
             found ->
                 found
-                    .flatMap(row -> ifMarked(name, row))
-                    .filter(other -> other.mark().token().equals(one.mark().token())));
+                    .flatMap(row -> ifRetired(name, row))
+                    .filter(other -> other.retirement().token().equals(one.retirement().token())));
   }
 
-  private Optional<RetiredName> ifMarked(String name, Subscription row) {
-    return Retirement.in(row.build()).map(mark -> new RetiredName(store, clocks, name, row, mark));
+  private Optional<RetiredName> ifRetired(String name, Subscription row) {
+    return Retirement.in(row.build())
+        .map(retirement -> new RetiredName(store, clocks, name, row, retirement));
   }
 
   private void requireLedger(String name, Optional<String> build) {

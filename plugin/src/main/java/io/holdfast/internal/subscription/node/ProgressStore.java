@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription.node;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
@@ -109,7 +109,9 @@ public interface ProgressStore {
     /** Gives events, perhaps none, to the handler, and moves on to the offset. */
     CompletionStage<Commit> handle(List<FeedEvent> events, FeedOffset offset);
 
-    /** Also notes in the offset that a parked event is handled, in case a crash leaves its row. */
+    /**
+     * Also records in the offset that a parked event is handled, in case a crash leaves its row.
+     */
     default CompletionStage<Commit> handle(
         List<FeedEvent> events, FeedOffset offset, Optional<Receipt> receipt) {
       return handle(events, offset);
@@ -126,13 +128,13 @@ public interface ProgressStore {
     /** Runs the callback for an erasure, at the instance's present offset. */
     CompletionStage<Commit> erase(Entry erasure, FeedOffset offset);
 
-    /** Moves the mark without a callback, if the store has it. */
-    default CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+    /** Moves the erasure cursor without a callback, if the store has it. */
+    default CompletionStage<Commit> skipErasures(Cursor to, FeedOffset offset) {
       return CompletableFuture.completedFuture(new Commit.Committed());
     }
 
     /** The last handled erasure, as the stored offset names it; empty if only reports do. */
-    Optional<Mark> erased();
+    Optional<Cursor> erased();
   }
 
   /**
@@ -188,7 +190,7 @@ public interface ProgressStore {
       Subscription definition, int instance, Optional<Progress> reported);
 
   /** How far an instance has followed the erasures. It changes nothing. */
-  CompletionStage<Mark> erased(Subscription definition, int instance);
+  CompletionStage<Cursor> erased(Subscription definition, int instance);
 
   Session session(Subscription definition, int instance);
 

@@ -49,7 +49,7 @@ public final class Retries {
   public <T> CompletionStage<T> run(int instance, Supplier<CompletionStage<T>> retry) {
     inFlight.add(instance);
     return CompletableFuture.completedFuture(instance)
-        .thenCompose(noted -> retry.get())
+        .thenCompose(recorded -> retry.get())
         .whenComplete((result, failure) -> inFlight.remove(instance));
   }
 

@@ -82,7 +82,7 @@ record OperatorChanges(
   CompletionStage<Outcome> interrupt() {
     if (!hasCurrentNode()) {
       String text =
-          "The interrupt of subscription '%s' is stored. Nodes of release 186bd455 or earlier follow it without confirming it; see holdfast subscriptions list."
+          "The interrupt of subscription '%s' is stored. A node that does not take requests follows it without confirming it; check with holdfast subscriptions list, and upgrade that node (docs/operations/early-builds.md)."
               .formatted(nodes.name());
       return changes().interrupt().thenApply(done -> new Outcome(false, text));
     }

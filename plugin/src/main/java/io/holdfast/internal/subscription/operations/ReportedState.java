@@ -17,8 +17,8 @@ public final class ReportedState {
         reported.state().equals(Progress.HANDED_OVER)
             ? State.STOPPED
             : State.valueOf(reported.state());
-    Duration silence = Duration.between(reported.at(), clocks.wall().instant());
-    boolean isRecent = silence.compareTo(settings.heartbeatInterval().multipliedBy(3)) < 0;
+    Duration age = Duration.between(reported.at(), clocks.wall().instant());
+    boolean isRecent = age.compareTo(settings.heartbeatInterval().multipliedBy(3)) < 0;
     return isRecent || state == State.STOPPED ? state : State.UNKNOWN;
   }
 }

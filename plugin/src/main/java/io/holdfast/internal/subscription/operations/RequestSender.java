@@ -9,6 +9,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Polling;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.reserved.SubscriptionInstancesKeys;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -43,7 +44,7 @@ final class RequestSender {
     this.ids = ids;
     this.name = name;
     this.asked = new StoredRequest(ids.get(), request, StoredRequest.Step.ASKED, null, null);
-    this.number = StoredRequest.rowOf(asked.id());
+    this.number = SubscriptionInstancesKeys.request(asked.id());
   }
 
   /** Completes with the node's answer. Failures of Cassandra are retried until the timeout. */
@@ -132,7 +133,7 @@ final class RequestSender {
     return acceptedOffer == null
         ? new UnavailableException(
             SubscriptionFailures.ALL_STREAMS,
-            "subscription '%s': no node has taken the request within %s s, so it is withdrawn, and nothing was done. A node must run the subscription, and nodes of release 186bd455 or earlier ignore such requests%s"
+            "subscription '%s': no node has taken the request within %s s, so it is withdrawn, and nothing was done. A node must run the subscription. If a node runs it but does not take requests, upgrade that node (docs/operations/early-builds.md)%s"
                 .formatted(name, timeout.toSeconds(), cause))
         : new UnknownOutcomeException(
             SubscriptionFailures.ALL_STREAMS,

@@ -37,9 +37,6 @@ public record StoredRequest(
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  /** Below the rows of erasure reports. */
-  public static final int FIRST_ROW = -10_000;
-
   enum Step {
     ASKED,
     OFFERED,
@@ -48,10 +45,6 @@ public record StoredRequest(
     REJECTED,
     UNAVAILABLE,
     UNKNOWN
-  }
-
-  static int rowOf(UUID id) {
-    return FIRST_ROW - (id.hashCode() >>> 2);
   }
 
   /** Empty for a request that only a later release knows. */

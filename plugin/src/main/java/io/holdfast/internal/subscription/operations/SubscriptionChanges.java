@@ -12,7 +12,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.BuildHistory;
 import io.holdfast.internal.subscription.handler.EventConsumer;
-import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -147,6 +147,6 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
         Comparator.comparing(ParkedEvent::version)
             .thenComparing(event -> event.part().orElse(-1))
             .reversed());
-    return Stages.oneByOne(backwards, new Discards(rows)::discard);
+    return Stages.oneByOne(backwards, new Resolutions(rows)::discard);
   }
 }

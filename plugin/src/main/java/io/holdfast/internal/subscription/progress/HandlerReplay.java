@@ -15,8 +15,8 @@ import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
 import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.RangeReads;
@@ -45,8 +45,11 @@ final class HandlerReplay {
   private final ParkedEvent event;
   private final List<FeedEvent> parts;
 
-  /** The event has lost its rows, but is still owed. Without its mark, it would be parked again. */
-  private volatile boolean needsMark;
+  /**
+   * The event has lost its rows, but is still owed. Without its resolution, it would be parked
+   * again.
+   */
+  private volatile boolean needsResolution;
 
   HandlerReplay(
       LocalSubscription local,
@@ -62,20 +65,20 @@ final class HandlerReplay {
     this.parts = parts;
   }
 
-  /** The transaction takes the event out of those owed, and notes a {@link Receipt}. */
+  /** The transaction takes the event out of those owed, and adds a {@link Receipt}. */
   CompletionStage<Void> withOffset() {
     return transactions
         .queued(instance, () -> ifDue(stored -> commit(stored, MAX_RACES)))
         .thenCompose(
             done ->
-                needsMark
+                needsResolution
                     ? completedFuture(null)
-                    : asOutage(rows.marks().unmark(event.streamId(), event.version())));
+                    : asOutage(rows.resolutions().remove(event.streamId(), event.version())));
   }
 
   /**
-   * The offset stays, so a mark asks the instance to take the event out of those owed. An unnamed
-   * event needs one, too: {@link UnnamedRows} may be naming it.
+   * The offset stays, so a resolution asks the instance to take the event out of those owed. An
+   * unnamed event needs one, too: {@link UnnamedRows} may be naming it.
    */
   CompletionStage<Void> withoutOffset() {
     return ifDue(
@@ -84,7 +87,7 @@ final class HandlerReplay {
               parts.isEmpty()
                   ? completedFuture(null)
                   : transactions.handle(instance, parts, Optional.empty());
-          return applied.thenCompose(done -> asOutage(rows.marks().markReplayed(event)));
+          return applied.thenCompose(done -> asOutage(rows.resolutions().addReplayed(event)));
         });
   }
 
@@ -100,17 +103,20 @@ final class HandlerReplay {
               .formatted(instance),
           null);
     }
-    OwedNote.Change change = OwedNote.Change.removing(OwedEvents.of(List.of(event)));
+    OwedAnnotation.Change change = OwedAnnotation.Change.removing(OwedEvents.of(List.of(event)));
     return transactions
-        .withNote(instance, stored, owed -> completedFuture(change), left -> handle(stored, left))
+        .withAnnotation(
+            instance, stored, owed -> completedFuture(change), left -> handle(stored, left))
         .exceptionallyCompose(failure -> retryIfOffsetMoved(stored, failure, racesLeft - 1));
   }
 
-  private CompletionStage<Void> handle(Optional<String> stored, OwedNote left) {
+  private CompletionStage<Void> handle(Optional<String> stored, OwedAnnotation left) {
     int instances = definition.instances();
     String after =
         new Receipt(event.streamId(), event.version(), event.part())
-            .addTo(OwedNote.withoutNotes(stored).map(at -> left.addTo(at, instances)), instances);
+            .addTo(
+                OwedAnnotation.withoutAnnotations(stored).map(at -> left.addTo(at, instances)),
+                instances);
     OffsetChange change = new OffsetChange(instance, stored, after);
     return local
         .handling()
@@ -144,7 +150,8 @@ final class HandlerReplay {
                                     .owed(instance, stored)
                                     .thenAccept(
                                         owed ->
-                                            needsMark = owed.has(event.streamId(), event.version()))
+                                            needsResolution =
+                                                owed.has(event.streamId(), event.version()))
                                 : requireTurn(stored).thenCompose(due -> apply.apply(stored))));
   }
 
@@ -186,7 +193,7 @@ final class HandlerReplay {
         .thenApply(done -> isFound.get());
   }
 
-  /** The instance removes a mark after it has changed the offset, so that is read again. */
+  /** The instance removes a resolution after it has changed the offset, so that is read again. */
   private CompletionStage<Boolean> wouldOvertake(OwedEvents owed) {
     if (!local.build().keepsOrder()) {
       return completedFuture(false);
@@ -194,8 +201,8 @@ final class HandlerReplay {
     String stream = event.streamId();
     OwedEvents earlier =
         OwedEvents.of(Map.of(stream, owed.versionsOf(stream).headSet(event.version())));
-    return rows.withoutMarks(earlier)
-        .thenCompose(unmarked -> transactions.stillOwed(instance, unmarked))
+    return rows.unresolved(earlier)
+        .thenCompose(unresolved -> transactions.stillOwed(instance, unresolved))
         .thenApply(lost -> !lost.isEmpty());
   }
 }

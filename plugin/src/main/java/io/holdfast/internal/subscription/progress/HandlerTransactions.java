@@ -15,9 +15,9 @@ import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.LedgerStore.EarlierEventParkedException;
 import io.holdfast.internal.subscription.handler.LedgerStore.OutageException;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
+import io.holdfast.internal.subscription.handler.OwedAnnotation.Change;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
-import io.holdfast.internal.subscription.handler.OwedNote.Change;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
@@ -34,8 +34,8 @@ import java.util.function.Supplier;
 
 /**
  * Calls a {@link TransactionalFeedHandler} for {@link TransactionalProgress}, so that a parked
- * event takes effect once. A change names offsets without notes; this class adds the {@link
- * OwedNote} and the receipt. Thread-safe.
+ * event takes effect once. A change names offsets without annotations; this class adds the {@link
+ * OwedAnnotation} and the receipt. Thread-safe.
  *
  * <p>A parked event has rows in Cassandra, which cannot change together with the handler's
  * database. So the transaction adds a {@link Receipt} ("event 7 is applied") to the offset, and
@@ -45,7 +45,8 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>Node A replays event 7, and changes the offset from X to "X with a receipt for 7".
  *   <li>The instance on node B tries to go from X to Y. The handler refuses, since X is not stored.
- *   <li>B reads the offset, sees that only the notes differ, removes the rows of 7, and retries.
+ *   <li>B reads the offset, sees that only the annotations differ, removes the rows of 7, and
+ *       retries.
  * </ol>
  */
 final class HandlerTransactions {
@@ -63,7 +64,7 @@ final class HandlerTransactions {
   private final boolean allowsOverlap;
   private final OwedPages pages;
 
-  /** The offsets as they were last seen, with their notes. */
+  /** The offsets as they were last seen, with their annotations. */
   private final Map<Integer, Optional<String>> seen = new ConcurrentHashMap<>();
 
   /** Queues this node's changes of each offset, or a replay would always lose to its instance. */
@@ -83,7 +84,7 @@ final class HandlerTransactions {
     return allowsOverlap ? Turn.NONE : new Turn(instance, /* awaitsReturn= */ true);
   }
 
-  /** The offset with its notes. A slow read does not replace the memory of a later commit. */
+  /** The offset with its annotations. A slow read does not replace the memory of a later commit. */
   CompletionStage<Optional<String>> readStored(int instance) {
     Optional<String> before = seen.computeIfAbsent(instance, first -> Optional.empty());
     return calls
@@ -102,12 +103,12 @@ final class HandlerTransactions {
         .thenRun(() -> change.ifPresent(made -> seen.put(instance, Optional.of(made.after()))));
   }
 
-  /** The offset without notes. */
+  /** The offset without annotations. */
   CompletionStage<Optional<String>> offset(int instance) {
-    return readStored(instance).thenApply(OwedNote::withoutNotes);
+    return readStored(instance).thenApply(OwedAnnotation::withoutAnnotations);
   }
 
-  /** The offset with its notes, after the rows of its receipt are removed. */
+  /** The offset with its annotations, after the rows of its receipt are removed. */
   CompletionStage<Optional<String>> open(int instance) {
     return readStored(instance).thenCompose(stored -> removeAppliedRows(instance, stored));
   }
@@ -118,26 +119,28 @@ final class HandlerTransactions {
 
   /** The events that an offset names. */
   CompletionStage<OwedEvents> owed(int instance, Optional<String> stored) {
-    return pages.noteIn(instance, stored).thenApply(OwedNote::events);
+    return pages.annotationIn(instance, stored).thenApply(OwedAnnotation::events);
   }
 
-  /** Edits the note of an offset, and runs the transaction that stores the result. */
-  <T> CompletionStage<T> withNote(
+  /** Edits the annotation of an offset, and runs the transaction that stores the result. */
+  <T> CompletionStage<T> withAnnotation(
       int instance,
       Optional<String> stored,
       Edit edit,
-      Function<OwedNote, CompletionStage<T>> transaction) {
+      Function<OwedAnnotation, CompletionStage<T>> transaction) {
     return pages
-        .noteIn(instance, stored)
+        .annotationIn(instance, stored)
         .thenCompose(
-            note -> edit.apply(note.events()).thenCompose(change -> pages.prepare(note, change)))
+            annotation ->
+                edit.apply(annotation.events())
+                    .thenCompose(change -> pages.prepare(annotation, change)))
         .thenCompose(
-            note ->
+            annotation ->
                 transaction
-                    .apply(note)
+                    .apply(annotation)
                     .thenApply(
                         result -> {
-                          pages.remember(instance, note);
+                          pages.remember(instance, annotation);
                           return result;
                         }));
   }
@@ -246,7 +249,7 @@ final class HandlerTransactions {
       Edit edit,
       Optional<Receipt> receipt) {
     Replacement replacement = new Replacement(change, transaction, edit, receipt);
-    return queued(change.instance(), () -> tryCommit(replacement, beforeWithNotes(change)))
+    return queued(change.instance(), () -> tryCommit(replacement, beforeWithAnnotations(change)))
         .thenCompose(after -> removeAppliedRows(change.instance(), Optional.of(after)))
         .thenAccept(cleared -> {});
   }
@@ -256,50 +259,52 @@ final class HandlerTransactions {
       Function<OffsetChange, CompletionStage<Void>> transaction,
       Edit edit,
       Optional<Receipt> receipt) {
-    String after(OwedNote owed, int instances) {
+    String after(OwedAnnotation owed, int instances) {
       String offset = owed.addTo(change.after(), instances);
-      return receipt.map(note -> note.addTo(Optional.of(offset), instances)).orElse(offset);
+      return receipt.map(it -> it.addTo(Optional.of(offset), instances)).orElse(offset);
     }
   }
 
-  /** The handler compares whole strings, so this puts back the notes that the caller lacks. */
-  private Optional<String> beforeWithNotes(OffsetChange change) {
+  /**
+   * The handler compares whole strings, so this puts back the annotations that the caller lacks.
+   */
+  private Optional<String> beforeWithAnnotations(OffsetChange change) {
     Optional<String> last = lastSeen(change.instance());
-    return OwedNote.withoutNotes(last).equals(change.before()) ? last : change.before();
+    return OwedAnnotation.withoutAnnotations(last).equals(change.before()) ? last : change.before();
   }
 
-  /** Returns the offset that it has stored, with its notes. */
+  /** Returns the offset that it has stored, with its annotations. */
   private CompletionStage<String> tryCommit(Replacement wanted, Optional<String> before) {
     int instance = wanted.change().instance();
-    Function<OwedNote, CompletionStage<String>> transaction =
-        note -> {
-          String after = wanted.after(note, local.definition().instances());
+    Function<OwedAnnotation, CompletionStage<String>> transaction =
+        annotation -> {
+          String after = wanted.after(annotation, local.definition().instances());
           return commitOrRetry(wanted, new OffsetChange(instance, before, after));
         };
     return asOutage(removeAppliedRows(instance, before))
-        .thenCompose(cleared -> withNote(instance, before, wanted.edit(), transaction));
+        .thenCompose(cleared -> withAnnotation(instance, before, wanted.edit(), transaction));
   }
 
-  /** Retries if only the notes have changed meanwhile (step 3 above). */
-  private CompletionStage<String> commitOrRetry(Replacement wanted, OffsetChange noted) {
-    Predicate<Optional<String>> hasOnlyOtherNotes =
+  /** Retries if only the annotations have changed meanwhile (step 3 above). */
+  private CompletionStage<String> commitOrRetry(Replacement wanted, OffsetChange annotated) {
+    Predicate<Optional<String>> hasOnlyOtherAnnotations =
         now ->
-            !now.equals(noted.before())
-                && !now.equals(Optional.of(noted.after()))
-                && OwedNote.withoutNotes(now).equals(wanted.change().before());
+            !now.equals(annotated.before())
+                && !now.equals(Optional.of(annotated.after()))
+                && OwedAnnotation.withoutAnnotations(now).equals(wanted.change().before());
     CompletionStage<String> committed =
-        wanted.transaction().apply(noted).thenApply(done -> noted.after());
-    if (!handler.allowsOffsetsInReplays() && OwedNote.textIn(noted.before()).isEmpty()) {
-      // No replay changes the notes, and the caller reads the offset after a failure.
+        wanted.transaction().apply(annotated).thenApply(done -> annotated.after());
+    if (!handler.allowsOffsetsInReplays() && OwedAnnotation.textIn(annotated.before()).isEmpty()) {
+      // No replay changes the annotations, and the caller reads the offset after a failure.
       return committed;
     }
     return committed.exceptionallyCompose(
         failure ->
-            readStored(noted.instance())
-                .exceptionally(unread -> noted.before()) // So the failure stands.
+            readStored(annotated.instance())
+                .exceptionally(unread -> annotated.before()) // So the failure stands.
                 .thenCompose(
                     now ->
-                        hasOnlyOtherNotes.test(now)
+                        hasOnlyOtherAnnotations.test(now)
                             ? tryCommit(wanted, now)
                             : failedFuture(failure)));
   }

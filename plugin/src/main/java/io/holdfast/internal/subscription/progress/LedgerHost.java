@@ -9,8 +9,8 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.OffsetText;
-import io.holdfast.internal.subscription.node.Discards;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -89,8 +89,8 @@ record LedgerHost(LocalSubscription local) implements LedgerStore.Host {
 
   /** First removes any old record of a discard, which would drop the event after a restore. */
   private static CompletionStage<Void> remove(ParkedRows rows, ParkedEvent event) {
-    return new Discards(rows)
-        .unmark(event.streamId(), event.version())
+    return new Resolutions(rows)
+        .remove(event.streamId(), event.version())
         .thenCompose(done -> rows.rowsOf(event))
         .thenCompose(rows::removeRows);
   }

@@ -9,8 +9,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
@@ -145,8 +145,10 @@ final class LedgerProgress implements ProgressStore {
   }
 
   @Override
-  public CompletionStage<Mark> erased(Subscription definition, int instance) {
-    return reads.get().thenApply(contents -> offsets.markIn(text(contents, instance), definition));
+  public CompletionStage<Cursor> erased(Subscription definition, int instance) {
+    return reads
+        .get()
+        .thenApply(contents -> offsets.cursorIn(text(contents, instance), definition));
   }
 
   @Override
@@ -167,7 +169,7 @@ final class LedgerProgress implements ProgressStore {
             .thenCompose(
                 contents -> {
                   Optional<String> text = text(contents, instance);
-                  chain.beginAt(text, definition.instances(), offsets.markIn(text, definition));
+                  chain.beginAt(text, definition.instances(), offsets.cursorIn(text, definition));
                   return positionIfValid(contents, definition, instance);
                 });
       }
@@ -196,14 +198,14 @@ final class LedgerProgress implements ProgressStore {
       @Override
       public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
         return chain.commit(
-            erasure.mark(),
+            erasure.cursor(),
             definition.instances(),
             offset,
             change -> local.handling().erase(Turn.NONE, erasure.subject(), Optional.of(change)));
       }
 
       @Override
-      public CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+      public CompletionStage<Commit> skipErasures(Cursor to, FeedOffset offset) {
         return chain.commit(
             to,
             definition.instances(),
@@ -212,7 +214,7 @@ final class LedgerProgress implements ProgressStore {
       }
 
       @Override
-      public Optional<Mark> erased() {
+      public Optional<Cursor> erased() {
         return Optional.of(chain.erased());
       }
 
@@ -251,7 +253,9 @@ final class LedgerProgress implements ProgressStore {
         .thenCompose(
             failure ->
                 failure.isEmpty()
-                    ? copies.unmark(stream, version).thenApply(done -> new Commit.Committed())
+                    ? copies
+                        .removeResolution(stream, version)
+                        .thenApply(done -> new Commit.Committed())
                     : replayIfUnblocked(
                         HandlerException.at(parts, failure.get()), event, parts, isRetry));
   }
@@ -296,8 +300,8 @@ final class LedgerProgress implements ProgressStore {
       return completedFuture(Optional.empty());
     }
     return offsets
-        .commonMark(old, instance -> completedFuture(text(found, instance)))
-        .thenApply(mark -> firstOffsets(found, old, finals, mark))
+        .commonCursor(old, instance -> completedFuture(text(found, instance)))
+        .thenApply(cursor -> firstOffsets(found, old, finals, cursor))
         .thenCompose(firsts -> write(() -> ledger.replaceOffsets(found.offsets(), firsts)))
         .thenApply(done -> Optional.of(old.beginning()));
   }
@@ -307,15 +311,15 @@ final class LedgerProgress implements ProgressStore {
    * divided ones, a restore has intervened, and all begin where the subscription began.
    */
   private static Map<Integer, String> firstOffsets(
-      Contents contents, Subscription old, List<FeedOffset> finals, Mark mark) {
+      Contents contents, Subscription old, List<FeedOffset> finals, Cursor cursor) {
     List<OffsetText> divided =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     Map<Integer, String> firsts = new TreeMap<>();
     IntStream.range(0, divided.size())
-        .forEach(i -> firsts.put(i, divided.get(i).with(mark).text()));
+        .forEach(i -> firsts.put(i, divided.get(i).with(cursor).text()));
     IntPredicate isFrozenAtFinal = i -> isFrozenAt(finals.get(i), contents, old, i);
     IntPredicate isAssigned =
-        i -> OffsetText.parse(text(contents, i)).with(mark).text().equals(firsts.get(i));
+        i -> OffsetText.parse(text(contents, i)).with(cursor).text().equals(firsts.get(i));
     boolean isDivided = IntStream.range(0, divided.size()).allMatch(isAssigned);
     if (!isDivided && !IntStream.range(0, old.instances()).allMatch(isFrozenAtFinal)) {
       String atBeginning = new OffsetText(divided.size(), Optional.empty()).text();

@@ -5,7 +5,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetText;
@@ -57,7 +57,7 @@ final class OffsetChain {
 
   // The stored string also names the number of instances, and the last erasure that was handled.
   private volatile int instancesInText = OffsetText.ANY;
-  private volatile Mark erased = Mark.NONE;
+  private volatile Cursor erased = Cursor.NONE;
 
   /** The last events, until a commit succeeds. Any failure of the database may quote them. */
   private volatile List<FeedEvent> uncommitted = List.of();
@@ -67,13 +67,13 @@ final class OffsetChain {
     this.read = read;
   }
 
-  void beginAt(Optional<String> text, int instances, Mark mark) {
+  void beginAt(Optional<String> text, int instances, Cursor cursor) {
     stored = new Link(text);
     instancesInText = instances;
-    erased = mark;
+    erased = cursor;
   }
 
-  Mark erased() {
+  Cursor erased() {
     return erased;
   }
 
@@ -87,19 +87,19 @@ final class OffsetChain {
     return Stages.translated(call, failure -> HandlerException.at(uncommitted, failure));
   }
 
-  /** Commits a handled erasure, without events. The former mark stays unless that succeeds. */
+  /** Commits a handled erasure, without events. The former cursor stays unless that succeeds. */
   CompletionStage<ProgressStore.Commit> commit(
-      Mark mark,
+      Cursor cursor,
       int instances,
       FeedOffset offset,
       Function<OffsetChange, CompletionStage<?>> transaction) {
-    Mark before = erased;
-    erased = mark;
-    instancesInText = instances; // OffsetText can store a mark only after a number of instances.
+    Cursor before = erased;
+    erased = cursor;
+    instancesInText = instances; // OffsetText can store a cursor only after a number of instances.
     return commit(List.of(), offset, transaction)
         .whenComplete(
             (commit, failure) ->
-                erased = commit instanceof ProgressStore.Commit.Committed ? mark : before);
+                erased = commit instanceof ProgressStore.Commit.Committed ? cursor : before);
   }
 
   CompletionStage<ProgressStore.Commit> commit(

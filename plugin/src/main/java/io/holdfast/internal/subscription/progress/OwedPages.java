@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.progress;
 
+import static io.holdfast.internal.reserved.ParkedEventsKeys.PAGE_VERSION;
 import static io.holdfast.internal.subscription.progress.HandlerTransactions.asOutage;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.subscription.handler.OwedNote;
-import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.reserved.ParkedEventsKeys;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.Resolutions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,38 +21,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and stores the pages of an {@link OwedNote}. They are rows beside the marks of {@link
- * Discards}, so a renaming copies them. Any backup may name a page, so only the deletion of the
+ * Reads and stores the pages of an {@link OwedAnnotation}. They are rows beside the {@link
+ * Resolutions}, so a renaming copies them. Any backup may name a page, so only the deletion of the
  * subscription removes it. Each failure is an outage. Thread-safe.
  */
 final class OwedPages {
   private static final Logger LOG = LoggerFactory.getLogger(OwedPages.class);
 
-  /** No event has this version. */
-  private static final long VERSION = 0;
-
   private final LocalSubscription local;
 
-  /** Each instance's latest note, which spares reads and parsing. */
-  private final Map<Integer, OwedNote> latest = new ConcurrentHashMap<>();
+  /** Each instance's latest annotation, which spares reads and parsing. */
+  private final Map<Integer, OwedAnnotation> latest = new ConcurrentHashMap<>();
 
   OwedPages(LocalSubscription local) {
     this.local = local;
   }
 
-  CompletionStage<OwedNote> noteIn(int instance, Optional<String> stored) {
-    String text = OwedNote.textIn(stored);
-    OwedNote known = latest.getOrDefault(instance, OwedNote.NONE);
+  CompletionStage<OwedAnnotation> annotationIn(int instance, Optional<String> stored) {
+    String text = OwedAnnotation.textIn(stored);
+    OwedAnnotation known = latest.getOrDefault(instance, OwedAnnotation.NONE);
     if (known.text().equals(text)) {
       return completedFuture(known);
     }
-    return asOutage(OwedNote.read(text, id -> page(id, known)))
-        .thenApply(note -> remember(instance, note));
+    return asOutage(OwedAnnotation.read(text, id -> page(id, known)))
+        .thenApply(annotation -> remember(instance, annotation));
   }
 
-  /** Completes when an offset may have the changed note. {@link #remember} it after the commit. */
-  CompletionStage<OwedNote> prepare(OwedNote before, OwedNote.Change change) {
-    OwedNote after = before.after(change);
+  /**
+   * Completes when an offset may have the changed annotation. {@link #remember} it after the
+   * commit.
+   */
+  CompletionStage<OwedAnnotation> prepare(OwedAnnotation before, OwedAnnotation.Change change) {
+    OwedAnnotation after = before.after(change);
     List<Map.Entry<String, String>> added =
         after.pages().entrySet().stream()
             .filter(page -> !page.getValue().equals(before.pages().get(page.getKey())))
@@ -59,12 +61,12 @@ final class OwedPages {
         .thenApply(done -> after);
   }
 
-  OwedNote remember(int instance, OwedNote note) {
-    latest.put(instance, note);
-    return note;
+  OwedAnnotation remember(int instance, OwedAnnotation annotation) {
+    latest.put(instance, annotation);
+    return annotation;
   }
 
-  private CompletionStage<String> page(String id, OwedNote known) {
+  private CompletionStage<String> page(String id, OwedAnnotation known) {
     String page = known.pages().get(id);
     return page != null
         ? completedFuture(page)
@@ -83,9 +85,9 @@ final class OwedPages {
   private CompletionStage<Void> store(String id, String text) {
     ParkedEvent row =
         new ParkedEvent(
-            Discards.PARTITION,
+            ParkedEventsKeys.PARTITION,
             id,
-            VERSION,
+            PAGE_VERSION,
             FeedOffset.beginning(),
             /* attempts= */ 0,
             text,
@@ -100,7 +102,10 @@ final class OwedPages {
   }
 
   private CompletionStage<List<ParkedEvent>> rowsOf(String id) {
-    return confirmed(local.store().parked(local.name(), Discards.PARTITION, id, VERSION, VERSION));
+    return confirmed(
+        local
+            .store()
+            .parked(local.name(), ParkedEventsKeys.PARTITION, id, PAGE_VERSION, PAGE_VERSION));
   }
 
   private <T> CompletionStage<T> confirmed(CompletionStage<T> request) {

@@ -5,8 +5,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.node.Discards;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.util.List;
 import java.util.NavigableSet;
@@ -17,9 +17,9 @@ import java.util.function.BiFunction;
 
 /**
  * Compares the {@link OwedEvents} of an offset with Cassandra. An owed event normally has a row. If
- * it has a {@linkplain Discards mark} instead, it was discarded, or replayed without an offset. If
- * it has neither, a restore has undone its replay. A mark is stored before the row is removed, so
- * read the rows first.
+ * it has a {@linkplain Resolutions resolution} instead, it was discarded, or replayed without an
+ * offset. If it has neither, a restore has undone its replay. A resolution is stored before the row
+ * is removed, so read the rows first.
  */
 record OwedRows(LocalSubscription local) {
   private static final int CONCURRENT_READS = 16;
@@ -28,8 +28,8 @@ record OwedRows(LocalSubscription local) {
     return local.parked(local.definition());
   }
 
-  Discards marks() {
-    return new Discards(rows());
+  Resolutions resolutions() {
+    return new Resolutions(rows());
   }
 
   /** One listing finds most rows. It may fail on tombstones, or be for other instances by now. */
@@ -46,12 +46,13 @@ record OwedRows(LocalSubscription local) {
         .thenApply(found -> owed.minus(OwedEvents.of(found)));
   }
 
-  CompletionStage<List<ParkedEvent>> marksOf(OwedEvents owed) {
-    return read(owed, (stream, listed) -> marks().ofStream(stream, listed.first(), listed.last()));
+  CompletionStage<List<ParkedEvent>> resolutionsOf(OwedEvents owed) {
+    return read(
+        owed, (stream, listed) -> resolutions().ofStream(stream, listed.first(), listed.last()));
   }
 
-  CompletionStage<OwedEvents> withoutMarks(OwedEvents owed) {
-    return marksOf(owed).thenApply(found -> owed.minus(OwedEvents.of(found)));
+  CompletionStage<OwedEvents> unresolved(OwedEvents owed) {
+    return resolutionsOf(owed).thenApply(found -> owed.minus(OwedEvents.of(found)));
   }
 
   private static CompletionStage<List<ParkedEvent>> read(

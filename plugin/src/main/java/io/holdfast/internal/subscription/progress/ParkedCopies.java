@@ -9,9 +9,9 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.LedgerStore;
-import io.holdfast.internal.subscription.node.Discards;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore.Position;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
@@ -80,7 +80,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
     return rows()
         .ofStream(stream, version, version)
         .thenCompose(
-            found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(true))
+            found -> found.isEmpty() ? dropIfResolved(stream, version) : completedFuture(true))
         .thenCompose(
             needsNoRow ->
                 needsNoRow
@@ -93,14 +93,14 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
     return rows()
         .ofStream(stream, version, version)
         .thenCompose(
-            found -> found.isEmpty() ? dropIfMarked(stream, version) : completedFuture(false));
+            found -> found.isEmpty() ? dropIfResolved(stream, version) : completedFuture(false));
   }
 
-  /** A missing row may also mean a replay that a restore has undone, so discards are marked. */
-  private CompletionStage<Boolean> dropIfMarked(String stream, long version) {
-    return new Discards(rows())
-        .isMarked(stream, version)
-        .thenCompose(isMarked -> isMarked ? drop(stream, version) : completedFuture(false));
+  /** A missing row may also mean a replay that a restore has undone, so discards are recorded. */
+  private CompletionStage<Boolean> dropIfResolved(String stream, long version) {
+    return new Resolutions(rows())
+        .isResolved(stream, version)
+        .thenCompose(isResolved -> isResolved ? drop(stream, version) : completedFuture(false));
   }
 
   /** A replay without parts only unlists the event. It waits for no other call of the handler. */
@@ -111,7 +111,7 @@ record ParkedCopies(LocalSubscription local, LedgerStore ledger) {
         .thenApply(done -> true);
   }
 
-  CompletionStage<Void> unmark(String stream, long version) {
-    return new Discards(rows()).unmark(stream, version);
+  CompletionStage<Void> removeResolution(String stream, long version) {
+    return new Resolutions(rows()).remove(stream, version);
   }
 }

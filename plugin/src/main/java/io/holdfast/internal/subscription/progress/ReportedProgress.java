@@ -7,8 +7,8 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
@@ -24,10 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The progress of a handler without transactions: the offsets and marks that the instances report.
- * Nothing else is stored, so {@code open}, {@code park} and a handover's {@code freeze} do nothing.
- * A call with a {@link Turn} waits for its instance's earlier calls, but not for the return of one
- * that was given up ({@code awaitsReturn}).
+ * The progress of a handler without transactions: the offsets and erasure cursors that the
+ * instances report. Nothing else is stored, so {@code open}, {@code park} and a handover's {@code
+ * freeze} do nothing. A call with a {@link Turn} waits for its instance's earlier calls, but not
+ * for the return of one that was given up ({@code awaitsReturn}).
  *
  * @param late present if the handler follows erasures; erases data that a call has written too late
  */
@@ -49,10 +49,10 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
   }
 
   @Override
-  public CompletionStage<Mark> erased(Subscription definition, int instance) {
+  public CompletionStage<Cursor> erased(Subscription definition, int instance) {
     return new ErasureReport(local.store(), local.name(), instance)
         .read(definition.generation())
-        .thenApply(found -> found.orElse(Mark.NONE));
+        .thenApply(found -> found.orElse(Cursor.NONE));
   }
 
   @Override
@@ -81,8 +81,8 @@ record ReportedProgress(LocalSubscription local, Optional<LateEffects> late)
       }
 
       @Override
-      public Optional<Mark> erased() {
-        return Optional.empty(); // No stored offset names the mark; only the reports have it.
+      public Optional<Cursor> erased() {
+        return Optional.empty(); // No stored offset names the cursor; only the reports have it.
       }
 
       @Override

@@ -11,15 +11,15 @@ import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.HandlerException;
 import io.holdfast.internal.subscription.handler.HandlerException.Blame;
 import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
+import io.holdfast.internal.subscription.handler.OwedAnnotation.Change;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
-import io.holdfast.internal.subscription.handler.OwedNote.Change;
 import io.holdfast.internal.subscription.handler.Receipt;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.ProgressStore;
@@ -93,25 +93,28 @@ record TransactionalProgress(
   }
 
   /** The last handled erasure; none without {@code onErased}, or if the string is foreign. */
-  Mark markIn(Optional<String> text, Subscription definition) {
+  Cursor cursorIn(Optional<String> text, Subscription definition) {
     return local.handling().erasures().isPresent()
-        ? OffsetText.parse(text).markFor(definition.instances())
-        : Mark.NONE;
+        ? OffsetText.parse(text).cursorFor(definition.instances())
+        : Cursor.NONE;
   }
 
   /**
    * The last erasure that all instances have handled before a handover. A string that is not frozen
    * may come from a restore, and so counts as none.
    */
-  CompletionStage<Mark> commonMark(
+  CompletionStage<Cursor> commonCursor(
       Subscription old, Function<Integer, CompletionStage<Optional<String>>> stored) {
     Optional<ErasureHandling> erasures = local.handling().erasures();
     if (erasures.isEmpty()) {
-      return completedFuture(Mark.NONE);
+      return completedFuture(Cursor.NONE);
     }
     return Stages.results(
             old.instances(),
-            i -> stored.apply(i).thenApply(text -> OffsetText.parse(text).markFor(OffsetText.NONE)))
+            i ->
+                stored
+                    .apply(i)
+                    .thenApply(text -> OffsetText.parse(text).cursorFor(OffsetText.NONE)))
         .thenCompose(erasures.get().log()::earliest);
   }
 
@@ -132,12 +135,12 @@ record TransactionalProgress(
 
   @Override
   public CompletionStage<Boolean> awaitsRows(OwedEvents listed) {
-    return new OwedRows(local).withoutMarks(listed).thenApply(lost -> !lost.isEmpty());
+    return new OwedRows(local).unresolved(listed).thenApply(lost -> !lost.isEmpty());
   }
 
   @Override
-  public CompletionStage<Mark> erased(Subscription definition, int instance) {
-    return readStoredText(instance).thenApply(text -> markIn(text, definition));
+  public CompletionStage<Cursor> erased(Subscription definition, int instance) {
+    return readStoredText(instance).thenApply(text -> cursorIn(text, definition));
   }
 
   /**
@@ -156,9 +159,9 @@ record TransactionalProgress(
             .discreet(transactions.open(instance))
             .thenCompose(
                 stored -> {
-                  Optional<String> text = OwedNote.withoutNotes(stored);
+                  Optional<String> text = OwedAnnotation.withoutAnnotations(stored);
                   OffsetText found = OffsetText.parse(text);
-                  chain.beginAt(text, found.instances(), markIn(text, definition));
+                  chain.beginAt(text, found.instances(), cursorIn(text, definition));
                   Optional<FeedOffset> offset = found.of(definition, instance); // empty if foreign
                   return offset.isPresent()
                       ? chain
@@ -175,7 +178,7 @@ record TransactionalProgress(
             .get()
             .thenCompose(
                 stored -> // The string must be unchanged, or one that this session wrote.
-                beforeRead.leadsTo(OwedNote.withoutNotes(stored))
+                beforeRead.leadsTo(OwedAnnotation.withoutAnnotations(stored))
                         ? position(instance, Optional.of(reported), stored)
                         : completedFuture(Optional.empty()));
       }
@@ -200,20 +203,20 @@ record TransactionalProgress(
       @Override
       public CompletionStage<Commit> erase(Entry erasure, FeedOffset offset) {
         return chain.commit(
-            erasure.mark(),
+            erasure.cursor(),
             definition.instances(),
             offset,
             change -> transactions.erase(erasure.subject(), change));
       }
 
       @Override
-      public CompletionStage<Commit> skipErasures(Mark to, FeedOffset offset) {
+      public CompletionStage<Commit> skipErasures(Cursor to, FeedOffset offset) {
         return chain.commit(
             to, definition.instances(), offset, change -> transactions.commit(change, Edit.NONE));
       }
 
       @Override
-      public Optional<Mark> erased() {
+      public Optional<Cursor> erased() {
         return Optional.of(chain.erased());
       }
 
@@ -227,7 +230,7 @@ record TransactionalProgress(
     };
   }
 
-  /** Each owed event that has no row gets a new one, or leaves the offset if it has a mark. */
+  /** Each owed event that has no row gets a new one, or leaves the offset if it is resolved. */
   private CompletionStage<Void> reconcile(int instance, Optional<String> stored, FeedOffset at) {
     OwedRows rows = new OwedRows(local);
     return transactions
@@ -235,25 +238,25 @@ record TransactionalProgress(
         .thenCompose(owed -> rows.withoutRows(instance, owed))
         .thenCompose(
             lacking ->
-                rows.marksOf(lacking)
-                    .thenCompose(marks -> dropMarked(instance, stored, marks))
+                rows.resolutionsOf(lacking)
+                    .thenCompose(resolutions -> dropResolved(instance, stored, resolutions))
                     .thenApply(lacking::minus))
-        .thenCompose(unmarked -> transactions.stillOwed(instance, unmarked)) // or just replayed
+        .thenCompose(left -> transactions.stillOwed(instance, left)) // or just replayed
         .thenCompose(lost -> rows.parkAgain(lost, at));
   }
 
-  private CompletionStage<OwedEvents> dropMarked(
-      int instance, Optional<String> stored, List<ParkedEvent> marks) {
-    if (marks.isEmpty()) {
+  private CompletionStage<OwedEvents> dropResolved(
+      int instance, Optional<String> stored, List<ParkedEvent> resolutions) {
+    if (resolutions.isEmpty()) {
       return completedFuture(OwedEvents.NONE);
     }
-    OwedEvents marked = OwedEvents.of(marks);
-    Optional<String> offset = OwedNote.withoutNotes(stored);
+    OwedEvents resolved = OwedEvents.of(resolutions);
+    Optional<String> offset = OwedAnnotation.withoutAnnotations(stored);
     OffsetChange inPlace = new OffsetChange(instance, offset, offset.orElseThrow());
     return transactions
-        .commit(inPlace, owed -> completedFuture(Change.removing(marked)))
-        .thenCompose(done -> new OwedRows(local).marks().unmarkReplayed(marks))
-        .thenApply(done -> marked);
+        .commit(inPlace, owed -> completedFuture(Change.removing(resolved)))
+        .thenCompose(done -> new OwedRows(local).resolutions().removeReplayed(resolutions))
+        .thenApply(done -> resolved);
   }
 
   /** Fails unless a rescaling explains the foreign offset that was found. */
@@ -339,11 +342,12 @@ record TransactionalProgress(
   /** Keeps the old beginning, because a handler whose offsets are deleted rebuilds from there. */
   @Override
   public CompletionStage<Optional<FeedOffset>> assign(Subscription old, List<FeedOffset> finals) {
-    return commonMark(old, transactions::readStored).thenCompose(mark -> assign(old, finals, mark));
+    return commonCursor(old, transactions::readStored)
+        .thenCompose(cursor -> assign(old, finals, cursor));
   }
 
   private CompletionStage<Optional<FeedOffset>> assign(
-      Subscription old, List<FeedOffset> finals, Mark mark) {
+      Subscription old, List<FeedOffset> finals, Cursor cursor) {
     List<OffsetText> newOffsets =
         OffsetText.divided(InstanceSlices.ofInstances(finals), old.nextInstances());
     CompletionStage<Boolean> isHandoverOn = completedFuture(true);
@@ -352,13 +356,13 @@ record TransactionalProgress(
       int instance = newOffsets.size() > old.instances() ? newOffsets.size() - 1 - i : i;
       Edit inherit =
           owed -> inherited(old, instance).thenApply(own -> new Change(own, owed.minus(own)));
-      // A restore since the read of the mark shows in the string of a former instance. One of
+      // A restore since the read of the cursor shows in the string of a former instance. One of
       // those comes last, and then runs all callbacks again.
       UnaryOperator<OffsetText> toNewOffset =
           found ->
               instance >= old.instances()
-                      || found.markFor(OffsetText.NONE).number() >= mark.number()
-                  ? newOffsets.get(instance).with(mark)
+                      || found.cursorFor(OffsetText.NONE).number() >= cursor.number()
+                  ? newOffsets.get(instance).with(cursor)
                   : newOffsets.get(instance);
       Supplier<CompletionStage<Boolean>> replace =
           () ->

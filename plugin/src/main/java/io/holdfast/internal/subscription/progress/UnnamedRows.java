@@ -9,19 +9,19 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.PassedOffsets;
 import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Adds parked events to the {@link OwedNote} of an offset that has passed them without naming them.
- * Earlier releases write no note, and drop the one that they find.
+ * Adds parked events to the {@link OwedAnnotation} of an offset that has passed them without naming
+ * them. Earlier releases write no annotation, and drop the one that they find.
  *
  * <p>An applied event must not become owed. So this reads the offset, then the rows, and replaces
- * exactly that offset. A replay in between either changes the offset, or leaves a mark.
+ * exactly that offset. A replay in between either changes the offset, or leaves a resolution.
  */
 record UnnamedRows(
     HandlerTransactions transactions, OwedRows rows, Subscription definition, int instance) {
@@ -69,13 +69,13 @@ record UnnamedRows(
   }
 
   private CompletionStage<Void> commit(Optional<String> stored, OwedEvents parked) {
-    String offset = OwedNote.withoutNotes(stored).orElseThrow();
-    return transactions.withNote(
+    String offset = OwedAnnotation.withoutAnnotations(stored).orElseThrow();
+    return transactions.withAnnotation(
         instance,
         stored,
-        owed -> completedFuture(OwedNote.Change.adding(parked)),
-        note -> {
-          String after = note.addTo(offset, definition.instances());
+        owed -> completedFuture(OwedAnnotation.Change.adding(parked)),
+        annotation -> {
+          String after = annotation.addTo(offset, definition.instances());
           return transactions.handle(
               instance, List.of(), Optional.of(new OffsetChange(instance, stored, after)));
         });

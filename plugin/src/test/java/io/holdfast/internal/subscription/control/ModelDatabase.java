@@ -11,7 +11,7 @@ import io.holdfast.eventstore.subscription.ParkEventException;
 import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.feed.offset.InstanceSlices;
-import io.holdfast.internal.serialization.ErasureLog.Mark;
+import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
@@ -20,8 +20,8 @@ import io.holdfast.internal.subscription.handler.FailedEventException;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.internal.subscription.handler.LedgerStore.Contents;
 import io.holdfast.internal.subscription.handler.OffsetText;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscription.handler.Receipt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,7 +180,7 @@ final class ModelDatabase {
   }
 
   /** Rewrites the offsets like an earlier release, which relies on the rows of parked events. */
-  void dropNotes() {
+  void dropAnnotations() {
     for (Map.Entry<Integer, String> offset : tables.offsets().entrySet()) {
       Optional<String> text = Optional.of(offset.getValue());
       if (!wasRestored && Receipt.in(text).isEmpty()) {
@@ -188,7 +188,7 @@ final class ModelDatabase {
         log.events().stream()
             .filter(event -> owed.has(event.stream, event.version))
             .forEach(unnamed::add);
-        offset.setValue(OwedNote.withoutNotes(text).orElseThrow());
+        offset.setValue(OwedAnnotation.withoutAnnotations(text).orElseThrow());
       }
     }
   }
@@ -524,17 +524,17 @@ final class ModelDatabase {
 
     @Override
     public CompletionStage<?> replay(String stream, long version, List<FeedEvent> parts) {
-      // In place of a lock, a replay of personal data fails if a mark has moved.
+      // In place of a lock, a replay of personal data fails if a cursor has moved.
       boolean isPersonal = parts.stream().anyMatch(part -> part.event().subject() != null);
-      List<String> locked = marks();
+      List<String> locked = cursors();
       return requireNonNull(host)
           .requireUnerased(parts)
           .thenCompose(
               unerased ->
-                  replay(stream, version, parts, () -> !isPersonal || marks().equals(locked)));
+                  replay(stream, version, parts, () -> !isPersonal || cursors().equals(locked)));
     }
 
-    private List<String> marks() {
+    private List<String> cursors() {
       return tables.offsets().values().stream()
           .map(text -> text.substring(0, text.indexOf('/') + 1))
           .toList();
@@ -565,12 +565,12 @@ final class ModelDatabase {
             }
             world.trace(() -> "assigns " + changed);
             draft.offsets().putAll(changed);
-            if (bug == PlantedBug.HANDS_OVER_LATEST_MARK) {
-              Mark latest =
+            if (bug == PlantedBug.HANDS_OVER_LATEST_CURSOR) {
+              Cursor latest =
                   before.values().stream()
                       .map(text -> OffsetText.parse(Optional.of(text)).erased())
-                      .max(Comparator.comparingLong(Mark::number))
-                      .orElse(Mark.NONE);
+                      .max(Comparator.comparingLong(Cursor::number))
+                      .orElse(Cursor.NONE);
               draft
                   .offsets()
                   .replaceAll((i, text) -> OffsetText.parse(Optional.of(text)).with(latest).text());
@@ -608,9 +608,9 @@ final class ModelDatabase {
       world.trace(() -> "rebuilds");
       Tables empty = new Tables();
       empty.offsets().putAll(tables.offsets());
-      boolean keepsMarks = requireNonNull(host).skipsEarlierErasures();
+      boolean keepsCursors = requireNonNull(host).skipsEarlierErasures();
       for (int i = 0; i < offsets.size(); i++) {
-        String locked = keepsMarks ? tables.offsets().get(i) : null;
+        String locked = keepsCursors ? tables.offsets().get(i) : null;
         empty.offsets().put(i, LedgerStore.keepingErasures(offsets.get(i), locked));
       }
       replace(empty);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.control;
 
+import io.holdfast.internal.reserved.ReservedSubjects;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -82,7 +83,8 @@ final class ModelKeys {
 
     @Override
     public CompletionStage<Optional<StoredKey>> read(String name) {
-      boolean isHidden = bug == PlantedBug.CHECKS_NO_KEY && !name.startsWith(ErasureLog.PREFIX);
+      boolean isHidden =
+          bug == PlantedBug.CHECKS_NO_KEY && !name.startsWith(ReservedSubjects.ERASURE_PREFIX);
       return machine.request(() -> Optional.ofNullable(isHidden ? null : rows.get(name)));
     }
 

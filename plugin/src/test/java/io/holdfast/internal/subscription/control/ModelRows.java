@@ -7,8 +7,8 @@ import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscription.MemorySubscriptions;
+import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.handler.OwedEvents;
-import io.holdfast.internal.subscription.handler.OwedNote;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.Retirement;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
@@ -94,8 +94,8 @@ final class ModelRows {
 
   /** The events that an offset names, by the pages that were stored so far. */
   OwedEvents owedIn(String offset) {
-    String text = OwedNote.textIn(Optional.of(offset));
-    return now(OwedNote.read(
+    String text = OwedAnnotation.textIn(Optional.of(offset));
+    return now(OwedAnnotation.read(
             text, id -> CompletableFuture.completedFuture(pages.getOrDefault(id, ""))))
         .events();
   }
@@ -151,7 +151,7 @@ final class ModelRows {
     }
     plantInRequest(name, values);
     Object result = invoke(method, values);
-    note(machine, name, values, result);
+    observe(machine, name, values, result);
     if (name.equals("setBuild") && Boolean.TRUE.equals(result)) {
       ownBuild.put(this.name, (String) values[2]);
     }
@@ -164,14 +164,15 @@ final class ModelRows {
         && !name.equals(values[0])) {
       values[0] = "nowhere";
     } else if ((bug == PlantedBug.IGNORES_RETIREMENT && method.equals("read"))
-        || (bug == PlantedBug.CONFIRMS_MARK_BLINDLY && method.equals("find"))) {
+        || (bug == PlantedBug.CONFIRMS_RETIREMENT_BLINDLY && method.equals("find"))) {
       Optional<Subscription> found = now(rows.find((String) values[0]));
-      Optional<Retirement> mark = found.flatMap(row -> Retirement.in(row.build()));
+      Optional<Retirement> retirement = found.flatMap(row -> Retirement.in(row.build()));
       if (method.equals("read")) {
-        found.filter(any -> mark.isEmpty()).ifPresent(row -> stale.put(machine, row));
+        found.filter(any -> retirement.isEmpty()).ifPresent(row -> stale.put(machine, row));
         return Optional.ofNullable(stale.get(machine));
       }
-      mark.filter(one -> one.stage() == Retirement.Stage.DELETING)
+      retirement
+          .filter(one -> one.stage() == Retirement.Stage.DELETING)
           .ifPresent(any -> stale.put(machine, found.orElseThrow()));
       return stale.containsKey(machine)
           ? Optional.of(Optional.of(stale.get(machine)))
@@ -205,7 +206,8 @@ final class ModelRows {
     }
   }
 
-  private void note(World.Machine machine, String name, Object[] values, @Nullable Object result) {
+  private void observe(
+      World.Machine machine, String name, Object[] values, @Nullable Object result) {
     if ((name.equals("park") || name.equals("removeParked")) && isPage(values[1])) {
       ParkedEvent page = (ParkedEvent) values[1];
       pages.put(page.streamId(), page.error());
@@ -220,7 +222,7 @@ final class ModelRows {
     if (!this.name.equals(values == null ? null : values[0])) {
       return;
     } else if (name.equals("replaceRequest")) {
-      requests.note((Integer) values[1], (SubscriptionStore.RequestRow) values[3]);
+      requests.observe((Integer) values[1], (SubscriptionStore.RequestRow) values[3]);
     } else if (name.equals("take")) {
       owners.put((Integer) values[1], machine);
       redeliveries.taken(machine, (Integer) values[1], definition().instances());

@@ -61,16 +61,16 @@ enum PlantedBug {
   /** A node does not see that its subscription is deleted or renamed. */
   IGNORES_RETIREMENT(Rule.RETIRES_ITS_NAME),
   /** A deletion does not notice that another caller has finished it. */
-  CONFIRMS_MARK_BLINDLY(Rule.SPARES_THE_NEXT_SUBSCRIPTION),
+  CONFIRMS_RETIREMENT_BLINDLY(Rule.SPARES_THE_NEXT_SUBSCRIPTION),
   /** A node keeps the key of a subject whose erasure it has passed. */
   KEEPS_CACHED_KEYS(Rule.LEAVES_NO_ERASED_DATA),
   /** Replays and late calls do not see that a key is destroyed. */
   CHECKS_NO_KEY(Rule.LEAVES_NO_ERASED_DATA),
   /** An instance does not see whose events it has read ahead. */
   KEEPS_DECRYPTED_EVENTS(Rule.LEAVES_NO_ERASED_DATA),
-  /** The instances of a handover continue at the latest of the marks, and not at the earliest. */
-  HANDS_OVER_LATEST_MARK(Rule.LEAVES_NO_ERASED_DATA),
-  /** A node keeps its keys when an instance begins at a mark that it has not reached itself. */
+  /** The instances of a handover continue at the latest of the cursors, and not at the earliest. */
+  HANDS_OVER_LATEST_CURSOR(Rule.LEAVES_NO_ERASED_DATA),
+  /** A node keeps its keys when an instance begins at a cursor that it has not reached itself. */
   KEEPS_KEYS_AT_START(Rule.LEAVES_NO_ERASED_DATA),
   /** Two erasures get the same number. */
   OVERWRITES_ERASURES(Rule.LEAVES_NO_ERASED_DATA),

@@ -50,7 +50,7 @@ final class SimulatedOperator implements LedgerRows {
         .toCompletableFuture();
   }
 
-  private boolean isMarked() {
+  private boolean isRetired() {
     return Retirement.in(rows.definition().build()).isPresent();
   }
 
@@ -75,7 +75,7 @@ final class SimulatedOperator implements LedgerRows {
         return true;
       } else if (result.join().get() instanceof RejectedException) {
         world.run(40_000); // The other calls end.
-        if (!isMarked()) {
+        if (!isRetired()) {
           return false;
         }
       }
@@ -95,7 +95,7 @@ final class SimulatedOperator implements LedgerRows {
     boolean isAlone = renamingUntil < world.millis();
     World.Machine slow = world.new Machine();
     var unused = call(slow, names -> names.delete(name));
-    world.run(10_000, this::isMarked);
+    world.run(10_000, this::isRetired);
     world.run(world.random.nextInt(1_000));
     slow.freeze();
     CompletableFuture<Optional<Throwable>> result =

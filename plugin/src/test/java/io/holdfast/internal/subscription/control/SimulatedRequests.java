@@ -85,7 +85,7 @@ final class SimulatedRequests {
   }
 
   /** Sees each attempt to write a request's row. */
-  void note(int number, RequestRow row) {
+  void observe(int number, RequestRow row) {
     written.add(new Written(number, row));
     JsonNode json;
     try {

@@ -16,7 +16,7 @@ import io.holdfast.internal.subscription.builds.BuildHistory;
 import io.holdfast.internal.subscription.control.ModelDatabase.Kind;
 import io.holdfast.internal.subscription.control.ModelLog.Event;
 import io.holdfast.internal.subscription.control.World.Rule;
-import io.holdfast.internal.subscription.node.Discards;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -324,7 +324,7 @@ final class SubscriptionHistory {
         } else if (database.kind != Kind.TRANSACTIONS) {
           tool.reset(name, FeedOffset.beginning());
         } else if (!rows.definition().isRescaling()) {
-          database.dropNotes();
+          database.dropAnnotations();
         }
       }
       case 4, 5 -> tool.requestInstances(name, 1 << world.random.nextInt(3));
@@ -334,7 +334,7 @@ final class SubscriptionHistory {
         if (!parked.isEmpty()) {
           ParkedEvent row = world.any(parked);
           log.event(row.streamId(), row.version()).isDiscarded = true;
-          new Discards(new ParkedRows(tool, name, rows.definition())).discard(row);
+          new Resolutions(new ParkedRows(tool, name, rows.definition())).discard(row);
         }
       }
       default -> {
@@ -519,7 +519,7 @@ final class SubscriptionHistory {
         Rule.GIVES_ALL_ATTEMPTS,
         () -> "%s has failed %s times: %s".formatted(bad, bad.failures, rows.parked()));
     if (database.kind == Kind.TRANSACTIONS) {
-      database.dropNotes();
+      database.dropAnnotations();
       world.require(
           world.run(30_000, database::namesAllOwed),
           Rule.RECORDS_WHAT_IS_OWED,

@@ -32,7 +32,7 @@ final class JsonSplitter {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Piece(Place place, long bytes, byte[] text, @Nullable String problem) {}
 
-  private record Mark(long offset, long line, long lineStart) {}
+  private record ResumePoint(long offset, long line, long lineStart) {}
 
   private final InputStream in;
   private final long maxBytes;
@@ -125,7 +125,7 @@ final class JsonSplitter {
   private boolean takeObject() throws IOException {
     long indent = offset() - lineStart;
     boolean isBroken = offset() < scannedTo;
-    Mark next = null;
+    ResumePoint next = null;
     int depth = 0;
     int last = 0;
     boolean isInString = false;
@@ -147,7 +147,7 @@ final class JsonSplitter {
           if (isBroken || !keepsPiece || ":[,".indexOf(last) < 0) {
             break;
           } else if (next == null) {
-            next = new Mark(offset(), line, lineStart);
+            next = new ResumePoint(offset(), line, lineStart);
           }
         }
         isNewLine = false;

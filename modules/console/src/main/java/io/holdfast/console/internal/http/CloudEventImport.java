@@ -130,7 +130,7 @@ final class CloudEventImport {
       message += "; no later line is imported, because this one may belong to any stream";
     }
     count.failed();
-    count.note(message);
+    count.addReason(message);
   }
 
   /** Stands for a text in little memory. That of a broken line may be as long as the line. */

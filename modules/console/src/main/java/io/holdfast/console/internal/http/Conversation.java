@@ -31,7 +31,7 @@ final class Conversation {
 
   private static final long MAX_WAITING_CHARACTERS = 8 << 20;
 
-  // Marks in a cursor. No hash looks like them.
+  // Flags in a cursor. No hash looks like them.
   private static final String FORGOTTEN = "-";
   private static final String ANOTHER_PASS = "_";
 

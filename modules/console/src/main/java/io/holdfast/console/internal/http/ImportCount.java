@@ -45,7 +45,7 @@ final class ImportCount {
   }
 
   /** Reports why something is not imported. */
-  synchronized void note(String reason) {
+  synchronized void addReason(String reason) {
     if (failures.size() < SHOWN) {
       // It may have a text of the line.
       failures.add(reason.substring(0, Math.min(reason.length(), MAX_REASON)));

@@ -177,7 +177,7 @@ final class ImportWindow {
   /** Counts the first event as failed. */
   private boolean fail(List<LogEvent> events, String reason) {
     count.failed();
-    count.note(events.get(0).place() + ": " + reason);
+    count.addReason(events.get(0).place() + ": " + reason);
     return false;
   }
 

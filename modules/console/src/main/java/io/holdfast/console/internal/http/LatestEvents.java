@@ -119,10 +119,11 @@ final class LatestEvents extends Responder {
     /**
      * An event of the page.
      *
-     * @param isMark whether the next page can end at this event. An event that comes again, because
-     *     its stream has moved, is older than the events before it. The next page may have it, too
+     * @param isPageBoundary whether the next page can end at this event. An event that comes again,
+     *     because its stream has moved, is older than the events before it. The next page may have
+     *     it, too
      */
-    private record Kept(String place, ObjectNode json, int bytes, boolean isMark) {}
+    private record Kept(String place, ObjectNode json, int bytes, boolean isPageBoundary) {}
 
     Page(int limit, Optional<Instant> begin) {
       this.limit = limit;
@@ -146,8 +147,8 @@ final class LatestEvents extends Responder {
     ObjectNode json() {
       String next = null;
       if (isCut || begin.isPresent()) {
-        if (events.stream().anyMatch(Kept::isMark)) {
-          while (!events.getLast().isMark()) {
+        if (events.stream().anyMatch(Kept::isPageBoundary)) {
+          while (!events.getLast().isPageBoundary()) {
             events.removeLast();
           }
         }

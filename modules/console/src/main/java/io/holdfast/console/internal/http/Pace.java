@@ -15,7 +15,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Fails if a body arrives too slowly. Only the time counts in which the node waits for the client,
- * not that in which it handles what has arrived. The client may be silent for {@code patience}.
+ * not that in which it handles what has arrived. The client may send nothing for {@code patience}.
  * Waiting uses this time up, and each byte that arrives gives some of it back.
  */
 final class Pace extends GraphStage<FlowShape<ByteString, ByteString>> {

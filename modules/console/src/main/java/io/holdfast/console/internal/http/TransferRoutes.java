@@ -187,7 +187,7 @@ final class TransferRoutes extends Responder {
         .mapError(
             Throwable.class,
             failure -> {
-              count.note("the import ended early: " + Failures.problem(failure).getMessage());
+              count.addReason("the import ended early: " + Failures.problem(failure).getMessage());
               return failure;
             })
         .onErrorComplete()

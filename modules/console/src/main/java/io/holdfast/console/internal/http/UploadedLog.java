@@ -75,7 +75,7 @@ final class UploadedLog {
       tally.add(entry);
       events.count().checked(tally.events() + tally.broken());
       if (entry instanceof LogEntry.Broken broken) {
-        note(broken);
+        recordBroken(broken);
       }
       if (tally.isHopeless()) {
         throw mostlyBroken();
@@ -91,7 +91,7 @@ final class UploadedLog {
     return true;
   }
 
-  private void note(LogEntry.Broken broken) {
+  private void recordBroken(LogEntry.Broken broken) {
     if (firstFailure.isEmpty()) {
       String reason = broken.reason();
       firstFailure = broken.place() + ": " + reason.substring(0, Math.min(reason.length(), 1_000));

@@ -4,7 +4,7 @@
 import { open, problem } from "./api.js";
 import { parseExactly } from "./json.js";
 
-const SILENCE_MILLIS = 45_000; // three heartbeats missed
+const IDLE_TIMEOUT_MILLIS = 45_000; // three heartbeats missed
 const LONGEST_PAUSE_MILLIS = 10_000;
 
 /** Messages of a text/event-stream: `{id, event, data}`; comments are taken as signs of life. */
@@ -50,7 +50,7 @@ export async function follow(path, { signal, onEvent, onState, lastId }) {
     let reason = "the node ended the connection";
     const alive = () => {
       clearTimeout(watchdog);
-      watchdog = setTimeout(abort, SILENCE_MILLIS);
+      watchdog = setTimeout(abort, IDLE_TIMEOUT_MILLIS);
     };
     try {
       const more = { Accept: "text/event-stream", "Last-Event-ID": lastId };
@@ -70,7 +70,7 @@ export async function follow(path, { signal, onEvent, onState, lastId }) {
     } catch (error) {
       if (signal.aborted) return;
       if (error.isFinal) return onState("refused", error);
-      reason = attempt.signal.aborted ? `no sign of life for ${SILENCE_MILLIS / 1000} s` : error.message;
+      reason = attempt.signal.aborted ? `no sign of life for ${IDLE_TIMEOUT_MILLIS / 1000} s` : error.message;
     } finally {
       clearTimeout(watchdog);
       signal.removeEventListener("abort", abort);

@@ -25,17 +25,17 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * A note in the offset that a transactional handler stores: "the offset has passed these events,
- * but the database lacks their effects". The transaction that passes a parked event adds it, and
- * the one that applies it takes it out. So each backup of the database says what it is owed.
- * Immutable.
+ * An annotation in the offset that a transactional handler stores: "the offset has passed these
+ * events, but the database lacks their effects". The transaction that passes a parked event adds
+ * it, and the one that applies it takes it out. So each backup of the database says what it is
+ * owed. Immutable.
  *
  * <p>For example, {@code 4#owed:n,a:7-9,b:1/X} is the offset {@code 4/X}, with events 7–9 of stream
  * "a", and event 1 of "b". Streams are URL-encoded. With {@code u} in place of {@code n}, the
- * offset is {@code X}. Earlier releases skip the note as a comment of the {@link OffsetText}. A
- * {@link Receipt} may follow it.
+ * offset is {@code X}. Earlier releases skip the annotation as a comment of the {@link OffsetText}.
+ * A {@link Receipt} may follow it.
  *
- * <p>If the events do not fit, the note is the end of a log of changes. A full text becomes a
+ * <p>If the events do not fit, the annotation is the end of a log of changes. A full text becomes a
  * <em>page</em> in Cassandra, and the next text begins with its id. So {@code ~2.HASH,c:4,!a:7} has
  * the events of two pages, with event 4 of "c", and without event 7 of "a". A page is stored before
  * an offset names it, and never changes. Therefore a text means the same whenever it is restored.
@@ -43,8 +43,9 @@ import java.util.stream.LongStream;
  * @param pages the texts before this one, by id
  * @param entries the length of the log
  */
-public record OwedNote(String text, OwedEvents events, Map<String, String> pages, int entries) {
-  public static final OwedNote NONE = new OwedNote("", OwedEvents.NONE, Map.of(), 0);
+public record OwedAnnotation(
+    String text, OwedEvents events, Map<String, String> pages, int entries) {
+  public static final OwedAnnotation NONE = new OwedAnnotation("", OwedEvents.NONE, Map.of(), 0);
 
   /** Handlers expect offsets of "some thousand characters". One entry always fits. */
   private static final int MAX_LENGTH = 3_000;
@@ -55,7 +56,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
   private static final String PAGE = "~";
   private static final String REMOVED = "!";
 
-  private static final Pattern NOTED =
+  private static final Pattern ANNOTATED =
       Pattern.compile("(?<head>[^/]*)#owed:(?<form>[nu]),(?<text>[^/]*)/(?<offset>.*)");
 
   /** The change that one transaction makes. No event is in both sets. */
@@ -71,24 +72,27 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
     }
   }
 
-  /** The text of an offset's note; an empty string if it has none. */
+  /** The text of an offset's annotation; an empty string if it has none. */
   public static String textIn(Optional<String> stored) {
-    Matcher noted = NOTED.matcher(Receipt.without(stored).orElse(""));
-    return noted.matches() ? noted.group("text") : "";
+    Matcher annotated = ANNOTATED.matcher(Receipt.without(stored).orElse(""));
+    return annotated.matches() ? annotated.group("text") : "";
   }
 
-  /** The offset without this note, and without a receipt. */
-  public static Optional<String> withoutNotes(Optional<String> stored) {
+  /** The offset without this annotation, and without a receipt. */
+  public static Optional<String> withoutAnnotations(Optional<String> stored) {
     Optional<String> offset = Receipt.without(stored);
-    Matcher noted = NOTED.matcher(offset.orElse(""));
-    if (!noted.matches()) {
+    Matcher annotated = ANNOTATED.matcher(offset.orElse(""));
+    if (!annotated.matches()) {
       return offset;
     }
-    String head = noted.group("form").equals("n") ? noted.group("head") + "/" : "";
-    return Optional.of(head + noted.group("offset"));
+    String head = annotated.group("form").equals("n") ? annotated.group("head") + "/" : "";
+    return Optional.of(head + annotated.group("offset"));
   }
 
-  /** Adds this note to an offset that has none. A note must follow a number of instances. */
+  /**
+   * Adds this annotation to an offset that has none. An annotation must follow a number of
+   * instances.
+   */
   public String addTo(String offset, int instances) {
     if (text.isEmpty()) {
       return offset;
@@ -100,7 +104,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
   }
 
   /** Parses a text. It gets each page by its id, or an empty string if the page is lost. */
-  public static CompletionStage<OwedNote> read(
+  public static CompletionStage<OwedAnnotation> read(
       String text, Function<String, CompletionStage<String>> readPage) {
     Map<String, String> pages = new HashMap<>();
     Deque<String> log = new ArrayDeque<>(List.of(text));
@@ -130,7 +134,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
     return text.startsWith(PAGE) ? Integer.parseInt(text.substring(1, text.indexOf('.'))) : 0;
   }
 
-  private static OwedNote parse(Deque<String> log, Map<String, String> pages) {
+  private static OwedAnnotation parse(Deque<String> log, Map<String, String> pages) {
     Map<String, Set<Long>> found = new HashMap<>();
     String[] entries = String.join(",", log).split(",", -1);
     for (String entry : entries) {
@@ -145,11 +149,12 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
       LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
           .forEach(isRemoved ? listed::remove : listed::add);
     }
-    return new OwedNote(log.getLast(), OwedEvents.of(found), pages, entries.length - pages.size());
+    return new OwedAnnotation(
+        log.getLast(), OwedEvents.of(found), pages, entries.length - pages.size());
   }
 
-  /** The note after a change. Store its new pages before its text. */
-  public OwedNote after(Change change) {
+  /** The annotation after a change. Store its new pages before its text. */
+  public OwedAnnotation after(Change change) {
     OwedEvents added = change.added().filter((stream, version) -> !events.has(stream, version));
     OwedEvents removed = change.removed().filter(events::has);
     if (added.isEmpty() && removed.isEmpty()) {
@@ -160,7 +165,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
       List<String> all = entriesOf("", next);
       String whole = String.join(",", all);
       if (whole.length() <= MAX_LENGTH) {
-        return new OwedNote(whole, next, Map.of(), all.size());
+        return new OwedAnnotation(whole, next, Map.of(), all.size());
       }
     }
     // A new log begins with the events before the change, so transactions that fail share pages.
@@ -170,7 +175,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
         .append(entriesOf(REMOVED, removed), next);
   }
 
-  private OwedNote append(List<String> further, OwedEvents result) {
+  private OwedAnnotation append(List<String> further, OwedEvents result) {
     Map<String, String> all = new HashMap<>(pages);
     String last = text;
     for (String entry : further) {
@@ -181,7 +186,7 @@ public record OwedNote(String text, OwedEvents events, Map<String, String> pages
       }
       last = last.isEmpty() ? entry : last + "," + entry;
     }
-    return new OwedNote(last, result, all, entries + further.size());
+    return new OwedAnnotation(last, result, all, entries + further.size());
   }
 
   private static String idOf(String page) {

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  * The empty actor by which a node offers to run a subscription with its build. An unfit node
  * withdraws it, so that the other nodes take its instances, even with another build. Thread-safe.
  */
-final class BuildMarker {
+final class BuildBeacon {
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
   private final ActorSystem<?> system;
@@ -32,7 +32,7 @@ final class BuildMarker {
   private boolean isStopped;
 
   /** Starts the actor, whose name is the id of the key. */
-  BuildMarker(
+  BuildBeacon(
       ActorSystem<?> system,
       SubscriptionActors actors,
       ClusterMembers members,

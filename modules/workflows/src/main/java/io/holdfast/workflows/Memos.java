@@ -17,12 +17,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Records whose content is their metadata. Those that release a2bd545d must read have the empty
- * payload {@link ProcessInputIgnored}. {@link WorkflowEvent} cannot get further records, because
- * programs may rely on its cases.
+ * A <em>memo</em> is a bookkeeping event whose content is its metadata. Those that release a2bd545d
+ * must read have the empty payload {@link ProcessInputIgnored}. {@link WorkflowEvent} cannot get
+ * further records, because programs may rely on its cases.
  */
-final class Notes {
-  private Notes() {}
+final class Memos {
+  private Memos() {}
 
   static NewEvent<?> of(Map<String, ?> entries) {
     return NewEvent.of(new ProcessInputIgnored()).withMetadata(metadata(entries));
@@ -34,26 +34,26 @@ final class Notes {
     return new EventMetadata(id, id, /* userId= */ null, new TreeMap<>(entries));
   }
 
-  static CompletionStage<?> append(EventStore store, String streamId, NewEvent<?> note) {
-    return store.appendBatch(AppendBatchInput.of(streamId, List.of(note)));
+  static CompletionStage<?> append(EventStore store, String streamId, NewEvent<?> memo) {
+    return store.appendBatch(AppendBatchInput.of(streamId, List.of(memo)));
   }
 
-  static Optional<String> string(StreamDomainEvent<?> note, String name) {
-    return Optional.ofNullable(note.metadata().entries().get(name)).map(Object::toString);
+  static Optional<String> string(StreamDomainEvent<?> memo, String name) {
+    return Optional.ofNullable(memo.metadata().entries().get(name)).map(Object::toString);
   }
 
-  static Optional<Long> number(StreamDomainEvent<?> note, String name) {
-    return string(note, name).map(Long::valueOf);
+  static Optional<Long> number(StreamDomainEvent<?> memo, String name) {
+    return string(memo, name).map(Long::valueOf);
   }
 
   /** A string as the state of a snapshot, which has no metadata. */
   static Object asState(String content) {
-    return new ProcessCommandQueued("note", content);
+    return new ProcessCommandQueued("note", content); // The id is stored, so it must stay.
   }
 
   static Optional<String> contentOf(StreamSnapshot<?> snapshot) {
-    return snapshot.state() instanceof ProcessCommandQueued note
-        ? Optional.of(note.target())
+    return snapshot.state() instanceof ProcessCommandQueued memo
+        ? Optional.of(memo.target())
         : Optional.empty();
   }
 }

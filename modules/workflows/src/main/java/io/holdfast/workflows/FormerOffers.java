@@ -16,12 +16,13 @@ import java.util.function.Function;
 
 /**
  * Reads the streams {@code NAME.inputs|HASH}, in which release a2bd545d stored an {@link Offer} for
- * each input, and noted discarded events. Each 1,000 versions of an entity share one. Thread-safe.
+ * each input, and recorded discarded events. Each 1,000 versions of an entity share one.
+ * Thread-safe.
  *
  * <p>Only a closed process adds to them. It cannot store the answers to its timed commands, and
  * that release must find them after a rollback.
  */
-final class FormerReceipts {
+final class FormerOffers {
   private static final int VERSIONS_PER_STREAM = 1_000;
   private static final String PROCESS = "process";
   private static final String AFTER = "afterVersion";
@@ -33,7 +34,7 @@ final class FormerReceipts {
 
   private final String prefix;
 
-  FormerReceipts(String name, TypedStreams<Object> processes) {
+  FormerOffers(String name, TypedStreams<Object> processes) {
     this.store = processes.store();
 
     this.prefix = name + ".inputs|";
@@ -43,7 +44,7 @@ final class FormerReceipts {
     return prefix + ProcessDecider.idOf(event.streamId(), event.version() / VERSIONS_PER_STREAM);
   }
 
-  private CompletionStage<List<StreamDomainEvent<?>>> notesOf(StreamDomainEvent<?> event) {
+  private CompletionStage<List<StreamDomainEvent<?>>> memosOf(StreamDomainEvent<?> event) {
     EventQuery ofEvent = EventQuery.tags(Offer.idOf(event)).or(EventQuery.tags(SETTLED));
     return Reads.all(store, streamOf(event), ReadStreamOptions.all().matching(ofEvent));
   }
@@ -51,36 +52,36 @@ final class FormerReceipts {
   /** Whether that release has neither discarded an event, nor made an offer that fails the test. */
   CompletionStage<Boolean> allow(
       StreamDomainEvent<?> event, Function<Offer, CompletionStage<Boolean>> isOpen) {
-    return notesOf(event)
+    return memosOf(event)
         .thenCompose(
-            notes ->
+            memos ->
                 Loop.allPass(
-                    notes,
-                    note ->
-                        note.tags().contains(SETTLED)
-                            ? completedFuture(!settles(note, event))
+                    memos,
+                    memo ->
+                        memo.tags().contains(SETTLED)
+                            ? completedFuture(!settles(memo, event))
                             : isOpen.apply(
                                 Offer.of(
                                     event,
-                                    Notes.string(note, PROCESS).orElseThrow(),
-                                    Notes.number(note, AFTER).orElseThrow()))));
+                                    Memos.string(memo, PROCESS).orElseThrow(),
+                                    Memos.number(memo, AFTER).orElseThrow()))));
   }
 
-  /** Notes that a timed command has been sent. */
+  /** Records that a timed command has been sent. */
   CompletionStage<Boolean> settle(StreamDomainEvent<?> command) {
-    NewEvent<?> note =
-        Notes.of(Map.of(FROM, command.version(), TO, command.version())).withTags(SETTLED);
-    return Notes.append(store, streamOf(command), note).thenApply(stored -> true);
+    NewEvent<?> memo =
+        Memos.of(Map.of(FROM, command.version(), TO, command.version())).withTags(SETTLED);
+    return Memos.append(store, streamOf(command), memo).thenApply(stored -> true);
   }
 
   CompletionStage<Boolean> isSettled(StreamDomainEvent<?> event) {
-    return notesOf(event).thenApply(notes -> notes.stream().anyMatch(it -> settles(it, event)));
+    return memosOf(event).thenApply(memos -> memos.stream().anyMatch(it -> settles(it, event)));
   }
 
-  /** After a restore, a later event may have a version that the note names. */
-  private static boolean settles(StreamDomainEvent<?> note, StreamDomainEvent<?> event) {
-    return Notes.number(note, FROM).orElse(0L) <= event.version()
-        && event.version() <= Notes.number(note, TO).orElse(0L)
-        && event.timestamp() <= note.timestamp();
+  /** After a restore, a later event may have a version that the memo names. */
+  private static boolean settles(StreamDomainEvent<?> memo, StreamDomainEvent<?> event) {
+    return Memos.number(memo, FROM).orElse(0L) <= event.version()
+        && event.version() <= Memos.number(memo, TO).orElse(0L)
+        && event.timestamp() <= memo.timestamp();
   }
 }
