@@ -41,9 +41,7 @@ public final class Blocking {
   public static <T> T await(CompletionStage<T> call) {
     StreamStage.checkWait(call);
     CompletableFuture<T> result = call.toCompletableFuture();
-    if (!result.isDone()) {
-      WaitingWork.handOver();
-    }
+    WaitingWork.handOverFor(result);
     try {
       return result.get();
     } catch (InterruptedException e) {

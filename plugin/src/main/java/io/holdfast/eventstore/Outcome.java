@@ -3,6 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
+import io.holdfast.internal.ReplyFuture;
 import io.holdfast.internal.Stages;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,7 @@ public sealed interface Outcome<T> extends HasWriteStatus {
    * @return fails only if something is wrong with the store itself
    */
   static <T> CompletionStage<Outcome<T>> of(CompletionStage<T> operation) {
-    CompletableFuture<Outcome<T>> outcome = new CompletableFuture<>();
+    CompletableFuture<Outcome<T>> outcome = new ReplyFuture<>();
     operation.whenComplete(
         (result, failure) -> {
           if (failure == null) {

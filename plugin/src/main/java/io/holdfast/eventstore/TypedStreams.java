@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.eventstore.DirectAppends;
 import io.holdfast.internal.eventstore.EntityTypes;
 import io.holdfast.internal.eventstore.StreamPages;
 import java.time.Duration;
@@ -263,8 +264,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     return inStream(
         entityId,
         streamId ->
-            store.appendBatch(
-                AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion)));
+            DirectAppends.appendBatch(
+                store, AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion)));
   }
 
   private CompletionStage<AppendOutcome> tryAppendBatch(
@@ -275,8 +276,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
     } catch (RejectedException invalidId) {
       return CompletableFuture.completedFuture(new AppendOutcome.Rejected(invalidId));
     }
-    return store.tryAppend(
-        AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion));
+    return DirectAppends.tryAppend(
+        store, AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion));
   }
 
   /**

@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal;
 
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** Compares names, to find typos. */
 public final class Spelling {
   private Spelling() {}
+
+  /** Whether at most one character is wrong, missing, extra, or swapped with another. */
+  public static boolean differByOneTypo(String one, String other) {
+    boolean isAnagram =
+        Arrays.equals(one.chars().sorted().toArray(), other.chars().sorted().toArray());
+    return distance(one, other) <= (isAnagram ? 2 : 1);
+  }
 
   /** The Levenshtein distance: how many characters must be replaced, inserted or removed. */
   public static int distance(String one, String other) {

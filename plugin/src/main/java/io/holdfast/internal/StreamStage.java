@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * callback must not call that stream and wait for the reply. The check depends on neither threads
  * nor timing, so a test in memory finds the mistake, too. Thread-safe.
  */
-public final class StreamStage<T> extends CompletableFuture<T> {
+public final class StreamStage<T> extends ReplyFuture<T> {
   /** A call, and the callback of the same stream in which it has begun, if any. */
   private record Call(Object store, String streamId, @Nullable Object begunIn) {}
 
@@ -64,7 +64,7 @@ public final class StreamStage<T> extends CompletableFuture<T> {
   static <T> CompletableFuture<T> after(CompletionStage<?> stage) {
     return stage instanceof StreamStage<?> own
         ? own.inSameReply(own.newIncompleteFuture())
-        : new CompletableFuture<>();
+        : new ReplyFuture<>();
   }
 
   /** Throws if this thread must not wait for the stage. */

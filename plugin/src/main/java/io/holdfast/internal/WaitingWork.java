@@ -2,12 +2,14 @@
 package io.holdfast.internal;
 
 import java.util.Iterator;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Work that a thread does after it has run callbacks of the application. If a callback blocks in
- * {@code Blocking.await}, it may wait for just that work, so another thread takes the work over.
+ * {@code Blocking.await} or on a {@link ReplyFuture}, it may wait for just that work, so another
+ * thread takes the work over.
  */
 public final class WaitingWork {
   private static final ThreadLocal<@Nullable WaitingWork> CURRENT = new ThreadLocal<>();
@@ -54,8 +56,11 @@ public final class WaitingWork {
     last.run();
   }
 
-  /** Must be called before this thread blocks. */
-  public static void handOver() {
+  /** Must be called before this thread waits for a future. */
+  public static void handOverFor(Future<?> awaited) {
+    if (awaited.isDone()) {
+      return;
+    }
     for (WaitingWork work = CURRENT.get(); work != null; work = work.outer) {
       if (!work.isHandedOver) {
         work.isHandedOver = true;

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.internal.ReplyFuture;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ record Command<S>(
       @Nullable BiFunction<CommandRefusedException, Map<String, Set<String>>, R> refused) {
 
     static <S, D> Reply<S, D> throwing(BiFunction<S, Map<String, AppendBatchResult>, D> accepted) {
-      return new Reply<>(new CompletableFuture<>(), accepted, null);
+      return new Reply<>(new ReplyFuture<>(), accepted, null);
     }
 
     static <S, D> Reply<S, CommandResult<D>> asValue(
@@ -72,7 +73,7 @@ record Command<S>(
         BiFunction<S, Map<String, AppendBatchResult>, D> accepted,
         Consumer<Map<String, Set<String>>> quotable) {
       return new Reply<>(
-          new CompletableFuture<>(),
+          new ReplyFuture<>(),
           accepted.andThen(CommandResult.Accepted::new),
           (reason, subjects) -> {
             quotable.accept(subjects);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.tracing;
 
+import io.holdfast.internal.ReplyFuture;
 import io.holdfast.internal.Stages;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
@@ -37,7 +38,7 @@ final class OperationSpan {
       span.end();
       throw e;
     }
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<T> result = new ReplyFuture<>();
     started.whenComplete(
         (value, failure) -> {
           Throwable cause = failure == null ? null : Stages.unwrap(failure);

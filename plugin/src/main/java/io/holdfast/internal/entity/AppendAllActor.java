@@ -27,16 +27,18 @@ final class AppendAllActor {
 
   private final Streams streams;
   private final EventStoreSettings settings;
+  private final MessageReaders readers;
 
-  private AppendAllActor(Streams streams, EventStoreSettings settings) {
+  private AppendAllActor(Streams streams, EventStoreSettings settings, MessageReaders readers) {
     this.streams = streams;
     this.settings = settings;
+    this.readers = readers;
   }
 
   static ActorRef<AppendAll> start(
-      ActorSystem<?> system, Streams streams, EventStoreSettings settings) {
+      ActorSystem<?> system, Streams streams, EventStoreSettings settings, MessageReaders readers) {
     return system.systemActorOf(
-        new AppendAllActor(streams, settings).behavior(),
+        new AppendAllActor(streams, settings, readers).behavior(),
         "holdfast-append-all-" + ACTOR_NUMBERS.incrementAndGet(),
         Props.empty());
   }
@@ -97,6 +99,7 @@ final class AppendAllActor {
       limits
           .checkStreamId(part.streamId())
           .or(() -> PendingAppend.checkMessage(limits, part.events(), part.expectedVersion()))
+          .or(() -> readers.check(part.events(), part.expectedVersion()))
           .ifPresent(problem -> rejected.put(part.streamId(), new StreamReply.Rejected(problem)));
     }
     return rejected;

@@ -33,17 +33,23 @@ final class MessageGate {
   private final Agreement agreement;
   private final ActorRef region;
   private final StreamLimits limits;
+  private final MessageReaders readers;
   private final int maxWaiting;
 
   @GuardedBy("this")
   private final List<ShardingEnvelope<?>> waiting = new ArrayList<>();
 
   private MessageGate(
-      ActorSystem<?> system, Agreement agreement, ActorRef region, StreamLimits limits) {
+      ActorSystem<?> system,
+      Agreement agreement,
+      ActorRef region,
+      StreamLimits limits,
+      MessageReaders readers) {
     this.cluster = Cluster.get(system);
     this.agreement = agreement;
     this.region = region;
     this.limits = limits;
+    this.readers = readers;
     this.maxWaiting = system.settings().config().getInt("pekko.cluster.sharding.buffer-size");
   }
 
@@ -52,19 +58,26 @@ final class MessageGate {
    * message.
    */
   static ActorRef before(
-      ActorRef region, ActorSystem<?> system, Agreement agreement, StreamLimits limits) {
-    MessageGate gate = new MessageGate(system, agreement, region, limits);
+      ActorRef region,
+      ActorSystem<?> system,
+      Agreement agreement,
+      StreamLimits limits,
+      MessageReaders readers) {
+    MessageGate gate = new MessageGate(system, agreement, region, limits, readers);
     return PluginActors.callback(region, message -> gate.check((ShardingEnvelope<?>) message));
   }
 
   private void check(ShardingEnvelope<?> envelope) {
-    if (!rejectIfUnsendable(envelope)) {
+    if (!rejectIfInvalid(envelope)) {
       pass(envelope);
     }
   }
 
-  /** The network would drop an append that is too large or not Unicode, without a reply. */
-  private boolean rejectIfUnsendable(ShardingEnvelope<?> envelope) {
+  /**
+   * The network would drop an append that is too large or not Unicode, without a reply. And only
+   * this node has the sender's serializers.
+   */
+  private boolean rejectIfInvalid(ShardingEnvelope<?> envelope) {
     PendingAppend append;
     if (envelope.message() instanceof StreamCommand.Append one) {
       append = PendingAppend.of(one, /* stamp= */ null);
@@ -77,7 +90,8 @@ final class MessageGate {
         limits
             .checkStreamId(envelope.entityId())
             .or(() -> limits.checkExpectedVersion(append.expectedVersion()))
-            .or(() -> limits.checkEvents(append.events()));
+            .or(() -> limits.checkEvents(append.events()))
+            .or(() -> readers.check(append.events(), append.expectedVersion()));
     problem.map(StreamReply.Rejected::new).ifPresent(append::refuse);
     return problem.isPresent();
   }

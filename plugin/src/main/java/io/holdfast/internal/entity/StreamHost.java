@@ -99,6 +99,7 @@ public final class StreamHost {
   private final StreamAccess access;
   private final Failover failover;
   private final Agreement agreement;
+  private final MessageReaders messageReaders;
   private final ActorRef gate;
   private final StreamRequests requests;
   private final CallQueue calls;
@@ -120,7 +121,8 @@ public final class StreamHost {
     this.typeKey = EntityTypeKey.create(StreamCommand.class, settings.entityType());
     this.sharding = ClusterSharding.get(system);
     ActorRef region = startRegion(environment);
-    this.gate = MessageGate.before(region, system, agreement, settings.limits());
+    this.messageReaders = new MessageReaders(settings);
+    this.gate = MessageGate.before(region, system, agreement, settings.limits(), messageReaders);
     Handoffs handoffs = new Handoffs(failover, region);
     this.calls = newQueue();
     this.access = StreamAccess.to(region, handoffs, calls, system, settings);
@@ -244,6 +246,10 @@ public final class StreamHost {
     return clock;
   }
 
+  public MessageReaders messageReaders() {
+    return messageReaders;
+  }
+
   /** Refers to a stream on any node. */
   public EntityRef<StreamCommand> entityRef(String streamId) {
     return PluginActors.entityRefVia(gate, typeKey, streamId);
@@ -284,7 +290,10 @@ public final class StreamHost {
     if (severalStreams == null) {
       severalStreams =
           AppendAllActor.start(
-              system, new ShardedStreams(this, settings, InstantSource.system()), settings);
+              system,
+              new ShardedStreams(this, settings, InstantSource.system()),
+              settings,
+              messageReaders);
     }
     return severalStreams;
   }

@@ -41,7 +41,7 @@ public final class AppendOutcomes {
             .exceptionallyCompose(AppendOutcomes::refused));
   }
 
-  private static CompletionStage<AppendAllOutcome> refused(Throwable failure) {
+  static CompletionStage<AppendAllOutcome> refused(Throwable failure) {
     return Stages.unwrap(failure) instanceof EventStoreException refusal
         ? CompletableFuture.completedFuture(failed(refusal))
         : CompletableFuture.failedFuture(failure);
@@ -74,6 +74,13 @@ public final class AppendOutcomes {
                               id, new AppendBatchResult(one.events(), one.currentVersion())));
               return results;
             }));
+  }
+
+  static AppendAllOutcome of(String streamId, AppendOutcome outcome) {
+    return outcome
+        .failure()
+        .map(AppendOutcomes::failed)
+        .orElseGet(() -> new AppendAllOutcome.Stored(Map.of(streamId, outcome.orThrow())));
   }
 
   public static AppendOutcome ofOnlyStream(AppendAllOutcome outcome) {

@@ -3,21 +3,63 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendBatchResult;
+import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
+import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.Stages;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Applies the rule of {@link SentAppends} to a call that is no command's, if {@code onAppend} sends
- * its input to the delegate instead of {@code next}. Thread-safe.
+ * Applies the rule of {@link SentAppends} to a call that is no command's, if a wrapper sends its
+ * input on without the {@code next} of {@code onAppend}. Thread-safe.
  */
 public final class DirectAppends {
   private static final ByCondition<SentAppends> IN_FLIGHT = new ByCondition<>();
 
   private DirectAppends() {}
+
+  /** Appends for a caller of typed streams, whose store may be any wrapper. */
+  public static CompletionStage<AppendBatchResult> appendBatch(
+      EventStore store, AppendBatchInput input) {
+    if (store instanceof StreamEventStore) {
+      return store.appendBatch(input);
+    }
+    Append wrapper =
+        own ->
+            store
+                .appendBatch(own.batches().get(0))
+                .thenApply(result -> AppendOutcomes.stored(Map.of(input.streamId(), result)));
+    return Stages.unwrapped(
+        sendOne(input, wrapper)
+            .thenApply(AppendOutcome::orThrow)
+            .thenApply(stored -> new AppendBatchResult(stored.events(), stored.currentVersion())));
+  }
+
+  /** Like {@link #appendBatch}, with a refusal as a value. */
+  public static CompletionStage<AppendOutcome> tryAppend(EventStore store, AppendBatchInput input) {
+    if (store instanceof StreamEventStore) {
+      return store.tryAppend(input);
+    }
+    return sendOne(
+        input,
+        own ->
+            store
+                .tryAppend(own.batches().get(0))
+                .thenApply(done -> AppendOutcomes.of(input.streamId(), done)));
+  }
+
+  private static CompletionStage<AppendOutcome> sendOne(AppendBatchInput input, Append wrapper) {
+    return Stages.unwrapped(
+        send(AppendToStreams.of(input), wrapper).thenApply(AppendOutcomes::ofOnlyStream));
+  }
 
   /** Calls a wrapper. An append that an outer call watches already keeps its conditions. */
   public static CompletionStage<AppendAllOutcome> send(AppendToStreams given, Append wrapper) {
@@ -31,8 +73,22 @@ public final class DirectAppends {
     AppendToStreams input = new AppendToStreams(batches, given.checks());
     SentAppends sent = new SentAppends(input);
     IN_FLIGHT.put(input, sent);
+    CompletionStage<AppendAllOutcome> answer;
+    try {
+      answer = wrapper.send(input);
+    } catch (Throwable thrown) {
+      Throwable cause = Stages.unwrap(thrown);
+      boolean isRefusal =
+          cause instanceof EventStoreException || cause instanceof CommandRefusedException;
+      if (sent.isEmpty() || !isRefusal) {
+        IN_FLIGHT.remove(input);
+        throw thrown;
+      }
+      answer = CompletableFuture.failedFuture(thrown); // A blocking wrapper has refused too late.
+    }
     return Stages.unwrapped(
-        sent.verified(wrapper.send(input)).whenComplete((done, e) -> IN_FLIGHT.remove(input)));
+        sent.verified(answer.exceptionallyCompose(AppendOutcomes::refused))
+            .whenComplete((done, e) -> IN_FLIGHT.remove(input)));
   }
 
   /** Callers may share a condition, so only a copy identifies a call. */

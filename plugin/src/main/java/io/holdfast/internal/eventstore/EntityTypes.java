@@ -63,6 +63,7 @@ public final class EntityTypes {
   /** Numbered types, such as {@code Order1} and {@code Order2}, differ on purpose. */
   private static boolean isTypo(String type, String declared) {
     return type.replaceAll("\\D", "").equals(declared.replaceAll("\\D", ""))
-        && Spelling.distance(type.toLowerCase(Locale.ROOT), declared.toLowerCase(Locale.ROOT)) <= 1;
+        && Spelling.differByOneTypo(
+            type.toLowerCase(Locale.ROOT), declared.toLowerCase(Locale.ROOT));
   }
 }

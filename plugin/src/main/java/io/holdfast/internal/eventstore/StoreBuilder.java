@@ -9,6 +9,7 @@ import io.holdfast.eventstore.IdGenerator;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.EventStoreSettings;
+import io.holdfast.internal.entity.MessageReaders;
 import io.holdfast.internal.entity.ReadOnlyStreams;
 import io.holdfast.internal.entity.ShardedStreams;
 import io.holdfast.internal.entity.StreamHost;
@@ -32,8 +33,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds event stores over sharded streams, a test kit's, or actors' events. Not thread-safe. */
 public final class StoreBuilder implements EventStoreBuilder {
-  /** The streams, and clocks whose wall clock sets their timestamps. */
-  private record Hosted(Streams streams, Clocks clocks) {}
+  /**
+   * The streams, and clocks whose wall clock sets their timestamps. Only sharded streams take
+   * messages.
+   */
+  private record Hosted(Streams streams, Clocks clocks, @Nullable MessageReaders messages) {
+    Hosted(Streams streams, Clocks clocks) {
+      this(streams, clocks, null);
+    }
+  }
 
   @FunctionalInterface
   private interface Host {
@@ -80,7 +88,8 @@ public final class StoreBuilder implements EventStoreBuilder {
     StreamHost sharding = StreamHost.start(system, settings, clock);
     return new Hosted(
         new ShardedStreams(sharding, settings, InstantSource.system()),
-        Clocks.of(sharding.clock(), system.executionContext()));
+        Clocks.of(sharding.clock(), system.executionContext()),
+        sharding.messageReaders());
   }
 
   /** Builds an event store that only reads. The actor system needs no cluster. */
@@ -188,10 +197,15 @@ public final class StoreBuilder implements EventStoreBuilder {
     }
     EventStoreSettings parsed = settingsAt.apply(configPath);
     Hosted hosted = host.start(parsed, clock);
+    EventCodec codec = codec(hosted.streams(), parsed);
+    MessageReaders messages = hosted.messages();
+    if (messages != null) {
+      messages.add(codec.serializer(), new MessageChecks(codec.serializer()));
+    }
     return new StreamEventStore(
         system == null ? "" : configPath,
         hosted.streams(),
-        codec(hosted.streams(), parsed),
+        codec,
         hosted.clocks(),
         system == null ? null : Measurements.get(system),
         parsed);

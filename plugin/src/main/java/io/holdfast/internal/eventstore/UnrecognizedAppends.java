@@ -11,14 +11,11 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.ReadStreamOptions;
-import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +43,6 @@ final class UnrecognizedAppends {
   /** Bounds the memory and the work for a wrapper that never answers. */
   private static final int MAX_ARRIVALS = 10_000;
 
-  private static final int PAGE_EVENTS = 100;
-
   private static final Set<UnrecognizedAppends> WATCHING = ConcurrentHashMap.newKeySet();
 
   /** The objects that an append shares with the command. Rivals may share a constant payload. */
@@ -57,33 +51,6 @@ final class UnrecognizedAppends {
     METADATA,
     PAYLOAD,
     EVENT
-  }
-
-  /** The events that some appends have stored. If an outcome is unknown, any event may be one. */
-  private record Written(Set<String> eventIds, boolean isUnknown) {
-    static final Written UNKNOWN = new Written(Set.of(), /* isUnknown= */ true);
-
-    static Written by(AppendAllOutcome outcome) {
-      Set<String> ids = new HashSet<>();
-      if (outcome instanceof AppendAllOutcome.Stored stored) {
-        stored.streams().values().forEach(one -> one.events().forEach(e -> ids.add(e.id())));
-      }
-      return new Written(ids, outcome.writeStatus() == WriteStatus.UNKNOWN);
-    }
-
-    static Written union(List<Written> all) {
-      Set<String> ids = new HashSet<>();
-      all.forEach(one -> ids.addAll(one.eventIds));
-      return new Written(ids, all.stream().anyMatch(Written::isUnknown));
-    }
-
-    boolean isEmpty() {
-      return eventIds.isEmpty() && !isUnknown;
-    }
-
-    boolean mayHave(String eventId) {
-      return isUnknown || eventIds.contains(eventId);
-    }
   }
 
   /**
@@ -96,7 +63,7 @@ final class UnrecognizedAppends {
       long decidedAt,
       Shared shared,
       List<String> streamsOfAppend,
-      CompletionStage<Written> written,
+      CompletionStage<WrittenEvents> written,
       @Nullable EventStoreException ownRefusal) {}
 
   private final EventStore wrapper;
@@ -148,20 +115,21 @@ final class UnrecognizedAppends {
   /** Call it before the append's sender gets the stage. */
   static void arrived(AppendToStreams input, CompletionStage<AppendAllOutcome> outcome) {
     if (!WATCHING.isEmpty()) {
-      var written = outcome.handle((done, e) -> e == null ? Written.by(done) : Written.UNKNOWN);
+      var written =
+          outcome.handle((done, e) -> e == null ? WrittenEvents.by(done) : WrittenEvents.UNKNOWN);
       WATCHING.forEach(watcher -> watcher.add(input, written, /* ownRefusal= */ null));
     }
   }
 
   /** Resumes the watch after the recognized append, which the wrapper may send again. */
   void refused(AppendToStreams input, AppendAllOutcome refusal) {
-    add(input, completedFuture(Written.by(refusal)), refusal.failure().orElseThrow());
+    add(input, completedFuture(WrittenEvents.by(refusal)), refusal.failure().orElseThrow());
     watch();
   }
 
   private synchronized void add(
       AppendToStreams input,
-      CompletionStage<Written> written,
+      CompletionStage<WrittenEvents> written,
       @Nullable EventStoreException ownRefusal) {
     List<String> streamIds = streamIds(input.batches());
     for (AppendBatchInput batch : input.batches()) {
@@ -207,12 +175,12 @@ final class UnrecognizedAppends {
                     ? completedFuture(true)
                     : writtenBy(suspects)
                         .thenCompose(
-                            all -> isInStreams(hasMissedArrivals() ? Written.UNKNOWN : all))
+                            all -> isInStreams(hasMissedArrivals() ? WrittenEvents.UNKNOWN : all))
                         .exceptionally(unreadable -> !alike.isEmpty() || hasMissedArrivals()));
   }
 
-  private static CompletionStage<Written> writtenBy(List<Arrival> arrivals) {
-    return Stages.results(arrivals, Arrival::written).thenApply(Written::union);
+  private static CompletionStage<WrittenEvents> writtenBy(List<Arrival> arrivals) {
+    return Stages.results(arrivals, Arrival::written).thenApply(WrittenEvents::union);
   }
 
   private synchronized boolean hasMissedArrivals() {
@@ -253,13 +221,13 @@ final class UnrecognizedAppends {
                 own -> own.streamId().equals(one.streamId()) || decidedAt(own) == one.decidedAt());
   }
 
-  private CompletionStage<Boolean> isInStreams(Written written) {
+  private CompletionStage<Boolean> isInStreams(WrittenEvents written) {
     if (written.isEmpty()) {
       return completedFuture(false);
     }
     return Stages.results(
             batches.stream().filter(batch -> !batch.events().isEmpty()).toList(),
-            batch -> find(batch.streamId(), decidedAt(batch) + 1, written::mayHave))
+            batch -> written.mayBeIn(wrapper, batch.streamId(), decidedAt(batch) + 1))
         .thenApply(found -> found.contains(true));
   }
 
@@ -271,18 +239,5 @@ final class UnrecognizedAppends {
       return exactly.version();
     }
     return batch.expectedVersion() instanceof ExpectedVersion.NoStream ? 0 : -1;
-  }
-
-  private CompletionStage<Boolean> find(String streamId, long from, Predicate<String> eventId) {
-    ReadStreamOptions next = ReadStreamOptions.all().fromVersion(from).limit(PAGE_EVENTS);
-    return wrapper
-        .readStream(streamId, next, StreamPages.PAGE_BYTES)
-        .thenCompose(
-            page -> {
-              boolean isFound = page.events().stream().anyMatch(event -> eventId.test(event.id()));
-              return isFound || page.continueFrom().isEmpty()
-                  ? completedFuture(isFound)
-                  : find(streamId, page.continueFrom().getAsLong(), eventId);
-            });
   }
 }

@@ -135,11 +135,7 @@ public final class WatchedAppends {
       return append.apply(input);
     }
     Function<AppendOutcome, AppendAllOutcome> widened =
-        done ->
-            done.failure()
-                .map(AppendOutcomes::failed)
-                .orElseGet(
-                    () -> new AppendAllOutcome.Stored(Map.of(input.streamId(), done.orThrow())));
+        done -> AppendOutcomes.of(input.streamId(), done);
     return Stages.unwrapped(
         arrived(AppendToStreams.of(input), all -> append.apply(input).thenApply(widened))
             .thenApply(AppendOutcomes::ofOnlyStream));

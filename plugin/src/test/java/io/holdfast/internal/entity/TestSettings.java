@@ -34,6 +34,7 @@ final class TestSettings {
         Duration.ofSeconds(1),
         Duration.ofSeconds(30),
         Duration.ofSeconds(3),
-        true);
+        true,
+        /* rejectsUnreadableMessages= */ false);
   }
 }

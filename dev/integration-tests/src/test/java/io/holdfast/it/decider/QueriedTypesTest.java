@@ -236,7 +236,9 @@ class QueriedTypesTest extends OnBothStores {
     EventStore store = storeWith(JSON);
     String right = store.streams("Seminar", StudentEnrolled.class).entityType();
     FeedFilter filter =
-        FeedFilter.all().entityType("Seminars").category(right, "seminar", "Seminar2", "Invoice");
+        FeedFilter.all()
+            .entityType("Seminars")
+            .category(right, "seminar", "Semianr", "Seminar2", "Invoice");
     try (LoggedWarnings log = new LoggedWarnings()) {
       DurableSubscription subscription =
           DurableSubscription.named(unique)
@@ -245,7 +247,8 @@ class QueriedTypesTest extends OnBothStores {
       get(subscription.started());
       get(subscription.stop());
       assertThat(log.containing(unique))
-          .satisfiesExactly(
+          .satisfiesExactlyInAnyOrder(
+              swapped -> assertThat(swapped).contains("'Semianr'", "[Seminar]"),
               first -> assertThat(first).contains("'Seminars'", "[Seminar]"),
               second -> assertThat(second).contains("'seminar'", "[Seminar]"));
     }

@@ -122,4 +122,18 @@ class AwaitInCallbackTest extends OnBothStores {
     assertThat(get(service.handle(id, NOTED).thenApply(done -> await(notes.read(id)))).version())
         .isEqualTo(4);
   }
+
+  @Test
+  void joinReturnsForACallToTheCallbacksOwnStream() {
+    var read =
+        notes.append(id, NOTED).thenApply(done -> notes.read(id).toCompletableFuture().join());
+    assertThat(get(read).version()).isOne();
+
+    var service = CommandService.of(notes, new Counter());
+    var nested =
+        service
+            .handle(id, NOTED)
+            .thenApply(done -> service.handle(id, NOTED).toCompletableFuture().join());
+    assertThat(get(nested).version()).isEqualTo(3);
+  }
 }

@@ -17,8 +17,10 @@ import io.holdfast.eventstore.protocol.StreamActors;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.serialization.MasterKey;
 import io.holdfast.serialization.SerializedPayload;
@@ -54,13 +56,37 @@ class InvalidMessagesTest {
 
   record Placed(String item) {}
 
+  record Counted(int count) {}
+
+  record Named(String name) {}
+
   private static TestCluster cluster;
 
   @BeforeAll
   static void start() {
-    cluster = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 2, "");
+    cluster =
+        TestCluster.start(
+            CASSANDRA,
+            KEYSPACES.empty(),
+            2,
+            "holdfast.event-store.reject-unreadable-messages = on");
     get(cluster.store(0).ready());
     get(cluster.store(1).ready());
+    for (int node = 0; node < 2; node++) {
+      var counts =
+          JsonEventSerializer.lossless()
+              .register(Counted.class)
+              .upcaster(
+                  "Tallied",
+                  1,
+                  Set.of("Counted"),
+                  old -> List.of(new JsonEvent("Counted", 1, old.payload())));
+      get(
+          EventStore.builder(cluster.node(node).system())
+              .serializer(counts.build())
+              .start()
+              .ready());
+    }
   }
 
   @AfterAll
@@ -73,7 +99,23 @@ class InvalidMessagesTest {
   }
 
   private static EventData event(String id, String json) {
-    return new EventData(id, "Noted", SerializedPayload.json(1, ByteString.fromString(json)), null);
+    return event(id, "Noted", 1, json);
+  }
+
+  private static EventData event(String id, String type, int schemaVersion, String json) {
+    return new EventData(
+        id, type, SerializedPayload.json(schemaVersion, ByteString.fromString(json)), null);
+  }
+
+  private static void assertAppended(EventData event, ExpectedVersion expected) {
+    String id = "Order|" + UUID.randomUUID();
+    assertThat(ask(0, id, to -> new StreamCommand.Append(event, expected, to)))
+        .isInstanceOf(StreamReply.Appended.class);
+  }
+
+  private static MasterKey masterKey(Path folder) throws IOException {
+    return MasterKey.ofFile(
+        Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32])));
   }
 
   private static StreamReply.ToAppend ask(
@@ -131,6 +173,70 @@ class InvalidMessagesTest {
     assertThat(get(cluster.store(0).readStream(id)).events()).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Counted", "Tallied"})
+  void rejectsJsonThatDoesNotFitItsClass(String type) {
+    assertRejected(
+        event("a", type, 1, "{\"count\":\"two\"}"), ExpectedVersion.any(), "cannot be read as");
+    assertAppended(event("a", type, 1, "{\"count\":2}"), ExpectedVersion.any());
+  }
+
+  @Test
+  void onlyWarnsOfJsonThatDoesNotFitItsClassByDefault() {
+    try (TestCluster lenient = TestCluster.start(CASSANDRA, KEYSPACES.empty(), 1, "");
+        LoggedWarnings log = new LoggedWarnings()) {
+      get(EventStore.of(lenient.node(0).system(), Counted.class).ready());
+      var stream = StreamActors.start(lenient.node(0).system()).entityRef("Order|17");
+      for (String id : List.of("a", "b")) {
+        EventData event = event(id, "Counted", 1, "[]");
+        CompletionStage<StreamReply.ToAppend> reply =
+            stream.<StreamReply.ToAppend>ask(
+                to -> new StreamCommand.Append(event, ExpectedVersion.any(), to), Patience.LIMIT);
+        assertThat(get(reply)).isInstanceOf(StreamReply.Appended.class);
+      }
+      assertThat(log.containing("reject-unreadable-messages = on")).hasSize(1);
+    }
+  }
+
+  @Test
+  void rejectsAContentTypeThatTheSerializerCannotRead() {
+    var text = new SerializedPayload("text/plain", ByteString.fromString("{\"count\":2}"));
+    assertRejected(new EventData("a", "Counted", text, null), ExpectedVersion.any(), "text/plain");
+  }
+
+  @Test
+  void acceptsAnEventOfANewerProgramOrOfAnotherStoresClass() {
+    assertAppended(event("a", "Counted", 2, "{\"count\":\"two\"}"), ExpectedVersion.any());
+
+    for (Class<?> type : List.of(Counted.class, Named.class)) {
+      var serializer = JsonEventSerializer.lossless().register("Changed", type).build();
+      get(EventStore.builder(cluster.node(0).system()).serializer(serializer).start().ready());
+    }
+    assertAppended(
+        event("a", "Changed", 1, "{\"count\":[],\"name\":\"a\"}"), ExpectedVersion.any());
+    assertAppended(event("a", "Changed", 1, "{\"count\":1,\"name\":[]}"), ExpectedVersion.any());
+  }
+
+  @Test
+  void warnsOnceOfPersonalDataAndOfAConditionThatMissesFormerTypes(@TempDir Path folder)
+      throws IOException {
+    get(
+        EventStore.builder(cluster.node(0).system())
+            .serializer(JsonEventSerializer.of(Named.class))
+            .encryption(masterKey(folder), (type, payload) -> Optional.of("ann"))
+            .start()
+            .ready());
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      for (int i = 0; i < 2; i++) {
+        assertAppended(
+            event("a", "Named", 1, "{\"name\":\"Ann\"}"),
+            ExpectedVersion.noneMatching(EventQuery.types("Counted"), 0));
+      }
+      assertThat(log.containing("'Named' that belongs to a subject")).hasSize(1);
+      assertThat(log.containing("Counted or Tallied")).hasSize(1);
+    }
+  }
+
   @Test
   void rejectsAnEventThatIsTooLargeForTheNetwork() {
     EventData large = event("a", '"' + "x".repeat(7 << 20) + '"');
@@ -179,12 +285,10 @@ class InvalidMessagesTest {
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("not registered");
 
-    Path key =
-        Files.writeString(folder.resolve("key"), Base64.getEncoder().encodeToString(new byte[32]));
     EventStore encrypting =
         InMemoryEventStore.builder()
             .serializer(JsonEventSerializer.of(Placed.class))
-            .encryption(MasterKey.ofFile(key), (type, payload) -> Optional.of("ann"))
+            .encryption(masterKey(folder), (type, payload) -> Optional.of("ann"))
             .start();
     assertThatThrownBy(() -> event.toEventData(encrypting))
         .isInstanceOf(RejectedException.class)

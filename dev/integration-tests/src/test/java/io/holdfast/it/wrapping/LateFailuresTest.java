@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendEventInput;
+import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
@@ -115,6 +117,35 @@ class LateFailuresTest extends OnBothStores {
             method.getName().equals(name)
                 ? completedFuture(type.cast(arguments[0])).thenComposeAsync(call::apply)
                 : Wrapper.call(store, method, arguments));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void typedStreamsAcknowledgeAnAppendThatAnOverridingWrapperRefusesTooLate(boolean blocks) {
+    EventStore overriding =
+        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput given) {
+            return audited(super.appendBatch(given));
+          }
+
+          @Override
+          public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput given) {
+            return audited(store.tryAppend(given));
+          }
+
+          private <T> CompletionStage<T> audited(CompletionStage<T> sent) {
+            CompletionStage<T> both = sent.thenCompose(done -> failingAudit(done));
+            return blocks ? completedFuture(both.toCompletableFuture().join()) : both;
+          }
+        };
+    var tallies = overriding.streams("Tally", Marked.class);
+    String id = UUID.randomUUID().toString();
+
+    assertThat(get(tallies.append(id, new Marked(1))).currentVersion()).isEqualTo(1);
+    assertThat(get(tallies.tryAppend(id, new Marked(2))).orThrow().currentVersion()).isEqualTo(2);
+    assertThat(get(tallies.tryAppend(id, 0, new Marked(3))).writeStatus())
+        .isEqualTo(WriteStatus.NOT_STORED);
   }
 
   private CompletionStage<?> appendCopy(AppendBatchInput given) {

@@ -15,6 +15,8 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.it.fixtures.OnBothStores;
@@ -114,6 +116,24 @@ class RebuiltAppendsTest extends OnBothStores {
   void isStoredOnceAfterAConflictOfItsOwnStream(Keeps keeps) {
     checksRefusals = keeps == Keeps.NOTHING;
     assertUnknown(through(given -> send(given, keeps).thenCompose(done -> conflict(renamed))), 1);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void isStoredOnceIfReadsDoNotShowIt(Keeps keeps) {
+    store =
+        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<ReadStreamResult> readStream(
+              String id, ReadStreamOptions options, long pageBytes) {
+            return super.readStream(id, options, pageBytes)
+                .thenApply(
+                    page ->
+                        new ReadStreamResult(
+                            List.of(), page.continueFrom(), page.stream(), page.readTo()));
+          }
+        };
+    assertUnknown(through(given -> send(given, keeps).thenCompose(done -> conflict(audit))), 1);
   }
 
   @ParameterizedTest

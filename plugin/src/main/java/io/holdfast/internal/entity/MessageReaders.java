@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.entity;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.internal.RecentEntries;
+import io.holdfast.serialization.EventData;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The serializers of a node's event stores, which check the messages that its actors send to the
+ * same streams. An event is unreadable if some of them know its type, and none of those can read
+ * it. Thread-safe.
+ */
+public final class MessageReaders {
+  private static final Logger LOG = LoggerFactory.getLogger(MessageReaders.class);
+
+  /** Bounds the memory if an application keeps starting stores with new serializers. */
+  private static final int MAX_READERS = 64;
+
+  /** The checks of one serializer. No method throws or blocks. */
+  public interface Reader {
+    /** Whether it should be able to read the event. */
+    boolean knows(EventData event);
+
+    /** Why it cannot read an event that it knows. */
+    Optional<String> problem(EventData event);
+
+    /** Warns if the condition means more to its store than to a stream. */
+    void examine(ExpectedVersion condition);
+  }
+
+  @GuardedBy("this")
+  private final Map<Object, Reader> bySerializer = new RecentEntries<>(MAX_READERS);
+
+  private volatile List<Reader> readers = List.of();
+
+  private final Set<String> reportedTypes = ConcurrentHashMap.newKeySet();
+  private final EventStoreSettings settings;
+
+  MessageReaders(EventStoreSettings settings) {
+    this.settings = settings;
+  }
+
+  public synchronized void add(Object serializer, Reader reader) {
+    bySerializer.putIfAbsent(serializer, reader);
+    readers = List.copyOf(bySerializer.values());
+  }
+
+  /** The reason to reject an append, if any. */
+  Optional<String> check(List<EventData> events, ExpectedVersion condition) {
+    readers.forEach(reader -> reader.examine(condition));
+    for (EventData event : events) {
+      Optional<String> problem = problem(event);
+      if (problem.isPresent() && settings.rejectsUnreadableMessages()) {
+        return problem;
+      } else if (problem.isPresent() && reportedTypes.add(event.type())) {
+        LOG.warn(
+            "A message appends an event at which this node's reads and subscriptions will fail: {}. To reject such messages, set {}.event-store.reject-unreadable-messages = on",
+            problem.get(),
+            settings.store());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> problem(EventData event) {
+    Optional<String> problem = Optional.empty();
+    for (Reader reader : readers) {
+      if (reader.knows(event)) {
+        problem = reader.problem(event);
+        if (problem.isEmpty()) {
+          break;
+        }
+      }
+    }
+    return problem;
+  }
+}
