@@ -201,7 +201,7 @@ public final class HoldfastReadJournal
 
   /**
    * The existing ids, followed by each new id within about one {@code refresh-interval}. Never
-   * ends. This query reads all ids again after each interval, and keeps eight bytes per id in
+   * ends. This query reads all ids again after each interval, and keeps 16–20 bytes per id in
    * memory. It is meant for thousands of ids; millions are possible if the interval is long.
    */
   @Override

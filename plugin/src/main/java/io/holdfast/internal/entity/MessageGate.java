@@ -89,8 +89,7 @@ final class MessageGate {
     Optional<String> problem =
         limits
             .checkStreamId(envelope.entityId())
-            .or(() -> limits.checkExpectedVersion(append.expectedVersion()))
-            .or(() -> limits.checkEvents(append.events()))
+            .or(() -> append.problem(limits))
             .or(() -> readers.check(append.events(), append.expectedVersion()));
     problem.map(StreamReply.Rejected::new).ifPresent(append::refuse);
     return problem.isPresent();

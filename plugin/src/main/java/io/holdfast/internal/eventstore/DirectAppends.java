@@ -10,6 +10,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.Stages;
 import java.util.List;
@@ -22,7 +23,24 @@ import java.util.concurrent.CompletionStage;
  * input on without the {@code next} of {@code onAppend}. Thread-safe.
  */
 public final class DirectAppends {
-  private static final ByCondition<SentAppends> IN_FLIGHT = new ByCondition<>();
+  private static final ByCondition<Call> IN_FLIGHT = new ByCondition<>();
+
+  private record Call(EventStore store, AppendToStreams input, SentAppends sent) {
+    /** An audit stream may reuse the condition, and a mirror in another store the whole input. */
+    boolean includes(Object backend, AppendToStreams arrival) {
+      boolean isElsewhere =
+          StoreView.innermost(store) instanceof StreamEventStore own
+              && !own.backend().equals(backend);
+      return !isElsewhere && arrival.batches().stream().anyMatch(this::sharesStreamOrEvents);
+    }
+
+    private boolean sharesStreamOrEvents(AppendBatchInput batch) {
+      return input.batches().stream()
+          .anyMatch(
+              own ->
+                  own.streamId().equals(batch.streamId()) || own.events().equals(batch.events()));
+    }
+  }
 
   private DirectAppends() {}
 
@@ -36,9 +54,11 @@ public final class DirectAppends {
         own ->
             store
                 .appendBatch(own.batches().get(0))
-                .thenApply(result -> AppendOutcomes.stored(Map.of(input.streamId(), result)));
+                .thenApply(
+                    result ->
+                        AppendOutcomes.stored(Map.of(streamOf(result.events(), input), result)));
     return Stages.unwrapped(
-        sendOne(input, wrapper)
+        sendOne(store, input, wrapper)
             .thenApply(AppendOutcome::orThrow)
             .thenApply(stored -> new AppendBatchResult(stored.events(), stored.currentVersion())));
   }
@@ -49,20 +69,36 @@ public final class DirectAppends {
       return store.tryAppend(input);
     }
     return sendOne(
+        store,
         input,
         own ->
             store
                 .tryAppend(own.batches().get(0))
-                .thenApply(done -> AppendOutcomes.of(input.streamId(), done)));
+                .thenApply(
+                    done ->
+                        AppendOutcomes.of(
+                            streamOf(
+                                done instanceof AppendOutcome.Stored stored
+                                    ? stored.events()
+                                    : List.of(),
+                                input),
+                            done)));
   }
 
-  private static CompletionStage<AppendOutcome> sendOne(AppendBatchInput input, Append wrapper) {
+  /** A wrapper may return the result of its own, second append by mistake. */
+  private static String streamOf(List<StreamDomainEvent<?>> answered, AppendBatchInput input) {
+    return answered.isEmpty() ? input.streamId() : answered.get(0).streamId();
+  }
+
+  private static CompletionStage<AppendOutcome> sendOne(
+      EventStore store, AppendBatchInput input, Append wrapper) {
     return Stages.unwrapped(
-        send(AppendToStreams.of(input), wrapper).thenApply(AppendOutcomes::ofOnlyStream));
+        send(store, AppendToStreams.of(input), wrapper).thenApply(AppendOutcomes::ofOnlyStream));
   }
 
   /** Calls a wrapper. An append that an outer call watches already keeps its conditions. */
-  public static CompletionStage<AppendAllOutcome> send(AppendToStreams given, Append wrapper) {
+  public static CompletionStage<AppendAllOutcome> send(
+      EventStore store, AppendToStreams given, Append wrapper) {
     if (WatchedAppends.isOfCommand(given) || IN_FLIGHT.get(given) != null) {
       return wrapper.send(given);
     }
@@ -72,7 +108,7 @@ public final class DirectAppends {
             .toList();
     AppendToStreams input = new AppendToStreams(batches, given.checks());
     SentAppends sent = new SentAppends(input);
-    IN_FLIGHT.put(input, sent);
+    IN_FLIGHT.put(input, new Call(store, input, sent));
     CompletionStage<AppendAllOutcome> answer;
     try {
       answer = wrapper.send(input);
@@ -110,11 +146,12 @@ public final class DirectAppends {
     return IN_FLIGHT.isEmpty();
   }
 
-  /** Runs an append that has arrived at the store. An audit stream may reuse the condition. */
-  static CompletionStage<AppendAllOutcome> arrived(AppendToStreams input, Append append) {
-    SentAppends sent = IN_FLIGHT.get(input);
-    return sent != null && sent.sharesStreamWith(input)
-        ? sent.send(input, append)
+  /** Runs an append that has arrived at the store with this backend. */
+  static CompletionStage<AppendAllOutcome> arrived(
+      Object backend, AppendToStreams input, Append append) {
+    Call call = IN_FLIGHT.get(input);
+    return call != null && call.includes(backend, input)
+        ? call.sent().send(input, append)
         : append.send(input);
   }
 }

@@ -60,10 +60,6 @@ final class SentAppends {
         .toList();
   }
 
-  boolean sharesStreamWith(AppendToStreams input) {
-    return input.batches().stream().anyMatch(batch -> streamIds.contains(batch.streamId()));
-  }
-
   synchronized boolean isEmpty() {
     return sent.isEmpty();
   }

@@ -256,7 +256,7 @@ final class StreamEventStore implements EventStore {
   public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
     requireNonNull(input, "input");
     return StreamStage.ofReply(
-        streams, input.streamId(), WatchedAppends.arrived(input, this::send));
+        streams, input.streamId(), WatchedAppends.arrived(streams, input, this::send));
   }
 
   private CompletionStage<AppendOutcome> send(AppendBatchInput input) {
@@ -281,7 +281,7 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     requireNonNull(input, "input");
-    return WatchedAppends.arrived(input, this::sendAll);
+    return WatchedAppends.arrived(streams, input, this::sendAll);
   }
 
   private CompletionStage<AppendAllOutcome> sendAll(AppendToStreams given) {

@@ -118,26 +118,28 @@ public final class WatchedAppends {
    * Runs an append that has arrived at the store, and tells its command the outcome, if it has one.
    */
   static CompletionStage<AppendAllOutcome> arrived(
-      AppendToStreams input, ForwardingEventStore.Append append) {
+      Object backend, AppendToStreams input, ForwardingEventStore.Append append) {
     Attempt attempt = IN_FLIGHT.get(input);
     if (attempt != null) {
       return attempt.send(input, append);
     }
-    CompletionStage<AppendAllOutcome> outcome = DirectAppends.arrived(input, append);
+    CompletionStage<AppendAllOutcome> outcome = DirectAppends.arrived(backend, input, append);
     UnrecognizedAppends.arrived(input, outcome);
     return Stages.unwrapped(outcome); // A copy, because a wrapper may complete it.
   }
 
   /** The same for one stream. */
   static CompletionStage<AppendOutcome> arrived(
-      AppendBatchInput input, Function<AppendBatchInput, CompletionStage<AppendOutcome>> append) {
+      Object backend,
+      AppendBatchInput input,
+      Function<AppendBatchInput, CompletionStage<AppendOutcome>> append) {
     if (IN_FLIGHT.isEmpty() && DirectAppends.isIdle()) {
       return append.apply(input);
     }
     Function<AppendOutcome, AppendAllOutcome> widened =
         done -> AppendOutcomes.of(input.streamId(), done);
     return Stages.unwrapped(
-        arrived(AppendToStreams.of(input), all -> append.apply(input).thenApply(widened))
+        arrived(backend, AppendToStreams.of(input), all -> append.apply(input).thenApply(widened))
             .thenApply(AppendOutcomes::ofOnlyStream));
   }
 

@@ -29,7 +29,7 @@ class WatchedAppendsTest {
           @Override
           public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput given) {
             return WatchedAppends.arrived(
-                    given.withExpectedVersion(0), sent -> completedFuture(unanswered))
+                    delegate(), given.withExpectedVersion(0), sent -> completedFuture(unanswered))
                 .thenCompose(lost -> failedFuture(new UnavailableException(STREAM, "try again")));
           }
         };

@@ -187,6 +187,12 @@ class InvalidMessagesTest {
         LoggedWarnings log = new LoggedWarnings()) {
       get(EventStore.of(lenient.node(0).system(), Counted.class).ready());
       var stream = StreamActors.start(lenient.node(0).system()).entityRef("Order|17");
+      EventData malformed = event("a", "Counted", 1, "{");
+      get(
+          stream.<StreamReply.ToAppend>ask(
+              to -> new StreamCommand.Append(malformed, ExpectedVersion.any(), to),
+              Patience.LIMIT));
+      assertThat(log.containing("reject-unreadable-messages = on")).isEmpty();
       for (String id : List.of("a", "b")) {
         EventData event = event(id, "Counted", 1, "[]");
         CompletionStage<StreamReply.ToAppend> reply =

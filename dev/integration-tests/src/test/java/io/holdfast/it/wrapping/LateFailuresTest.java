@@ -13,6 +13,7 @@ import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendEventInput;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.ConcurrencyException;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
@@ -26,6 +27,7 @@ import io.holdfast.it.fixtures.OnBothStores;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.wrapping.Tally.Marked;
 import io.holdfast.serialization.JsonEventSerializer;
+import io.holdfast.testkit.InMemoryEventStore;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -146,6 +148,52 @@ class LateFailuresTest extends OnBothStores {
     assertThat(get(tallies.tryAppend(id, new Marked(2))).orThrow().currentVersion()).isEqualTo(2);
     assertThat(get(tallies.tryAppend(id, 0, new Marked(3))).writeStatus())
         .isEqualTo(WriteStatus.NOT_STORED);
+  }
+
+  private CompletionStage<AppendBatchResult> appendFirstThrough(
+      Function<AppendBatchInput, CompletionStage<AppendBatchResult>> override) {
+    EventStore overriding =
+        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<AppendBatchResult> appendBatch(AppendBatchInput given) {
+            return override.apply(given);
+          }
+        };
+    return overriding
+        .streams("Tally", Marked.class)
+        .append(stream.substring("Tally|".length()), 0, new Marked(1));
+  }
+
+  @Test
+  void aConflictCountsAlthoughAMirrorHasStoredTheEvents() {
+    EventStore mirror = InMemoryEventStore.of(Marked.class);
+    get(store.appendBatch(input));
+    failure(
+        appendFirstThrough(
+            given -> mirror.appendBatch(given).thenCompose(copied -> store.appendBatch(given))),
+        ConcurrencyException.class);
+  }
+
+  @Test
+  void aRenamedAppendIsNotCalledAConflict() {
+    failure(
+        appendFirstThrough(
+            given ->
+                store
+                    .appendBatch(
+                        new AppendBatchInput(
+                            stream + "-of-tenant", given.events(), given.expectedVersion()))
+                    .thenCompose(this::failingAudit)),
+        UnknownOutcomeException.class);
+  }
+
+  @Test
+  void typedStreamsIgnoreTheResultOfAnotherAppend() {
+    AppendBatchInput entry = AppendBatchInput.of(audit, input.events());
+    var result =
+        appendFirstThrough(
+            given -> store.appendBatch(given).thenCompose(own -> store.appendBatch(entry)));
+    assertThat(get(result).events().get(0).streamId()).isEqualTo(stream);
   }
 
   private CompletionStage<?> appendCopy(AppendBatchInput given) {
