@@ -136,10 +136,10 @@ class StoredFormTest {
 
   @Test
   void ofAFormerOffer() {
-    NewEvent<?> offer =
+    NewEvent<?> memo =
         Memos.of(Map.of("process", "1", "afterVersion", 7))
             .withTags("6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
-    await(Memos.append(store, "Ring.inputs|2809b523-c1ad-3a37-ab1a-03d69c132962", offer));
+    await(Memos.append(store, "Ring.inputs|2809b523-c1ad-3a37-ab1a-03d69c132962", memo));
     var event = new StreamDomainEvent<>("e1", "Bell|1", "Rang", 1, 5, "Ada", EventMetadata.empty());
     List<Offer> found = new ArrayList<>();
 

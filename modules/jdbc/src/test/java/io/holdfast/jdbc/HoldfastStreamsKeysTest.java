@@ -15,13 +15,15 @@ class HoldfastStreamsKeysTest {
     assertEquals("#server", HoldfastStreamsKeys.SERVER);
     assertEquals("#0_holdfast", HoldfastStreamsKeys.FIRST_TABLE);
     assertEquals("#holdfast_offsets", HoldfastStreamsKeys.OFFSETS_TABLE);
-    assertEquals(Set.of(
+    assertEquals(
+        Set.of(
             "#server",
             "#0_holdfast",
             "#holdfast_offsets",
             "#holdfast_streams",
             "#holdfast_batches",
-            "#holdfast_parked"), HoldfastStreamsKeys.STAMP);
+            "#holdfast_parked"),
+        HoldfastStreamsKeys.STAMP);
   }
 
   /** A stream's key is its id or a hash. */
