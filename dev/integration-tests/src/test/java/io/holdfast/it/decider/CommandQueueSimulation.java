@@ -77,6 +77,8 @@ final class CommandQueueSimulation {
   /** Each breaks a fact on which the queue relies. */
   enum Bug {
     NONE(""),
+    /** A mistake of the application, which the service must correct. */
+    WRAPPER_DENIES_AN_APPEND(""),
     APPENDS_AT_ANY_VERSION("state of an event"),
     LOSES_COMMAND_IDS("calls that stored one id"),
     SHARES_THROUGH_A_WRAPPER("SecurityException"),
@@ -321,7 +323,7 @@ final class CommandQueueSimulation {
     byCall.forEach((call, events) -> addToModel(calls.get(call), events));
     if (fault > 3) {
       answer.complete(batches.size() == 1 ? result.get(STREAM) : result);
-    } else if (bug == Bug.TAKES_UNKNOWN_FOR_UNAVAILABLE) {
+    } else if (bug == Bug.WRAPPER_DENIES_AN_APPEND) {
       answer.completeExceptionally(new UnavailableException(STREAM, ""));
     } else {
       answer.completeExceptionally(new UnknownOutcomeException(STREAM, ""));
@@ -335,7 +337,7 @@ final class CommandQueueSimulation {
               ? input.withExpectedVersion(ExpectedVersion.any())
               : input;
       // With its own condition object, the service would learn the true outcome from the store.
-      case TAKES_UNKNOWN_FOR_UNAVAILABLE ->
+      case WRAPPER_DENIES_AN_APPEND ->
           input.expectedVersion() instanceof ExpectedVersion.Exactly own
               ? input.withExpectedVersion(
                   new ExpectedVersion.Exactly(own.version(), own.firstVersion()))
@@ -463,10 +465,19 @@ final class CommandQueueSimulation {
         orders.size() == 1
             ? command(node, orders.get(0), id, metadata)
             : transaction(node, orders, id, metadata);
+    if (bug == Bug.TAKES_UNKNOWN_FOR_UNAVAILABLE) {
+      reply = Stages.translated(reply, CommandQueueSimulation::withoutDoubt);
+    }
     CompletableFuture<Integer> ended =
         reply.handle((result, failure) -> historySize).toCompletableFuture();
     var unused = ended.thenRun(changes::release);
     calls.add(new Call(node, orders, id, historySize - 1, reply.toCompletableFuture(), ended));
+  }
+
+  private static Throwable withoutDoubt(Throwable failure) {
+    return failure instanceof UnknownOutcomeException
+        ? new UnavailableException(STREAM, "")
+        : failure;
   }
 
   private CompletionStage<Supplier<Reply>> command(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.decider;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.it.decider.CommandQueueSimulation.Bug;
@@ -35,8 +36,16 @@ class CommandQueueSimulationTest {
     }
   }
 
+  /** In some runs, the stream is deleted before the service can look for the append. */
+  @Test
+  void correctsAWrapperThatCallsAStoredAppendUnavailable() {
+    for (int seed = 0; seed < 20; seed++) {
+      new CommandQueueSimulation(seed, States.IMMUTABLE, Bug.WRAPPER_DENIES_AN_APPEND).run();
+    }
+  }
+
   @ParameterizedTest
-  @EnumSource(value = Bug.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(value = Bug.class, names = {"NONE", "WRAPPER_DENIES_AN_APPEND"}, mode = EnumSource.Mode.EXCLUDE)
   void findsAPlantedBug(Bug bug) {
     assertThatThrownBy(
             () -> {
