@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.decider;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.it.decider.CommandQueueSimulation.Bug;
 import io.holdfast.it.decider.CommandQueueSimulation.States;
 import io.holdfast.it.fixtures.Seeds;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -45,7 +45,10 @@ class CommandQueueSimulationTest {
   }
 
   @ParameterizedTest
-  @EnumSource(value = Bug.class, names = {"NONE", "WRAPPER_DENIES_AN_APPEND"}, mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(
+      value = Bug.class,
+      names = {"NONE", "WRAPPER_DENIES_AN_APPEND"},
+      mode = EnumSource.Mode.EXCLUDE)
   void findsAPlantedBug(Bug bug) {
     assertThatThrownBy(
             () -> {
