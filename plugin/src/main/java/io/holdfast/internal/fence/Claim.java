@@ -233,8 +233,7 @@ final class Claim {
     UUID transaction = batch.isPresent() ? batch.get().transaction() : null;
     return transaction == null
         ? completedFuture(batch)
-        : new PartDecisions(storage)
-            .decide(transaction, batch.orElseThrow())
+        : PartDecisions.decide(storage, transaction, batch.orElseThrow())
             .thenApply(decision -> decision == Decision.COMMIT ? batch : Optional.empty());
   }
 

@@ -209,7 +209,7 @@ final class ColdStreams {
   private CompletionStage<Boolean> judgeLastBatch(
       LastBatch batch, StreamOwnership row, boolean isSealed) {
     return batch
-        .readEvidence(storage, isSealed)
+        .readDirectEvidence(storage, isSealed)
         .thenApply(found -> batch.verdictIfUnchanged(row, found) == Verdict.SETTLED);
   }
 

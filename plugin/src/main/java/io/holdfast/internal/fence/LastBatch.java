@@ -112,12 +112,27 @@ record LastBatch(String persistenceId, UUID writer, long epoch, @Nullable UUID t
   }
 
   /**
-   * Takes step 3 for this batch alone, with at most one request.
+   * Takes step 3 for one batch. {@link PartDecisions} also finds a commit that a restore has lost.
+   */
+  static CompletionStage<Evidence> readEvidence(FenceStorage<?> storage, StoredBatch whole) {
+    UUID transaction = whole.transaction();
+    return transaction == null
+        ? of(whole).readDirectEvidence(storage, /* isSealed= */ false)
+        : new PartDecisions(storage)
+            .isCommitted(whole)
+            .thenApply(
+                committed ->
+                    committed ? new Evidence(Set.of(transaction), List.of()) : Evidence.NONE);
+  }
+
+  /**
+   * Takes step 3 with at most one request, for a caller that otherwise makes a full claim. Only a
+   * stored commit counts, because that claim must store a lost one again for the other streams.
    *
    * @param isSealed whether the owner's seal was read before the batch. Then the batch is
    *     acknowledged, and no revocation matters
    */
-  CompletionStage<Evidence> readEvidence(FenceStorage<?> storage, boolean isSealed) {
+  CompletionStage<Evidence> readDirectEvidence(FenceStorage<?> storage, boolean isSealed) {
     if (transaction != null) {
       Evidence committed = new Evidence(Set.of(transaction), List.of());
       return storage

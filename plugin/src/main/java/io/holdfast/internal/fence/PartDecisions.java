@@ -23,48 +23,82 @@ import java.util.concurrent.CompletionStage;
  * </ul>
  *
  * <p>A proven commit also holds against a stored abort, because the claim of another stream may
- * have had no such proof. Thread-safe.
+ * have had no such proof. A seal counts even for a writer that does not {@linkplain
+ * WriterSettings#trustsSeals trust seals} to save it a full claim, which would otherwise clear
+ * events that readers have delivered. Thread-safe.
  */
-final class PartDecisions {
+public final class PartDecisions {
+  /** The result for one part. */
+  public enum Answer {
+    COMMITTED,
+    /** Aborted, or undecided as far as this stream shows. */
+    UNCOMMITTED,
+    /** The transaction was decided, but nothing tells how. Claims and reads fail. */
+    LOST;
+
+    private static Answer of(boolean isCommitted) {
+      return isCommitted ? COMMITTED : UNCOMMITTED;
+    }
+  }
+
   private static final Optional<Decision> COMMITTED = Optional.of(Decision.COMMIT);
 
-  private final FenceStorage<?> storage;
+  private final TailReads storage;
   private final LogSearch logs;
 
-  PartDecisions(FenceStorage<?> storage) {
+  public PartDecisions(TailReads storage) {
     this.storage = storage;
     this.logs = new LogSearch(storage);
   }
 
   /** Aborts an undecided transaction, and stores a lost commit again. Returns the decision. */
-  CompletionStage<Decision> decide(UUID transaction, StoredBatch part) {
+  public static CompletionStage<Decision> decide(
+      FenceStorage<?> storage, UUID transaction, StoredBatch part) {
     return storage
         .readDecision(transaction)
         .thenCompose(
             stored ->
-                isCommitted(transaction, part, stored)
-                    .thenCompose(committed -> complete(transaction, stored, committed)));
+                new PartDecisions(storage)
+                    .find(transaction, part, stored)
+                    .thenApply(answer -> isCommit(answer, transaction, part))
+                    .thenCompose(committed -> complete(storage, transaction, stored, committed)));
   }
 
-  private CompletionStage<Decision> complete(
-      UUID transaction, Optional<Decision> stored, boolean isCommitted) {
+  private static CompletionStage<Decision> complete(
+      FenceStorage<?> storage, UUID transaction, Optional<Decision> stored, boolean isCommitted) {
     Decision wanted = isCommitted ? Decision.COMMIT : Decision.ABORT;
     return stored.isPresent()
         ? completedFuture(wanted)
         : storage.decide(transaction, wanted).thenApply(first -> isCommitted ? wanted : first);
   }
 
-  /** Changes nothing. */
-  CompletionStage<Boolean> isCommitted(UUID transaction, StoredBatch part) {
-    return storage
-        .readDecision(transaction)
-        .thenCompose(stored -> isCommitted(transaction, part, stored));
+  /** True for a batch without a transaction. Fails with damage if the decision is lost. */
+  public CompletionStage<Boolean> isCommitted(StoredBatch batch) {
+    UUID transaction = batch.transaction();
+    return transaction == null
+        ? completedFuture(true)
+        : find(batch).thenApply(answer -> isCommit(answer, transaction, batch));
   }
 
-  private CompletionStage<Boolean> isCommitted(
+  private static boolean isCommit(Answer answer, UUID transaction, StoredBatch part) {
+    if (answer == Answer.LOST) {
+      throw lost(transaction, part);
+    }
+    return answer == Answer.COMMITTED;
+  }
+
+  /** Changes nothing. A batch without a transaction counts as committed. */
+  public CompletionStage<Answer> find(StoredBatch batch) {
+    UUID transaction = batch.transaction();
+    return transaction == null
+        ? completedFuture(Answer.COMMITTED)
+        : storage.readDecision(transaction).thenCompose(stored -> find(transaction, batch, stored));
+  }
+
+  private CompletionStage<Answer> find(
       UUID transaction, StoredBatch part, Optional<Decision> stored) {
     if (stored.equals(COMMITTED)) {
-      return completedFuture(true);
+      return completedFuture(Answer.COMMITTED);
     }
     return logs.find(part)
         .thenApply(
@@ -74,7 +108,7 @@ final class PartDecisions {
         .thenCompose(
             proven ->
                 proven || stored.isPresent()
-                    ? completedFuture(proven)
+                    ? completedFuture(Answer.of(proven))
                     : readAgainIfExpired(transaction, part));
   }
 
@@ -93,7 +127,7 @@ final class PartDecisions {
   }
 
   /** The transaction may have been decided since the first read. */
-  private CompletionStage<Boolean> readAgainIfExpired(UUID transaction, StoredBatch part) {
+  private CompletionStage<Answer> readAgainIfExpired(UUID transaction, StoredBatch part) {
     return logs.wasInDeletedRows(part)
         .thenCompose(
             expired ->
@@ -101,9 +135,8 @@ final class PartDecisions {
                     ? storage
                         .readDecision(transaction)
                         .thenApply(
-                            now ->
-                                now.orElseThrow(() -> lost(transaction, part)) == Decision.COMMIT)
-                    : completedFuture(false));
+                            now -> now.isEmpty() ? Answer.LOST : Answer.of(now.equals(COMMITTED)))
+                    : completedFuture(Answer.UNCOMMITTED));
   }
 
   private static DamageException lost(UUID transaction, StoredBatch part) {

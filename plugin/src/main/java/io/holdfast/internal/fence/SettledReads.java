@@ -8,10 +8,7 @@ import io.holdfast.internal.fence.LastBatch.Verdict;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -218,7 +215,7 @@ public final class SettledReads {
       return endAt(id, row, beforeTail);
     }
     LastBatch batch = LastBatch.of(whole.get());
-    return readEvidence(whole.get())
+    return LastBatch.readEvidence(storage, whole.get())
         .thenCompose(evidence -> judge(batch, row, evidence))
         .thenCompose(
             verdict ->
@@ -228,18 +225,6 @@ public final class SettledReads {
                   case UNCOMMITTED -> endAt(id, row, beforeTail);
                   case IN_DOUBT -> completedFuture(inDoubt(row, beforeTail, whole.get()));
                 });
-  }
-
-  /** The commit of a transaction's part, or the revocations for any other batch. */
-  private CompletionStage<Evidence> readEvidence(StoredBatch whole) {
-    UUID transaction = whole.transaction();
-    return transaction == null
-        ? LastBatch.of(whole).readEvidence(storage, /* isSealed= */ false)
-        : new PartDecisions(storage)
-            .isCommitted(transaction, whole)
-            .thenApply(
-                committed ->
-                    committed ? new Evidence(Set.of(transaction), List.of()) : Evidence.NONE);
   }
 
   /** A batch is settled only if a second read of the stream's row still shows its epoch. */

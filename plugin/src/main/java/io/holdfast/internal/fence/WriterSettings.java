@@ -13,7 +13,7 @@ import java.time.Duration;
  *     of their batches, at a time; 0 for no log
  * @param maxBatchSize the most sequence numbers in a batch, including filled ones
  * @param maxRememberedStreams how many idle streams to remember, so that their next use costs less
- * @param trustsSeals whether claims rely on the seals of other writers
+ * @param trustsSeals whether another writer's seal may save a full claim
  * @param minVoidDelay the shortest time for which an early log entry waits for its event
  */
 public record WriterSettings(

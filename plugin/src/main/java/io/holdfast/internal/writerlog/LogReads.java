@@ -21,6 +21,9 @@ public interface LogReads {
   /** Where a log begins now. Retention deletes only rows before that. */
   CompletionStage<LogBegin> readLogBegin(UUID writer);
 
+  /** A writer's seal; empty if it is running, or has ended without one. */
+  CompletionStage<Optional<Seal>> readSeal(UUID writer);
+
   /** Whether a record says that the batch may be stored, but is not acknowledged in its log. */
   CompletionStage<Boolean> isUnlogged(LogEntry batch);
 

@@ -34,9 +34,6 @@ public interface LogStorage extends WriterStorage, LogReads {
   /** Stores a writer's seal, for ever. Only the writer itself may do so. */
   CompletionStage<Void> insertSeal(UUID writer, Seal seal);
 
-  /** A writer's seal; empty if it is running, or has ended without one. */
-  CompletionStage<Optional<Seal>> readSeal(UUID writer);
-
   /** Where a claim has adopted the stream's last batch of the same epoch, if this is recorded. */
   default CompletionStage<Optional<AdoptionPlace>> readAdoption(LogEntry batch) {
     return completedFuture(Optional.empty());

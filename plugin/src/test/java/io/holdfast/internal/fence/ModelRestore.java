@@ -34,7 +34,7 @@ record ModelRestore(World world, Bounds bounds, Fault fault) {
     Decision lost = world.storage.decision(transaction);
     try {
       Decision found =
-          new PartDecisions(restored(fault)).decide(transaction, part).toCompletableFuture().join();
+          PartDecisions.decide(restored(fault), transaction, part).toCompletableFuture().join();
       if (found == Decision.COMMIT && lost != Decision.COMMIT) {
         throw new Violation("a claim after a restore keeps a part that was not committed");
       }

@@ -45,6 +45,7 @@ import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.LostBatches;
+import io.holdfast.internal.fence.PartDecisions;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.fence.TailReads;
@@ -55,7 +56,6 @@ import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LogSearch;
 import io.holdfast.internal.writerlog.RegisteredWriter;
-import io.holdfast.internal.writerlog.StoredBatch;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -64,7 +64,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -284,7 +283,7 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /**
    * The highest sequence number of a stream; 0 for a stream without events. A last batch that
-   * belongs to a transaction counts only if the transaction is committed.
+   * belongs to a transaction counts unless a claim would clear it.
    */
   public CompletionStage<Long> readHighestSequenceNr(String persistenceId, StreamOwnership owner) {
     long settledTo = owner.settledTo(); // the head, or the last deleted event if that is later
@@ -304,18 +303,22 @@ public final class KeyspaceReader implements AutoCloseable {
         .events()
         .batches()
         .readBatch(persistenceId, tail.sequenceNr())
-        .thenCompose(batch -> isCommitted(batch.map(StoredBatch::transaction).orElse(null)))
-        .thenApply(committed -> committed ? tail.sequenceNr() : beforeTail);
+        .thenCompose(
+            batch ->
+                batch.isPresent()
+                    ? parts().find(batch.get()).thenApply(PartDecisions.Answer.UNCOMMITTED::equals)
+                    : CompletableFuture.completedFuture(false))
+        .thenApply(isCleared -> isCleared ? beforeTail : tail.sequenceNr());
   }
 
-  /** Whether a batch of this transaction counts; true for a batch without one. */
-  public CompletionStage<Boolean> isCommitted(@Nullable UUID transaction) {
-    return transaction == null
-        ? CompletableFuture.completedFuture(true)
-        : tables
-            .transactions()
-            .read(transaction)
-            .thenApply(decision -> decision.equals(Optional.of(Decision.COMMIT)));
+  /** Judges the parts of transactions as claims and reads do. */
+  public PartDecisions parts() {
+    return new PartDecisions(tails());
+  }
+
+  /** Whether the table {@code transactions} has this commit. */
+  public CompletionStage<Boolean> hasCommit(UUID transaction) {
+    return tables.transactions().read(transaction).thenApply(Optional.of(Decision.COMMIT)::equals);
   }
 
   public KnownCommit knownCommit() {
@@ -335,20 +338,9 @@ public final class KeyspaceReader implements AutoCloseable {
 
   /** The entry of a row's batch in the log of its writer. */
   public CompletionStage<Optional<LogSearch.Found>> findLogEntry(StoredEvent row) {
-    UUID writer = row.writer();
-    if (writer == null || row.logPosition() == StoredBatch.UNLOGGED) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
-    var entry =
-        new LogEntry(
-            row.persistenceId(),
-            row.batchFirstSequenceNr(),
-            row.batchLastSequenceNr(),
-            row.epoch(),
-            Set.of(),
-            Set.of());
-    return new LogSearch(tails())
-        .find(new StoredBatch(entry, writer, row.logPosition(), row.transaction()));
+    return row.writer() == null
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : new LogSearch(tails()).find(row.batch());
   }
 
   /**

@@ -13,6 +13,8 @@ import io.holdfast.internal.cassandra.events.EventRows;
 import io.holdfast.internal.cassandra.events.HeaderColumns;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.internal.serialization.SubjectPayloads;
+import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.StoredBatch;
 import io.holdfast.serialization.SerializedPayload;
 import java.io.IOException;
 import java.util.Objects;
@@ -131,6 +133,14 @@ public record StoredEvent(
         ? null
         : SubjectPayloads.subjectOf(
             new SerializedPayload(contentType, ByteString.emptyByteString()));
+  }
+
+  /** The row's batch without its types and tags. The row must have a readable header. */
+  public StoredBatch batch() {
+    var entry =
+        new LogEntry(
+            persistenceId, batchFirstSequenceNr, batchLastSequenceNr, epoch, Set.of(), Set.of());
+    return new StoredBatch(entry, Objects.requireNonNull(writer), logPosition, transaction);
   }
 
   /** Whether the row has everything that it was written with. */

@@ -10,6 +10,7 @@ import io.holdfast.internal.fence.TailReads;
 import io.holdfast.internal.writerlog.LogBegin;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,11 @@ record TableTailReads(Tables tables) implements TailReads {
   @Override
   public CompletionStage<LogBegin> readLogBegin(UUID writer) {
     return tables.commitLog().readBegin(writer);
+  }
+
+  @Override
+  public CompletionStage<Optional<Seal>> readSeal(UUID writer) {
+    return tables.commitLog().readSeal(writer);
   }
 
   @Override

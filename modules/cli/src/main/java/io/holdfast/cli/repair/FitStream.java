@@ -7,8 +7,10 @@ import io.holdfast.cli.verify.Finding;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.Owner;
+import io.holdfast.internal.fence.PartDecisions;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
+import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.Comparator;
 import java.util.List;
@@ -50,7 +52,7 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
         findEnd(
             reads,
             deletedTo.getAsLong(),
-            transaction -> reads.get(keyspace -> keyspace.isCommitted(transaction)));
+            batch -> reads.get(keyspace -> keyspace.parts().isCommitted(batch)));
     DeletedEvents events = new DeletedEvents(reads, persistenceId());
     long formerDeletedTo = found.map(StreamOwnership::deletedTo).orElse(0L);
     return Deletion.sum(
@@ -70,7 +72,7 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
       return Optional.of("the missing events are neither the first nor the last ones");
     }
     long deletedTo = fittingDeletedTo.getAsLong();
-    End end = findEnd(node.reads(), deletedTo, transaction -> survivesAbort(node, transaction));
+    End end = findEnd(node.reads(), deletedTo, batch -> keepOrClear(node, batch));
     Owner owner = end.owner();
     StreamOwnership before = found.orElseGet(() -> StreamOwnership.createdBy(owner));
     StreamOwnership fitting =
@@ -119,12 +121,11 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
    * Finds the real end without the row's head, which may be wrong. The last batch stays only if it
    * is found, and is not a part of an uncommitted transaction.
    */
-  private End findEnd(Reads reads, long deletedTo, Predicate<UUID> isCommitted) {
+  private End findEnd(Reads reads, long deletedTo, Predicate<StoredBatch> isCommitted) {
     Tail tail =
         reads.get(keyspace -> keyspace.tails().readTail(persistenceId(), /* head= */ 0, deletedTo));
     Optional<StoredBatch> last = readBatch(reads, tail.sequenceNr());
-    boolean keepsLastBatch =
-        last.isPresent() && last.map(StoredBatch::transaction).map(isCommitted::test).orElse(true);
+    boolean keepsLastBatch = last.filter(isCommitted).isPresent();
     long lastKept = keepsLastBatch ? tail.sequenceNr() : tail.batchFirstSequenceNr() - 1;
     return new End(Math.max(deletedTo, lastKept), latestOwner(last));
   }
@@ -165,8 +166,21 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
     return reads.get(keyspace -> keyspace.tails().readBatch(persistenceId(), sequenceNr));
   }
 
-  /** Aborts the transaction if it is undecided, as a claim does. A committed one stays. */
-  private static boolean survivesAbort(WritingNode node, UUID transaction) {
-    return node.change(() -> node.storage().decide(transaction, Decision.ABORT)) == Decision.COMMIT;
+  /**
+   * Decides the batch's transaction as a claim does, and returns whether the batch stays. An
+   * aborted part is cleared before the row changes: beside a seal, a row that names the part's
+   * epoch would pass for a proof of the commit.
+   */
+  private boolean keepOrClear(WritingNode node, StoredBatch last) {
+    UUID transaction = last.transaction();
+    if (transaction == null
+        || node.change(() -> PartDecisions.decide(node.storage(), transaction, last))
+            == Decision.COMMIT) {
+      return true;
+    }
+    LogEntry part = last.entry();
+    node.change(
+        () -> node.storage().clearAfter(persistenceId(), part.firstSequenceNr() - 1, part.epoch()));
+    return false;
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.GracefulEnd;
 import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Plural;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.StoppedNodes;
@@ -14,13 +15,16 @@ import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.repair.Planner.Plan;
 import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.cli.verify.Report;
+import io.holdfast.cli.verify.UncommittedPart;
 import io.holdfast.cli.verify.VerifyOptions;
 import io.holdfast.internal.cassandra.table.TokenRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,7 +119,7 @@ public final class RepairCommand extends KeyspaceCommand {
       keyspace.holdLock(locked.generation()); // Lets the command's own node start.
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
-      if (restored && !force) {
+      if (restored) {
         requireTransactions(keyspace);
       }
       // A failure between beginChanges and finish leaves the half-changed store locked.
@@ -129,11 +133,11 @@ public final class RepairCommand extends KeyspaceCommand {
   }
 
   /** Stops only the run that discovers the loss, so that the table can still be loaded. */
-  private static void requireTransactions(KeyspaceReader keyspace) {
+  private void requireTransactions(KeyspaceReader keyspace) {
     // This join cannot hang, because the requests have a timeout.
     Optional<String> lost =
         keyspace.knownCommit().deriveAfterRestore().toCompletableFuture().join();
-    if (lost.isPresent()) {
+    if (lost.isPresent() && !force) {
       throw new IllegalArgumentException("Nothing was repaired, since " + lost.get());
     }
   }
@@ -144,7 +148,12 @@ public final class RepairCommand extends KeyspaceCommand {
 
   private int verifyAndMend(KeyspaceReader keyspace, Consent consent, Runnable beforeChanges) {
     Reads reads = new Reads(keyspace, options.scan().maxRowsPerSecond());
-    Report found = options.verify(keyspace, this::tell);
+    Report verified = options.verify(keyspace, this::tell);
+    LostDecisions decisions =
+        LostDecisions.find(
+            reads, verified, new PassRunner(reads, options.scan().threads(), this::tell));
+    requireNoneOpen(keyspace, decisions, beforeChanges);
+    Report found = decisions.complete(verified);
     Plan plan = new Planner(reads, found, needsStoppedNodes(), restored, consent).plan();
     Report unmendable = found.with(plan.left());
     try (ChangeRecord changes = new ChangeRecord(keyspace.keyspace(), apply ? record : null)) {
@@ -159,6 +168,25 @@ public final class RepairCommand extends KeyspaceCommand {
       // After Ctrl-C, the changes that have begun get time to complete, and no others begin.
       return GracefulEnd.run(reads::stop, () -> applyAndPrint(repair, unmendable));
     }
+  }
+
+  /** A locked store stays locked, because a node's takeover would abort these transactions, too. */
+  private void requireNoneOpen(
+      KeyspaceReader keyspace, LostDecisions decisions, Runnable keepLock) {
+    Map<UUID, List<UncommittedPart>> open = decisions.open();
+    if (open.isEmpty()) {
+      return;
+    }
+    if (apply) {
+      keepLock.run();
+      decisions.recordLoss();
+    }
+    open.values().forEach(parts -> parts.forEach(part -> tell(part.finding().toString())));
+    throw new IllegalArgumentException(
+        ("Nothing was repaired, since the table transactions has lost decisions, and no other row shows the outcome of the %s listed above."
+                + " Load the table from the backup. If it is lost for good, keep the events of each (true) or give them up (false) with:"
+                + " INSERT INTO %s.transactions (transaction_id, committed) VALUES (ID, true) IF NOT EXISTS. Then repeat this command.")
+            .formatted(Plural.of(open.size(), "transaction"), keyspace.keyspace()));
   }
 
   private void confirm(Reads reads, RepairReport plan) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Stores a lost commit again. A writer log proves it, because only committed parts are logged. */
+/** Stores a lost commit again. {@link LostDecisions} has found a part that proves it. */
 record StoreCommit(List<Finding> findings, UUID transaction) implements Mend {
   @Override
   public String change() {
@@ -32,7 +32,7 @@ record StoreCommit(List<Finding> findings, UUID transaction) implements Mend {
     if (node.change(() -> node.storage().decide(transaction, Decision.COMMIT)) != Decision.COMMIT) {
       return Optional.of("a takeover has aborted it since; restore all tables of one backup");
     }
-    if (!node.reads().get(keyspace -> keyspace.isCommitted(transaction))) {
+    if (!node.reads().get(keyspace -> keyspace.hasCommit(transaction))) {
       throw new HiddenChangeException("the transaction is still undecided");
     }
     return Optional.empty();

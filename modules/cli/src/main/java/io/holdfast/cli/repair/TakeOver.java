@@ -51,8 +51,7 @@ record TakeOver(List<Finding> findings, StreamOwnership found, ShownOwner owner)
     if (whole.isPresent() && !found.hasEpoch(whole.get().entry().epoch())) {
       return found.settledTo();
     }
-    return whole.isPresent()
-            && reads.get(keyspace -> keyspace.isCommitted(whole.get().transaction()))
+    return whole.isPresent() && reads.get(keyspace -> keyspace.parts().isCommitted(whole.get()))
         ? tail.sequenceNr()
         : Math.max(found.settledTo(), tail.batchFirstSequenceNr() - 1);
   }

@@ -140,36 +140,11 @@ final class EventPasses {
       }
     }
 
-    /** Only a last batch depends on its commit. A part is logged after the commit is stored. */
+    /** Only a last batch depends on its commit. */
     private void checkCommits() {
-      List<StoredEvent> parts =
-          ended.stream()
-              .map(PartitionRows::last)
-              .filter(
-                  last ->
-                      last.transaction() != null
-                          && knowledge.logged().mayHave(Batch.of(last).key()))
-              .toList();
-      reads
-          .getAll(parts, (keyspace, part) -> keyspace.isCommitted(part.transaction()))
-          .forEach(
-              (part, isCommitted) -> {
-                if (!isCommitted && hasLostCommit(part)) {
-                  knowledge
-                      .findings()
-                      .add(
-                          new Finding(
-                              FindingKind.MISSING_COMMIT,
-                              part.persistenceId(),
-                              part.batchFirstSequenceNr(),
-                              part.sequenceNr()));
-                }
-              });
-    }
-
-    private boolean hasLostCommit(StoredEvent part) {
-      return reads.get(keyspace -> keyspace.findLogEntry(part)).isPresent()
-          && !reads.get(keyspace -> keyspace.isCommitted(part.transaction()));
+      UncommittedPart.among(reads, ended.stream().map(PartitionRows::last).toList()).stream()
+          .filter(UncommittedPart::isDamage)
+          .forEach(part -> knowledge.findings().add(part.finding()));
     }
 
     private void confirm() {

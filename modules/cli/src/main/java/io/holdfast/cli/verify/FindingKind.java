@@ -72,9 +72,9 @@ public enum FindingKind {
       Level.DAMAGE,
       Subject.STREAM,
       "event",
-      "The writer log shows that the transaction of these events was committed, but 'transactions' does not. If they are"
-          + " the stream's last events, readers miss them, and the next takeover deletes them.",
-      "Run `holdfast repair`, which stores the commit again."),
+      "Other rows show that 'transactions' has lost the decision about these events. Reads may fail, and a takeover may"
+          + " delete the transaction's events in some of its streams.",
+      "Load 'transactions' from the backup. If it is lost, run `holdfast repair`, which stores the commits that it can prove."),
   UNLOGGED_BATCH(
       Level.DAMAGE,
       Subject.STREAM,

@@ -2,6 +2,7 @@
 package io.holdfast.cli.mistakes;
 
 import static io.holdfast.cli.Application.get;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,13 +10,16 @@ import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.Application;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.fence.SettledReads;
 import io.holdfast.internal.writerlog.LogDeletion;
+import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("cli")
 class LostTransactionsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
+
+  private static final String REPAIR = "repair --restored --apply -y";
 
   private final Scene scene = new Scene(CASSANDRA);
 
@@ -50,18 +56,11 @@ class LostTransactionsTest {
     }
     UUID transaction = restore();
     try (Application node = scene.start()) {
-      UUID writer = get(storage(node).readOwnership("a")).orElseThrow().owner();
-      // The seal, which a backup of a running node lacks.
-      scene.execute("DELETE FROM KS.commit_log WHERE writer_id = ? AND bucket IN (-1, -2)", writer);
-      LogDeletion retention = new LogDeletion(storage(node));
-      long begin = get(retention.moveBegin(writer, Long.MAX_VALUE, Instant.MAX)).position();
-      get(retention.delete(writer, begin, begin));
-
+      expireLog(node);
       assertThatThrownBy(() -> get(node.store().readStream("a")))
           .hasMessageContainingAll("has lost the decision", transaction.toString());
-      scene.execute(
-          "INSERT INTO KS.transactions (transaction_id, committed) VALUES (?, true) IF NOT EXISTS",
-          transaction);
+      assertThat(scene.run(1, "verify").out()).contains("missing-commit");
+      decide(transaction, true);
       assertThat(node.append("a", 1)).isEqualTo(2);
     }
   }
@@ -97,9 +96,156 @@ class LostTransactionsTest {
     }
     restore();
     assertThat(Scene.warningsOf(this::startWithoutFeed)).isEmpty();
-    assertThat(scene.run(2, "repair --restored --apply -y").err()).contains("table transactions");
-    scene.run(0, "repair --restored --apply -y");
+    assertThat(scene.run(2, REPAIR).err()).contains("table transactions");
     Scene.assertRefused(startWithoutFeed(), "table transactions");
+    removeSeals(); // Only the part in the middle of "a" proves the commit.
+    scene.run(0, REPAIR);
+    try (Application node = startWithoutFeed()) {
+      assertThat(node.append("b", 1)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aSealThatCoversOnePartKeepsAllParts() throws Exception {
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+    }
+    try (Application node = startWithoutFeed()) {
+      // A seal that leaves a stream in doubt tells as little about it as a running writer does.
+      UUID writer = get(storage(node).readOwnership("b")).orElseThrow().owner();
+      Seal whole = get(storage(node).readSeal(writer)).orElseThrow();
+      scene.execute("TRUNCATE KS.commit_log");
+      get(
+          storage(node)
+              .insertSeal(writer, new Seal(whole.logEnd(), whole.after(), Set.of("b".hashCode()))));
+    }
+    restore();
+    scene.run(0, REPAIR);
+    try (Application node = startWithoutFeed()) {
+      assertThat(node.append("b", 1)).isEqualTo(2);
+      assertThat(node.append("a", 1)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void noStreamThatWasOnlyCheckedAbortsALostDecision() throws Exception {
+    try (Application node = scene.start()) {
+      get(node.store().appendAll(toStreams("a", "b").checking("c", ExpectedVersion.noStream())));
+      node.append("other", 2);
+    }
+    try (Application node = scene.start()) {
+      expireLog(node);
+    }
+    scene.run(0, "verify");
+    UUID transaction = restore();
+    assertThat(scene.run(2, REPAIR + " --force").err())
+        .contains("a: event 1, transaction " + transaction, "stays locked");
+    assertThat(scene.run(1, "verify").out()).contains("missing-commit");
+    Scene.assertRefused(scene.start(), "repair");
+
+    decide(transaction, true);
+    scene.run(0, REPAIR);
+    try (Application node = scene.start()) {
+      assertThat(node.append("c", 1)).isEqualTo(1);
+      assertThat(node.append("a", 1)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void oneLostCommitLeavesAllUnprovenTransactionsToTheOperator() throws Exception {
+    UUID kept;
+    UUID givenUp;
+    try (Application node = startWithoutFeed()) {
+      get(node.store().appendAll(toStreams("c", "d")));
+      get(node.store().appendAll(toStreams("e", "f")));
+      kept = transactionOf(node, "c");
+      givenUp = transactionOf(node, "e");
+    }
+    removeSeals();
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+    }
+    restore();
+    assertThat(scene.run(2, REPAIR).err()).contains("2 transactions", kept.toString());
+    decide(kept, true);
+    assertThat(scene.run(2, REPAIR).err()).contains("1 transaction ", givenUp.toString());
+    decide(givenUp, false);
+    scene.run(0, REPAIR);
+    scene.run(0, "verify");
+    try (Application node = startWithoutFeed()) {
+      assertThat(node.append("b", 1)).isEqualTo(2);
+      assertThat(node.append("d", 1)).isEqualTo(2);
+      assertThat(node.append("f", 1)).isEqualTo(1);
+    }
+  }
+
+  /** The rows are those of a crash before the commit, or of a backup that was taken before it. */
+  @Test
+  void aPartWithoutAnyEvidenceRaisesNoAlarm() throws Exception {
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+    }
+    removeSeals();
+    restore();
+    scene.run(0, "verify");
+    scene.run(0, REPAIR);
+  }
+
+  @Test
+  void anAbortedPartWithAnExpiredLogRaisesNoAlarm() throws Exception {
+    try (Application node = scene.start()) {
+      commit(node);
+      node.append("other", 2);
+    }
+    try (Application node = scene.start()) {
+      expireLog(node);
+    }
+    decide(restore(), false);
+    scene.run(0, "verify");
+    scene.run(0, REPAIR);
+  }
+
+  @Test
+  void aRepairDeletesThePartThatItHasAnnounced() throws Exception {
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+    }
+    UUID transaction = restore();
+    scene.replace("streams");
+    assertThat(scene.run(2, REPAIR).err()).contains(transaction.toString());
+    decide(transaction, false);
+    assertThat(scene.run(0, REPAIR).out()).contains("this deletes");
+    assertThat(scene.rows("events")).isEmpty();
+  }
+
+  private void decide(UUID transaction, boolean commits) {
+    scene.execute(
+        "INSERT INTO KS.transactions (transaction_id, committed) VALUES (?, ?) IF NOT EXISTS",
+        transaction,
+        commits);
+  }
+
+  private static UUID transactionOf(Application node, String stream) throws Exception {
+    return requireNonNull(get(storage(node).readBatch(stream, 1)).orElseThrow().transaction());
+  }
+
+  /** A backup of running nodes has none. */
+  private void removeSeals() {
+    scene
+        .execute("SELECT DISTINCT writer_id, bucket FROM KS.commit_log")
+        .forEach(row -> removeSeal(requireNonNull(row.getUuid(0))));
+  }
+
+  private void removeSeal(UUID writer) {
+    scene.execute("DELETE FROM KS.commit_log WHERE writer_id = ? AND bucket IN (-1, -2)", writer);
+  }
+
+  private void expireLog(Application node) throws Exception {
+    UUID writer = get(storage(node).readOwnership("a")).orElseThrow().owner();
+    removeSeal(writer);
+    LogDeletion retention = new LogDeletion(storage(node));
+    long begin = get(retention.moveBegin(writer, Long.MAX_VALUE, Instant.MAX)).position();
+    get(retention.delete(writer, begin, begin));
   }
 
   private Application startWithoutFeed() {
@@ -114,12 +260,12 @@ class LostTransactionsTest {
   }
 
   private static void commit(Application node) throws Exception {
+    get(node.store().appendAll(toStreams("a", "b")));
+  }
+
+  private static AppendToStreams toStreams(String one, String other) {
     List<NewEvent<?>> event = List.of(NewEvent.of("Counted", "one"));
-    get(
-        node.store()
-            .appendAll(
-                AppendToStreams.of(
-                    AppendBatchInput.of("a", event), AppendBatchInput.of("b", event))));
+    return AppendToStreams.of(AppendBatchInput.of(one, event), AppendBatchInput.of(other, event));
   }
 
   private UUID restore() {

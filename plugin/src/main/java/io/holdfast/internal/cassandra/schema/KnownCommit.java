@@ -97,6 +97,19 @@ public final class KnownCommit {
                     : completedFuture(Optional.empty()));
   }
 
+  /** Whether a commit is recorded, and the table lacks it. */
+  public CompletionStage<Boolean> isMissing() {
+    return requests
+        .rows(SettingsTable.selectAll(keyspace))
+        .thenCompose(rows -> refusal(StoredSettings.of(rows)))
+        .thenApply(Optional::isPresent);
+  }
+
+  /** Whether a sample of the table has a commit. */
+  public CompletionStage<Boolean> findsAnyCommit() {
+    return findCommit("LIMIT 100").thenApply(Optional::isPresent);
+  }
+
   /** The reason to refuse the keyspace, if the commit is gone. */
   CompletionStage<Optional<String>> refusal(Map<String, String> stored) {
     String transaction = stored.get(NAME);
@@ -106,7 +119,7 @@ public final class KnownCommit {
     String refusal =
         ("the table transactions lacks the commit of transaction %s, so nodes would delete acknowledged events."
                 + " Load the table from the same backup. If it is lost, run `holdfast repair --restored --apply`, which recovers the commits"
-                + " that the writer logs still show. Then give the others up with: INSERT INTO %s.transactions (transaction_id, committed) VALUES (%s, true)")
+                + " that other rows prove, and lists the rest. If this one is still missing after that repair, run: INSERT INTO %s.transactions (transaction_id, committed) VALUES (%s, true)")
             .formatted(transaction, keyspace, transaction);
     return findCommit("WHERE transaction_id = " + UUID.fromString(transaction))
         .thenApply(

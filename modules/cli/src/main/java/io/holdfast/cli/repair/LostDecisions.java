@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.repair;
+
+import io.holdfast.cli.common.Pass;
+import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.StoredEvent;
+import io.holdfast.cli.verify.Finding;
+import io.holdfast.cli.verify.FindingKind;
+import io.holdfast.cli.verify.Report;
+import io.holdfast.cli.verify.UncommittedPart;
+import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.fence.PartDecisions.Answer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Judges each transaction that lacks a decision by all its parts, before a repair takes any stream
+ * over. A takeover sees one stream, and aborts the transaction unless that stream has evidence.
+ *
+ * <ul>
+ *   <li>If any part proves the commit, all parts stay.
+ *   <li>Otherwise, if a part proves that the decision is lost, or the whole table is lost, the
+ *       transaction is <em>open</em>: only the operator can decide it.
+ *   <li>Any other transaction was in flight, and a takeover may abort it.
+ * </ul>
+ */
+final class LostDecisions {
+  private final Reads reads;
+
+  /** The parts at the ends of partitions. They include all that a takeover could clear. */
+  private final Set<UncommittedPart> lastParts = ConcurrentHashMap.newKeySet();
+
+  private final Set<UUID> proven = ConcurrentHashMap.newKeySet();
+  private boolean isTableLost;
+
+  private LostDecisions(Reads reads) {
+    this.reads = reads;
+  }
+
+  /** Scans the events up to twice, but only if decisions may be lost. Blocks. */
+  static LostDecisions find(Reads reads, Report report, PassRunner runner) {
+    LostDecisions found = new LostDecisions(reads);
+    found.isTableLost = reads.get(keyspace -> keyspace.knownCommit().isMissing());
+    if (found.isTableLost
+        || report.endedEarly()
+        || report.findings().stream().anyMatch(LostDecisions::isMissingCommit)) {
+      found.search(runner);
+    }
+    return found;
+  }
+
+  private static boolean isMissingCommit(Finding finding) {
+    return finding.kind() == FindingKind.MISSING_COMMIT;
+  }
+
+  private void search(PassRunner runner) {
+    runner.run(overEvents("Transactions", this::collectLastParts));
+    Set<UUID> wanted = unproven().map(UncommittedPart::transaction).collect(Collectors.toSet());
+    if (!wanted.isEmpty()) {
+      runner.run(overEvents("Other parts", range -> judgeAllParts(range, wanted)));
+    }
+    if (!proven.isEmpty() || !open().isEmpty()) {
+      isTableLost |= !reads.get(keyspace -> keyspace.knownCommit().findsAnyCommit());
+    }
+  }
+
+  private Pass overEvents(String title, Consumer<TableScan<StoredEvent>> range) {
+    return Pass.overRanges(title, reads, reads.keyspace()::scanEvents, range);
+  }
+
+  private void collectLastParts(TableScan<StoredEvent> range) {
+    List<StoredEvent> ends = new ArrayList<>();
+    reads.forEachPage(
+        range,
+        page -> {
+          for (StoredEvent row : page) {
+            if (!ends.isEmpty() && sharePartition(ends.get(ends.size() - 1), row)) {
+              ends.remove(ends.size() - 1);
+            }
+            ends.add(row);
+          }
+          List<StoredEvent> certain = ends.subList(0, ends.size() - 1); // The last may go on.
+          lastParts.addAll(judge(certain));
+          certain.clear();
+        });
+    lastParts.addAll(judge(ends));
+  }
+
+  private static boolean sharePartition(StoredEvent one, StoredEvent other) {
+    return one.partitionNr() == other.partitionNr()
+        && one.persistenceId().equals(other.persistenceId());
+  }
+
+  private void judgeAllParts(TableScan<StoredEvent> range, Set<UUID> transactions) {
+    reads.forEachPage(
+        range,
+        page ->
+            judge(
+                page.stream()
+                    .filter(row -> row.sequenceNr() == row.batchLastSequenceNr())
+                    .filter(
+                        row ->
+                            row.transaction() != null && transactions.contains(row.transaction()))
+                    .toList()));
+  }
+
+  private List<UncommittedPart> judge(List<StoredEvent> rows) {
+    List<UncommittedPart> parts = UncommittedPart.among(reads, rows);
+    parts.stream()
+        .filter(part -> part.answer() == Answer.COMMITTED)
+        .forEach(part -> proven.add(part.transaction()));
+    return parts;
+  }
+
+  private Stream<UncommittedPart> unproven() {
+    return lastParts.stream().filter(part -> !proven.contains(part.transaction()));
+  }
+
+  /** The open transactions, with the parts that depend on them. */
+  Map<UUID, List<UncommittedPart>> open() {
+    Map<UUID, List<UncommittedPart>> open =
+        unproven()
+            .collect(
+                Collectors.groupingBy(
+                    UncommittedPart::transaction, TreeMap::new, Collectors.toList()));
+    open.values()
+        .removeIf(
+            parts ->
+                !isTableLost && parts.stream().noneMatch(part -> part.answer() == Answer.LOST));
+    return open;
+  }
+
+  /**
+   * Lets the next run know of a lost table, even if the operator has inserted some commits by then.
+   */
+  void recordLoss() {
+    if (isTableLost
+        && !proven.isEmpty()
+        && !reads.get(keyspace -> keyspace.knownCommit().isMissing())) {
+      reads.get(keyspace -> keyspace.knownCommit().record(proven.iterator().next()));
+    }
+  }
+
+  /**
+   * The report with a missing commit for exactly the last parts of proven transactions. The {@link
+   * Planner} stores these commits, and leaves the ends of their streams to the next run.
+   */
+  Report complete(Report report) {
+    Stream<Finding> commits =
+        lastParts.stream()
+            .filter(part -> proven.contains(part.transaction()))
+            .map(UncommittedPart::finding)
+            .sorted(Comparator.comparing(Finding::subject).thenComparingLong(Finding::first));
+    return report.with(
+        Stream.concat(commits, report.findings().stream().filter(one -> !isMissingCommit(one)))
+            .toList());
+  }
+}
