@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * over. A takeover sees one stream, and aborts the transaction unless that stream has evidence.
  *
  * <ul>
- *   <li>If any part proves the commit, all parts stay.
+ *   <li>If any part proves the commit, or {@code settings} names it, all parts stay.
  *   <li>Otherwise, if a part proves that the decision is lost, or the whole table is lost, the
  *       transaction is <em>open</em>: only the operator can decide it.
  *   <li>Any other transaction was in flight, and a takeover may abort it.
@@ -50,7 +51,9 @@ final class LostDecisions {
   /** Scans the events up to twice, but only if decisions may be lost. Blocks. */
   static LostDecisions find(Reads reads, Report report, PassRunner runner) {
     LostDecisions found = new LostDecisions(reads);
-    found.isTableLost = reads.get(keyspace -> keyspace.knownCommit().isMissing());
+    Optional<UUID> known = reads.get(keyspace -> keyspace.knownCommit().findMissing());
+    known.ifPresent(found.proven::add);
+    found.isTableLost = known.isPresent();
     if (found.isTableLost
         || report.endedEarly()
         || report.findings().stream().anyMatch(LostDecisions::isMissingCommit)) {
@@ -146,7 +149,7 @@ final class LostDecisions {
   void recordLoss() {
     if (isTableLost
         && !proven.isEmpty()
-        && !reads.get(keyspace -> keyspace.knownCommit().isMissing())) {
+        && reads.get(keyspace -> keyspace.knownCommit().findMissing()).isEmpty()) {
       reads.get(keyspace -> keyspace.knownCommit().record(proven.iterator().next()));
     }
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Stores a lost commit again. {@link LostDecisions} has found a part that proves it. */
+/** Stores a lost commit again. {@link LostDecisions} has found its proof. */
 record StoreCommit(List<Finding> findings, UUID transaction) implements Mend {
   @Override
   public String change() {

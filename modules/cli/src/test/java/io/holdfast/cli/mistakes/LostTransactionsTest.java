@@ -206,6 +206,20 @@ class LostTransactionsTest {
   }
 
   @Test
+  void theKnownCommitNeedsNoOtherProof() throws Exception {
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+    }
+    assertThat(Scene.warningsOf(this::startWithoutFeed)).isEmpty();
+    removeSeals();
+    scene.replace("transactions");
+    scene.run(0, REPAIR);
+    try (Application node = startWithoutFeed()) {
+      assertThat(node.append("b", 1)).isEqualTo(2);
+    }
+  }
+
+  @Test
   void aRepairDeletesThePartThatItHasAnnounced() throws Exception {
     try (Application node = startWithoutFeed()) {
       commit(node);

@@ -97,12 +97,15 @@ public final class KnownCommit {
                     : completedFuture(Optional.empty()));
   }
 
-  /** Whether a commit is recorded, and the table lacks it. */
-  public CompletionStage<Boolean> isMissing() {
+  /** The recorded commit, if the table lacks it. */
+  public CompletionStage<Optional<UUID>> findMissing() {
     return requests
         .rows(SettingsTable.selectAll(keyspace))
-        .thenCompose(rows -> refusal(StoredSettings.of(rows)))
-        .thenApply(Optional::isPresent);
+        .thenApply(StoredSettings::of)
+        .thenCompose(
+            stored ->
+                refusal(stored)
+                    .thenApply(lost -> lost.map(reason -> stored.get(NAME)).map(UUID::fromString)));
   }
 
   /** Whether a sample of the table has a commit. */
