@@ -89,7 +89,8 @@ record ForwardedAppends(ForwardingEventStore wrapper) {
 
   private CompletionStage<AppendAllOutcome> around(
       AppendToStreams input, ForwardingEventStore.Append next) {
-    return DirectAppends.send(wrapper, input, own -> AppendOutcomes.around(wrapper, own, next));
+    return DirectAppends.send(
+        wrapper, wrapper.getClass(), input, own -> AppendOutcomes.around(wrapper, own, next));
   }
 
   private static AppendBatchInput batchOf(AppendEventInput<?> input) {

@@ -64,8 +64,8 @@ public abstract class ForwardingEventStore implements EventStore {
    *
    * <p>This method cannot refuse an append that {@code next} stores. Such a refusal, for example
    * the conflict of a second append, is logged, and the caller gets the outcome of {@code next}. If
-   * {@code next} got other streams, the outcome is unknown. Other exceptions reach the caller, but
-   * no command is decided again. After a refusal, {@code next} sends nothing.
+   * {@code next} got other streams or fewer events, the outcome is unknown. Other exceptions reach
+   * the caller, but no command is decided again. After a refusal, {@code next} sends nothing.
    *
    * @param next call it at most once, with this input or a changed one
    */

@@ -3,26 +3,12 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
-import io.holdfast.eventstore.ExpectedVersion;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the call of an append by the identity of any of its conditions. Thread-safe. */
 final class ByCondition<T> {
-  private record Identity(ExpectedVersion condition) {
-    @Override
-    @SuppressWarnings("ReferenceEquality")
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Identity that && that.condition == condition;
-    }
-
-    @Override
-    public int hashCode() {
-      return System.identityHashCode(condition);
-    }
-  }
-
   private final Map<Identity, T> calls = new ConcurrentHashMap<>();
 
   void put(AppendToStreams input, T call) {

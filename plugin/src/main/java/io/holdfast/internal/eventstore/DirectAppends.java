@@ -10,7 +10,9 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.Stages;
 import java.util.List;
@@ -20,12 +22,14 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Applies the rule of {@link SentAppends} to a call that is no command's, if a wrapper sends its
- * input on without the {@code next} of {@code onAppend}. Thread-safe.
+ * input on without the {@code next} of {@code onAppend}. {@link CopiedAppends} covers wrappers that
+ * build a new input, or choose another store. Thread-safe.
  */
 public final class DirectAppends {
   private static final ByCondition<Call> IN_FLIGHT = new ByCondition<>();
 
-  private record Call(EventStore store, AppendToStreams input, SentAppends sent) {
+  private record Call(
+      EventStore store, AppendToStreams input, SentAppends sent, CopiedAppends copies) {
     /** An audit stream may reuse the condition, and a mirror in another store the whole input. */
     boolean includes(Object backend, AppendToStreams arrival) {
       boolean isElsewhere =
@@ -93,22 +97,30 @@ public final class DirectAppends {
   private static CompletionStage<AppendOutcome> sendOne(
       EventStore store, AppendBatchInput input, Append wrapper) {
     return Stages.unwrapped(
-        send(store, AppendToStreams.of(input), wrapper).thenApply(AppendOutcomes::ofOnlyStream));
+        send(store, TypedStreams.class, AppendToStreams.of(input), wrapper)
+            .thenApply(AppendOutcomes::ofOnlyStream));
   }
 
-  /** Calls a wrapper. An append that an outer call watches already keeps its conditions. */
+  /**
+   * Calls a wrapper. An append that an outer call watches already keeps its conditions.
+   *
+   * @param entry the class that was called, which tells rivals from nested calls
+   */
   public static CompletionStage<AppendAllOutcome> send(
-      EventStore store, AppendToStreams given, Append wrapper) {
+      EventStore store, Class<?> entry, AppendToStreams given, Append wrapper) {
     if (WatchedAppends.isOfCommand(given) || IN_FLIGHT.get(given) != null) {
       return wrapper.send(given);
     }
     List<AppendBatchInput> batches =
         given.batches().stream()
+            .map(batch -> WatchedAppends.withOwnMetadata(batch, DirectAppends::isOfOuterCall))
             .map(batch -> batch.withExpectedVersion(copy(batch.expectedVersion())))
             .toList();
     AppendToStreams input = new AppendToStreams(batches, given.checks());
     SentAppends sent = new SentAppends(input);
-    IN_FLIGHT.put(input, new Call(store, input, sent));
+    CopiedAppends copies = new CopiedAppends(store, input);
+    IN_FLIGHT.put(input, new Call(store, input, sent, copies));
+    copies.watch(entry);
     CompletionStage<AppendAllOutcome> answer;
     try {
       answer = wrapper.send(input);
@@ -116,15 +128,25 @@ public final class DirectAppends {
       Throwable cause = Stages.unwrap(thrown);
       boolean isRefusal =
           cause instanceof EventStoreException || cause instanceof CommandRefusedException;
-      if (sent.isEmpty() || !isRefusal) {
+      if (!isRefusal || (sent.isEmpty() && !copies.hasSuspects((RuntimeException) cause))) {
+        copies.end();
         IN_FLIGHT.remove(input);
         throw thrown;
       }
       answer = CompletableFuture.failedFuture(thrown); // A blocking wrapper has refused too late.
     }
     return Stages.unwrapped(
-        sent.verified(answer.exceptionallyCompose(AppendOutcomes::refused))
-            .whenComplete((done, e) -> IN_FLIGHT.remove(input)));
+        sent.verified(
+                answer.exceptionallyCompose(AppendOutcomes::refused), copies::mayHaveStoredCall)
+            .whenComplete(
+                (done, e) -> {
+                  copies.end();
+                  IN_FLIGHT.remove(input);
+                }));
+  }
+
+  private static boolean isOfOuterCall(NewEvent<?> event) {
+    return CopiedAppends.isWatched(event) || UnrecognizedAppends.isWatched(event);
   }
 
   /** Callers may share a condition, so only a copy identifies a call. */
@@ -150,8 +172,11 @@ public final class DirectAppends {
   static CompletionStage<AppendAllOutcome> arrived(
       Object backend, AppendToStreams input, Append append) {
     Call call = IN_FLIGHT.get(input);
-    return call != null && call.includes(backend, input)
-        ? call.sent().send(input, append)
-        : append.send(input);
+    CompletionStage<AppendAllOutcome> outcome =
+        call != null && call.includes(backend, input)
+            ? call.sent().send(input, append)
+            : append.send(input);
+    CopiedAppends.arrived(input, outcome, call == null ? null : call.copies());
+    return outcome;
   }
 }

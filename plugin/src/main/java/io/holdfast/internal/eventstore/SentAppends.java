@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -35,7 +36,7 @@ final class SentAppends {
   private static final Logger LOG = LoggerFactory.getLogger(SentAppends.class);
 
   private final List<String> streamIds;
-  private final List<String> streamsWithEvents;
+  private final AppendToStreams call;
 
   /** The outcome of each append; empty if it has written nothing. */
   @GuardedBy("this")
@@ -44,20 +45,20 @@ final class SentAppends {
   @GuardedBy("this")
   private boolean isRefused;
 
-  /** Whether a sent append lacks the events of a stream, so that its outcome is not the call's. */
+  /** Whether a sent append lacks events of a stream, so that its outcome is not the call's. */
   @GuardedBy("this")
   private boolean isDiverted;
 
   SentAppends(AppendToStreams call) {
     this.streamIds = call.batches().stream().map(AppendBatchInput::streamId).toList();
-    this.streamsWithEvents = streamsWithEvents(call);
+    this.call = call;
   }
 
-  private static List<String> streamsWithEvents(AppendToStreams input) {
+  private static int eventsOf(AppendToStreams input, String streamId) {
     return input.batches().stream()
-        .filter(batch -> !batch.events().isEmpty())
-        .map(AppendBatchInput::streamId)
-        .toList();
+        .filter(batch -> batch.streamId().equals(streamId))
+        .mapToInt(batch -> batch.events().size())
+        .sum();
   }
 
   synchronized boolean isEmpty() {
@@ -81,7 +82,9 @@ final class SentAppends {
                         .formatted(streamId()))));
       }
       sent.add(written);
-      isDiverted |= !streamsWithEvents(input).containsAll(streamsWithEvents);
+      isDiverted |=
+          call.batches().stream()
+              .anyMatch(own -> eventsOf(input, own.streamId()) < own.events().size());
     }
     CompletionStage<AppendAllOutcome> outcome = AppendOutcomes.outcomeOf(input, next);
     outcome.whenComplete(
@@ -105,8 +108,32 @@ final class SentAppends {
     return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(answer, refusal)));
   }
 
+  /** Also makes a refusal unknown if an append that has bypassed this object may be stored. */
+  CompletionStage<AppendAllOutcome> verified(
+      CompletionStage<AppendAllOutcome> given,
+      Function<RuntimeException, CompletionStage<Boolean>> mayBeStored) {
+    CompletionStage<AppendAllOutcome> answer = verified(given);
+    return ifRefused(
+        answer,
+        refusal -> mayBeStored.apply(refusal).thenCompose(may -> may ? unknown(refusal) : answer));
+  }
+
+  private CompletionStage<AppendAllOutcome> unknown(RuntimeException refusal) {
+    return completedFuture(
+        AppendOutcomes.failed(
+            new UnknownOutcomeException(
+                streamId(),
+                "a wrapper has refused an append to stream '%s' (%s), but the events may be stored; let it refuse before it sends, pass the ExpectedVersion object on as it is, or use the 'next' of ForwardingEventStore.onAppend"
+                    .formatted(streamId(), refusal.getMessage()),
+                refusal)));
+  }
+
+  static boolean isAbout(RuntimeException refusal, List<String> streamIds) {
+    return !(refusal instanceof EventStoreException named) || streamIds.contains(named.streamId());
+  }
+
   /** Replaces an answer that claims that nothing is stored. */
-  static CompletionStage<AppendAllOutcome> ifRefused(
+  private static CompletionStage<AppendAllOutcome> ifRefused(
       CompletionStage<AppendAllOutcome> answer,
       Function<RuntimeException, CompletionStage<AppendAllOutcome>> replace) {
     return answer

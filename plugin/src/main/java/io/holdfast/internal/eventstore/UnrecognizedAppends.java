@@ -112,6 +112,10 @@ final class UnrecognizedAppends {
     WATCHING.remove(this);
   }
 
+  static boolean isWatched(NewEvent<?> event) {
+    return WATCHING.stream().anyMatch(watcher -> watcher.ownObjects.contains(event.metadata()));
+  }
+
   /** Call it before the append's sender gets the stage. */
   static void arrived(AppendToStreams input, CompletionStage<AppendAllOutcome> outcome) {
     if (!WATCHING.isEmpty()) {
@@ -191,7 +195,7 @@ final class UnrecognizedAppends {
     if (checksRefusals) {
       return List.copyOf(arrivals);
     }
-    boolean isAboutCommand = isAbout(refusal, streamIds(batches));
+    boolean isAboutCommand = SentAppends.isAbout(refusal, streamIds(batches));
     boolean isPassedOn = arrivals.stream().anyMatch(one -> refusal.equals(one.ownRefusal()));
     Shared unlikeRival = isRecognized ? Shared.PAYLOAD : Shared.METADATA;
     Shared least = isAboutCommand || isPassedOn ? unlikeRival : Shared.NOTHING;
@@ -200,17 +204,13 @@ final class UnrecognizedAppends {
     for (Arrival one : arrivals) {
       if (refusal.equals(one.ownRefusal())) {
         most.put(one.streamId(), Shared.EVENT);
-      } else if (isAboutCommand || isAbout(refusal, one.streamsOfAppend())) {
+      } else if (isAboutCommand || SentAppends.isAbout(refusal, one.streamsOfAppend())) {
         most.merge(one.streamId(), more.apply(unlikeRival, one.shared()), more);
       }
     }
     return arrivals.stream()
         .filter(one -> one.shared().compareTo(most.getOrDefault(one.streamId(), least)) >= 0)
         .toList();
-  }
-
-  private static boolean isAbout(RuntimeException refusal, List<String> streamIds) {
-    return !(refusal instanceof EventStoreException named) || streamIds.contains(named.streamId());
   }
 
   private boolean resemblesCommand(Arrival one) {

@@ -10,15 +10,14 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Applies the rule of {@link SentAppends} to a command's append through wrappers that do not use
@@ -45,30 +44,9 @@ public final class WatchedAppends {
                     return outcome;
                   }));
     }
-
-    CompletionStage<AppendAllOutcome> verified(
-        CompletionStage<AppendAllOutcome> given, String streamId) {
-      var answer = sent.verified(given.whenComplete((done, failure) -> others.end()));
-      return SentAppends.ifRefused(
-          answer,
-          refusal ->
-              others
-                  .mayHaveStoredCommand(refusal)
-                  .thenCompose(mayBeStored -> mayBeStored ? unknown(streamId, refusal) : answer));
-    }
   }
 
   private WatchedAppends() {}
-
-  private static CompletionStage<AppendAllOutcome> unknown(
-      String streamId, RuntimeException refusal) {
-    return CompletableFuture.failedFuture(
-        new UnknownOutcomeException(
-            streamId,
-            "a wrapper has refused an append to stream '%s' (%s), but the events may be stored; let it pass the ExpectedVersion object on as it is, or handle appends in ForwardingEventStore.onAppend"
-                .formatted(streamId, refusal.getMessage()),
-            refusal));
-  }
 
   /** Appends batches whose condition objects no other append uses. */
   public static CompletionStage<Map<String, AppendBatchResult>> send(
@@ -76,7 +54,8 @@ public final class WatchedAppends {
     if (store instanceof StreamEventStore) {
       return append(store, decided);
     }
-    List<AppendBatchInput> batches = decided.stream().map(WatchedAppends::withOwnMetadata).toList();
+    List<AppendBatchInput> batches =
+        decided.stream().map(batch -> withOwnMetadata(batch, event -> false)).toList();
     AppendToStreams input = new AppendToStreams(batches, Map.of());
     Attempt attempt =
         new Attempt(
@@ -88,19 +67,31 @@ public final class WatchedAppends {
             input, all -> append(store, batches).thenApply(AppendOutcomes::stored));
     return AppendOutcomes.results(
         attempt
-            .verified(answer, batches.get(0).streamId())
+            .sent()
+            .verified(
+                answer.whenComplete((done, failure) -> attempt.others().end()),
+                attempt.others()::mayHaveStoredCommand)
             .whenComplete((done, failure) -> IN_FLIGHT.remove(input)));
   }
 
-  /** A wrapper that converts payloads usually keeps the metadata, so a copy marks the events. */
-  private static AppendBatchInput withOwnMetadata(AppendBatchInput batch) {
+  /**
+   * A wrapper that converts payloads usually keeps the metadata, so a copy identifies the events.
+   *
+   * @param isKept selects the events that stay as they are
+   */
+  static AppendBatchInput withOwnMetadata(AppendBatchInput batch, Predicate<NewEvent<?>> isKept) {
     List<NewEvent<?>> events = new ArrayList<>();
     for (NewEvent<?> event : batch.events()) {
       EventMetadata given = event.metadata();
       events.add(
-          event.withMetadata(
-              new EventMetadata(
-                  given.causationId(), given.correlationId(), given.userId(), given.entries())));
+          isKept.test(event)
+              ? event
+              : event.withMetadata(
+                  new EventMetadata(
+                      given.causationId(),
+                      given.correlationId(),
+                      given.userId(),
+                      given.entries())));
     }
     return new AppendBatchInput(batch.streamId(), events, batch.expectedVersion());
   }

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import org.jspecify.annotations.Nullable;
+
+/** A key for a concurrent map that compares its object by identity. */
+record Identity(Object object) {
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Identity that && that.object == object;
+  }
+
+  @Override
+  public int hashCode() {
+    return System.identityHashCode(object);
+  }
+}
