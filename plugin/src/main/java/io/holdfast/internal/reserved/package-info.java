@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The keys under which the tables of subscriptions and subjects hold records of other kinds, with
- * one class per table. The values are stored, so they never change. Any layer may use them.
+ * The keys under which the tables of subscriptions, subjects and settings hold records of other
+ * kinds, with one class per table. The values are stored, so they never change. Any layer may use
+ * them.
  */
 @NullMarked
 package io.holdfast.internal.reserved;

@@ -5,6 +5,7 @@ import static io.holdfast.feed.FeedFilter.NUMBER_OF_SLICES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.feed.FeedFilter;
+import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.serialization.StoredKey;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscriptionstore.Retirement;
@@ -84,5 +85,27 @@ class ReservedKeysTest {
     reserved.add(ReservedSubjects.MASTER_KEY_CHECK);
     assertThat(reserved).allMatch(subject -> StoredKey.problem(subject).isPresent());
     assertThat(ordinary).allMatch(subject -> StoredKey.problem(subject).isEmpty());
+  }
+
+  @Test
+  void recordsInSettingsKeepTheirNamesAndNoNameBeginsWithAnother() {
+    List<String> names =
+        new ArrayList<>(
+            List.of(
+                SettingsKeys.EXPIRY_SCAN,
+                SettingsKeys.KNOWN_COMMIT,
+                SettingsKeys.ORIGIN,
+                SettingsKeys.LOST_WRITES,
+                SettingsKeys.LOST_DATACENTER));
+    assertThat(names)
+        .containsExactly(
+            "expiry-scan", "known-commit", "origin-", "lost-writes-", "lost-datacenter-");
+
+    names.addAll(Schema.CONFIGURED.keySet());
+    names.addAll(
+        List.of(Schema.SCHEMA_VERSION, Schema.STORE_ID, Schema.LOCAL_DATACENTER, "fencing"));
+    for (String name : names) {
+      assertThat(names).filteredOn(other -> other.startsWith(name)).containsExactly(name);
+    }
   }
 }

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.cassandra.CassandraStorage;
-import io.holdfast.internal.cassandra.schema.KnownCommit;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.journal.OwnerAnswer;
+import io.holdfast.internal.reserved.SettingsKeys;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.JournalSystem.Part;
 import io.holdfast.it.fixtures.Keyspaces;
@@ -210,7 +210,7 @@ class TransactionPartsTest {
         .map(table -> "SELECT JSON * FROM %s.%s".formatted(keyspace, table.name()))
         .flatMap(query -> CASSANDRA.session().execute(query).all().stream())
         .map(row -> row.getString(0))
-        .filter(row -> !row.contains(KnownCommit.NAME))
+        .filter(row -> !row.contains(SettingsKeys.KNOWN_COMMIT))
         .toList();
   }
 }

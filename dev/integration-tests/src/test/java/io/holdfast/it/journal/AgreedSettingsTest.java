@@ -3,7 +3,7 @@ package io.holdfast.it.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.cassandra.schema.StoreOrigin;
+import io.holdfast.internal.reserved.SettingsKeys;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.journal.JournalException;
@@ -46,7 +46,7 @@ class AgreedSettingsTest {
         .session()
         .execute("SELECT name, value FROM %s.settings".formatted(keyspace))
         .forEach(row -> stored.put(row.getString(0), row.getString(1)));
-    stored.keySet().removeIf(name -> name.startsWith(StoreOrigin.ORIGIN));
+    stored.keySet().removeIf(name -> name.startsWith(SettingsKeys.ORIGIN));
     return stored;
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.keyspace;
 
-import static io.holdfast.internal.cassandra.schema.LostDatacenters.LOST;
 import static io.holdfast.internal.cassandra.schema.LostDatacenters.hasNodes;
 
 import com.datastax.oss.driver.api.core.metadata.Node;
@@ -12,6 +11,7 @@ import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.Consistency;
 import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,9 @@ public final class DatacenterSwitch {
   /** Blocks until all replicas have the change. After a failure, run it again. */
   public void run() {
     if (isLost && !from.equals(to)) {
-      replicas.execute(SettingsTable.insert(keyspace, LOST + from, Instant.now().toString()));
+      replicas.execute(
+          SettingsTable.insert(
+              keyspace, SettingsKeys.LOST_DATACENTER + from, Instant.now().toString()));
     }
     replicas.execute(SettingsTable.change(keyspace, Schema.LOCAL_DATACENTER, from, to));
     // The change is conditional. Read back whether another switch came first.

@@ -5,10 +5,7 @@ import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.Table;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.cassandra.schema.KnownCommit;
-import io.holdfast.internal.cassandra.schema.LossRecord;
-import io.holdfast.internal.cassandra.schema.LostDatacenters;
-import io.holdfast.internal.cassandra.schema.StoreOrigin;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,18 +29,18 @@ final class SettingsShowCommand extends KeyspaceCommand {
           "whether nodes log what they write, for the feed and for subscriptions",
           "store-id",
           "the name of the keyspace in offsets of the feed",
-          KnownCommit.NAME,
+          SettingsKeys.KNOWN_COMMIT,
           "a transaction that each start looks up, to notice a lost table",
           "fencing",
           "always on; keeps out any node that would write without the fence");
 
   private static String meaning(String name) {
-    if (name.startsWith(StoreOrigin.ORIGIN)) {
+    if (name.startsWith(SettingsKeys.ORIGIN)) {
       return "the partition size and the table with which this id was first used";
-    } else if (name.startsWith(LossRecord.LOST)) {
+    } else if (name.startsWith(SettingsKeys.LOST_WRITES)) {
       return "a loss that a node has found; no node starts until it is repaired, or the store has a new id";
     }
-    return name.startsWith(LostDatacenters.LOST)
+    return name.startsWith(SettingsKeys.LOST_DATACENTER)
         ? "when this data centre was given up; its nodes must not return"
         : MEANINGS.getOrDefault(name, "unknown to this version");
   }

@@ -7,6 +7,7 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.events.Partitions;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * row, so for their backups it is derived from the {@link SettledParts}. Thread-safe.
  */
 public final class KnownCommit {
-  public static final String NAME = "known-commit";
-
   private static final Logger LOG = LoggerFactory.getLogger(KnownCommit.class);
 
   private final SetupRequests requests;
@@ -44,7 +43,7 @@ public final class KnownCommit {
   /** Searches a sample of the events, if only earlier releases have used the store. Never fails. */
   CompletionStage<?> deriveAtUpgrade(Map<String, String> stored) {
     if (stored.isEmpty()
-        || stored.keySet().stream().anyMatch(name -> name.startsWith(StoreOrigin.ORIGIN))) {
+        || stored.keySet().stream().anyMatch(name -> name.startsWith(SettingsKeys.ORIGIN))) {
       return completedFuture(null);
     }
     return derive(stored, "PER PARTITION LIMIT 100 LIMIT 1000")
@@ -69,7 +68,7 @@ public final class KnownCommit {
   }
 
   private CompletionStage<Optional<String>> derive(Map<String, String> stored, String limits) {
-    if (stored.containsKey(NAME)) {
+    if (stored.containsKey(SettingsKeys.KNOWN_COMMIT)) {
       return completedFuture(Optional.empty());
     }
     return findCommit("LIMIT 100")
@@ -92,8 +91,8 @@ public final class KnownCommit {
             decisions ->
                 decisions.isEmpty()
                     ? requests
-                        .rows(SettingsTable.put(keyspace, NAME, id))
-                        .thenCompose(done -> refusal(Map.of(NAME, id)))
+                        .rows(SettingsTable.put(keyspace, SettingsKeys.KNOWN_COMMIT, id))
+                        .thenCompose(done -> refusal(Map.of(SettingsKeys.KNOWN_COMMIT, id)))
                     : completedFuture(Optional.empty()));
   }
 
@@ -105,7 +104,10 @@ public final class KnownCommit {
         .thenCompose(
             stored ->
                 refusal(stored)
-                    .thenApply(lost -> lost.map(reason -> stored.get(NAME)).map(UUID::fromString)));
+                    .thenApply(
+                        lost ->
+                            lost.map(reason -> stored.get(SettingsKeys.KNOWN_COMMIT))
+                                .map(UUID::fromString)));
   }
 
   /** Whether a sample of the table has a commit. */
@@ -115,7 +117,7 @@ public final class KnownCommit {
 
   /** The reason to refuse the keyspace, if the commit is gone. */
   CompletionStage<Optional<String>> refusal(Map<String, String> stored) {
-    String transaction = stored.get(NAME);
+    String transaction = stored.get(SettingsKeys.KNOWN_COMMIT);
     if (transaction == null) {
       return completedFuture(Optional.empty());
     }
@@ -146,8 +148,8 @@ public final class KnownCommit {
                 found.isPresent()
                     ? record(found.get())
                     : requests.runAll(
-                        stored.containsKey(NAME)
-                            ? List.of(SettingsTable.delete(keyspace, NAME))
+                        stored.containsKey(SettingsKeys.KNOWN_COMMIT)
+                            ? List.of(SettingsTable.delete(keyspace, SettingsKeys.KNOWN_COMMIT))
                             : List.of()))
         .exceptionallyCompose(this::postpone);
   }
@@ -168,7 +170,7 @@ public final class KnownCommit {
     return isRecorded.getAndSet(true)
         ? completedFuture(null)
         : requests
-            .rows(SettingsTable.put(keyspace, NAME, committed.toString()))
+            .rows(SettingsTable.put(keyspace, SettingsKeys.KNOWN_COMMIT, committed.toString()))
             .thenAccept(none -> {})
             .exceptionallyCompose(this::postpone);
   }

@@ -16,6 +16,7 @@ import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.fitness.KnownWrites.Written;
 import io.holdfast.internal.lock.LockState;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.List;
@@ -36,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * return to service ends it, too, because the store's id is in its name. Thread-safe.
  */
 public record LossRecord(SetupRequests requests, CassandraSettings settings, String storeId) {
-  /** The beginning of the row's name. The store's id follows. */
-  public static final String LOST = "lost-writes-";
-
   private static final int MAX_NAMED = 10;
   private static final int PARALLEL_READS = 16;
 
@@ -71,7 +69,7 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
 
   /** The reason to refuse a keyspace with these settings. Changes nothing. */
   CompletionStage<Optional<String>> refusal(Map<String, String> stored) {
-    return unlessBack(parse(stored.get(LOST + storeId)));
+    return unlessBack(parse(stored.get(SettingsKeys.LOST_WRITES + storeId)));
   }
 
   /** The reason to stop a running node. Deletes a record whose writes are back. */
@@ -139,7 +137,7 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
   }
 
   private CompletionStage<Optional<String>> read() {
-    return first(SettingsTable.select(settings.keyspace(), LOST + storeId))
+    return first(SettingsTable.select(settings.keyspace(), SettingsKeys.LOST_WRITES + storeId))
         .thenApply(found -> found.map(row -> row.getString(0)));
   }
 
@@ -162,12 +160,14 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
     String cql =
         losses.isEmpty()
             ? SettingsTable.deleteIf(
-                settings.keyspace(), LOST + storeId, Objects.requireNonNull(before))
+                settings.keyspace(),
+                SettingsKeys.LOST_WRITES + storeId,
+                Objects.requireNonNull(before))
             : "UPDATE %s.settings USING TTL 0 SET value = %s WHERE name = '%s' IF value = %s"
                 .formatted(
                     settings.keyspace(),
                     TypeCodecs.TEXT.format(after),
-                    LOST + storeId,
+                    SettingsKeys.LOST_WRITES + storeId,
                     TypeCodecs.TEXT.format(before));
     return requests.rows(cql).thenApply(applied -> applied.get(0).getBoolean(0));
   }

@@ -2,14 +2,12 @@
 package io.holdfast.internal.cassandra.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.util.Locale;
 import java.util.Map;
 
 /** The data centres that an operator has given up. Their rows must never come back. */
 public final class LostDatacenters {
-  /** The beginning of a setting's name. The data centre follows, and the value is the time. */
-  public static final String LOST = "lost-datacenter-";
-
   private LostDatacenters() {}
 
   public static boolean hasNodes(CqlSession session, String datacenter) {
@@ -25,7 +23,8 @@ public final class LostDatacenters {
   static void refuseLost(CqlSession session, String keyspace, Map<String, String> stored) {
     stored.forEach(
         (name, time) -> {
-          if (name.startsWith(LOST) && hasNodes(session, name.substring(LOST.length()))) {
+          if (name.startsWith(SettingsKeys.LOST_DATACENTER)
+              && hasNodes(session, name.substring(SettingsKeys.LOST_DATACENTER.length()))) {
             throw new IllegalStateException(
                 String.format(
                     Locale.ROOT,
@@ -35,7 +34,7 @@ public final class LostDatacenters {
                         + " started, run instead: DELETE FROM %1$s.settings WHERE name = '%s' IF"
                         + " EXISTS",
                     keyspace,
-                    name.substring(LOST.length()),
+                    name.substring(SettingsKeys.LOST_DATACENTER.length()),
                     time,
                     name));
           }

@@ -14,6 +14,7 @@ import io.holdfast.internal.cassandra.session.Replication;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -45,8 +46,6 @@ public final class SettingsTable {
 
   private static final TableStatement REPLACE =
       DEFINITION.statement("UPDATE %s.settings SET value = ? WHERE name = ? IF value = ?");
-
-  private static final String EXPIRY_SCAN = "expiry-scan";
 
   private static final String REPLICATION_PREFIX = "replication: ";
 
@@ -99,7 +98,7 @@ public final class SettingsTable {
   /** Whether the caller is the one node that scans for expired deletions in this interval. */
   public CompletionStage<Boolean> takeExpiryScan(Instant now, Duration interval) {
     return requests
-        .send(statements.get(SELECT).bind(EXPIRY_SCAN), "read a setting")
+        .send(statements.get(SELECT).bind(SettingsKeys.EXPIRY_SCAN), "read a setting")
         .thenCompose(
             read -> {
               Row row = read.one();
@@ -108,7 +107,9 @@ public final class SettingsTable {
                   ? completedFuture(false)
                   : requests
                       .send(
-                          statements.get(REPLACE).bind(now.toString(), EXPIRY_SCAN, last),
+                          statements
+                              .get(REPLACE)
+                              .bind(now.toString(), SettingsKeys.EXPIRY_SCAN, last),
                           "take the scan for expired deletions")
                       .thenApply(AsyncResultSet::wasApplied);
             });

@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
+import io.holdfast.internal.reserved.SettingsKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +20,6 @@ import org.slf4j.LoggerFactory;
  * id. Its name has the store's id, so the rows of two stores that are mixed do not hide each other.
  */
 public final class StoreOrigin {
-  /** The beginning of a setting's name. The store's id follows. */
-  public static final String ORIGIN = "origin-";
-
   private static final Logger LOG = LoggerFactory.getLogger(StoreOrigin.class);
 
   private StoreOrigin() {}
@@ -38,7 +36,7 @@ public final class StoreOrigin {
     return StoreIdentity.read(requests, keyspace)
         .<Optional<String>>thenCompose(
             store -> {
-              String name = ORIGIN + store.storeId();
+              String name = SettingsKeys.ORIGIN + store.storeId();
               String own = settings.partitionSize() + " " + store.tableId();
               if (stored.containsKey(name)) {
                 return completedFuture(
@@ -65,7 +63,7 @@ public final class StoreOrigin {
         .formatted(
             store.keyspace(),
             store.storeId(),
-            SettingsTable.delete(store.keyspace(), ORIGIN + store.storeId()));
+            SettingsTable.delete(store.keyspace(), SettingsKeys.ORIGIN + store.storeId()));
   }
 
   /** Throws if the keyspace was used with another partition size than it has now. */
@@ -75,7 +73,7 @@ public final class StoreOrigin {
     stored.forEach(
         (name, value) -> {
           String used = value.split(" ", 2)[0];
-          if (name.startsWith(ORIGIN) && !used.equals(size)) {
+          if (name.startsWith(SettingsKeys.ORIGIN) && !used.equals(size)) {
             throw new IllegalStateException(
                 ("keyspace '%s' was used with partition-size %s, and now has %s, so events would not be found."
                         + " Only `holdfast copy` changes the size. Set %s back, and run: %s."

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.reserved;
+
+/** The values of {@code settings.name} whose rows are records of other kinds than settings. */
+public final class SettingsKeys {
+  /** The time at which a node last began to scan for expired deletions. */
+  public static final String EXPIRY_SCAN = "expiry-scan";
+
+  /** The id of a committed transaction, which each start looks up. */
+  public static final String KNOWN_COMMIT = "known-commit";
+
+  /** Followed by a store's id: the keyspace as the first node with that id has found it. */
+  public static final String ORIGIN = "origin-";
+
+  /** Followed by a store's id: the acknowledged writes that are known to be gone. */
+  public static final String LOST_WRITES = "lost-writes-";
+
+  /** Followed by a data centre: the time at which it was given up. */
+  public static final String LOST_DATACENTER = "lost-datacenter-";
+
+  private SettingsKeys() {}
+}
