@@ -99,7 +99,9 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
       return Stages.all(
           all,
           storage ->
-              storage.probe(settings.timeout()).thenCompose(time -> storage.agreement().toSend()));
+              storage
+                  .probe(settings.timeout())
+                  .thenCompose(time -> storage.agreement().toBeReady()));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

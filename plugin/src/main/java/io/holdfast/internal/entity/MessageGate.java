@@ -5,15 +5,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.fitness.Agreement;
-import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.PluginActors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
@@ -115,7 +112,7 @@ final class MessageGate {
     } else {
       agreement
           .toSend()
-          .thenRun(agreement.outsiders()::checkSending)
+          .thenCompose(admitted -> agreement.outsiders().withoutShards())
           .whenComplete((allowed, refusal) -> release(refusal));
     }
   }
@@ -132,30 +129,11 @@ final class MessageGate {
     }
   }
 
-  /**
-   * The gate for {@link Outsiders}, which have none. Returns whether it has refused the message.
-   */
-  static boolean refuseIfFrom(Set<String> outsiders, Object message) {
-    if (outsiders.isEmpty() || message instanceof StreamCommand.EndTransaction) {
-      return false;
-    }
-    Object command =
-        message instanceof Attempt attempt
-            ? attempt.command()
-            : message instanceof SizedQuery query ? query.command() : message;
-    Optional<String> caller =
-        callerOf(command)
-            .map(actor -> actor.path().address().toString())
-            .filter(outsiders::contains);
-    caller.ifPresent(address -> refuse(command, Outsiders.reason(address)));
-    return caller.isPresent();
-  }
-
-  private static void refuse(Object message, String reason) {
+  static void refuse(Object message, String reason) {
     callerOf(message).ifPresent(caller -> caller.tell(new StreamReply.Unavailable(reason)));
   }
 
-  private static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
+  static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
       Object message) {
     if (message instanceof StreamCommand.Append command) {
       return Optional.of(command.replyTo().narrow());

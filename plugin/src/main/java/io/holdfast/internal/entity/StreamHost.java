@@ -160,7 +160,7 @@ public final class StreamHost {
         journalRequests,
         agreement::toHost,
         ShardedStreams.contact(system, settings),
-        agreement.outsiders()::addresses);
+        agreement.outsiders()::proofs);
   }
 
   private ActorRef startRegion(StreamEntity.Environment environment) {

@@ -97,6 +97,7 @@ public final class Agreement {
   private volatile @Nullable Placement placement;
   private volatile Stage stage = Stage.IDLE;
   private volatile Optional<Verdict> suspension = Optional.empty();
+  private volatile long suspendedNanos;
   private volatile CompletableFuture<Void> nextVerdict = new CompletableFuture<>();
 
   @GuardedBy("this")
@@ -170,20 +171,31 @@ public final class Agreement {
         .thenCompose(decided -> toHost());
   }
 
-  /** Like {@link #toHost}, but also fails while a call could reach one of the {@link Outsiders}. */
+  /** Like {@link #toHost}, but also waits while a call could reach one of the {@link Outsiders}. */
   public CompletionStage<Void> toServe() {
+    return canStandIn() ? toHost() : toHost().thenCompose(fit -> outsiders.withoutShards());
+  }
+
+  private boolean canStandIn() {
     Placement wanted = placement;
-    return wanted != null && wanted.canStandIn()
-        ? toHost()
-        : toHost().thenRun(outsiders::checkSending);
+    return wanted != null && wanted.canStandIn();
   }
 
   /**
    * Like {@link #toServe}, but a node without other members need not wait: its requests stay here.
    */
   public CompletionStage<Void> toSend() {
+    return isStartingAlone() ? ALLOWED : toServe();
+  }
+
+  /** Like {@link #toSend}, but a node stays ready while its calls only wait for an outsider. */
+  public CompletionStage<Void> toBeReady() {
+    return isStartingAlone() || canStandIn() ? toSend() : toHost().thenRun(outsiders::checkOverdue);
+  }
+
+  private boolean isStartingAlone() {
     boolean isWaiting = stage != Stage.ADMITTED && placement != null && fitness.refusal().isEmpty();
-    return isWaiting && members.all().isEmpty() ? ALLOWED : toServe();
+    return isWaiting && members.all().isEmpty();
   }
 
   private static StorageException undecided(Throwable timeout) {
@@ -366,14 +378,29 @@ public final class Agreement {
             .formatted(verdict.member(), String.join("; ", verdict.differences()));
     if (verdict.kind() == AgreementRule.Kind.ADMIT) {
       stage = Stage.ADMITTED;
+      fitness.suspend(Fitness.Check.PROOF, Optional.empty());
       fitness.suspend(Fitness.Check.AGREEMENT, Optional.empty());
     } else if (verdict.kind() == AgreementRule.Kind.SUSPEND) {
-      suspension = Optional.of(verdict);
-      fitness.suspend(Fitness.Check.AGREEMENT, Optional.of(reason));
+      suspend(verdict, reason);
     } else {
       fitness.shutOut(reason);
     }
     wakeCallers();
+  }
+
+  /** A correct member may have failed to write its row, so the alert waits for its next attempt. */
+  private void suspend(Verdict verdict, String reason) {
+    if (suspension.isEmpty()) {
+      suspendedNanos = System.nanoTime();
+      fitness.suspend(
+          Fitness.Check.PROOF,
+          Optional.of(
+              "This node serves no requests until its table 'nodes' lists member %s. If this lasts, check that both use the same keyspace and Cassandra"
+                  .formatted(verdict.member())));
+    } else if (System.nanoTime() - suspendedNanos > Outsiders.PROOF_TIMEOUT.toNanos()) {
+      fitness.suspend(Fitness.Check.AGREEMENT, Optional.of(reason));
+    }
+    suspension = Optional.of(verdict);
   }
 
   private void wakeCallers() {

@@ -9,6 +9,7 @@ import io.holdfast.internal.metrics.Problem;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -24,7 +25,9 @@ public final class Fitness {
   public enum Check {
     LOSS,
     SCHEMA,
-    AGREEMENT
+    AGREEMENT,
+    /** A start waits for evidence. Nothing is known to be wrong, so this raises no alert. */
+    PROOF
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Fitness.class);
@@ -88,14 +91,23 @@ public final class Fitness {
         finalReason.isPresent() ? finalReason : suspensions.values().stream().findFirst();
     if (!now.equals(refusal)) {
       refusal = now;
-      now.ifPresentOrElse(LOG::error, () -> LOG.info("This node can use its store again"));
+      now.ifPresentOrElse(
+          isOnlyWaiting() ? LOG::info : LOG::error,
+          () -> LOG.info("This node can use its store again"));
       report();
     }
   }
 
+  @GuardedBy("this")
+  private boolean isOnlyWaiting() {
+    return finalReason.isEmpty() && suspensions.keySet().equals(Set.of(Check.PROOF));
+  }
+
   /** Repeats the present problems. Must be called at least once a minute. */
   public synchronized void report() {
-    refusal.ifPresent(reason -> measurements.report(Problem.NODE_UNFIT, reason));
+    if (!isOnlyWaiting()) {
+      refusal.ifPresent(reason -> measurements.report(Problem.NODE_UNFIT, reason));
+    }
     warnings.forEach(measurements::report);
   }
 

@@ -35,10 +35,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -93,7 +93,7 @@ class StreamEntityTest {
                 CallQueue.unlimited(),
                 () -> CompletableFuture.completedFuture(null),
                 new Contact(),
-                Set::of),
+                Map::of),
             system.ignoreRef()),
         name,
         Props.empty());

@@ -9,11 +9,16 @@ import static java.util.stream.Collectors.joining;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.protocol.StreamActors;
+import io.holdfast.eventstore.protocol.StreamCommand;
+import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.serialization.JsonEvent;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.io.BufferedReader;
@@ -92,6 +97,15 @@ public final class NodeProgram {
               .getStats()
               .size();
       case "append" -> done(store.appendBatch(event(words[1], words[2], UUID.randomUUID())));
+      case "message" ->
+          get(
+              StreamActors.start(system)
+                  .entityRef(words[1])
+                  .<StreamReply.ToGetVersion>ask(
+                      replyTo ->
+                          new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, replyTo),
+                      Duration.ofMinutes(2)));
+      case "problems" -> new HoldfastHealthCheck(system.classicSystem()).recentProblems().keySet();
       case "read" ->
           get(store.readStream(words[1])).events().stream()
               .map(NodeProgram::describe)
