@@ -21,6 +21,7 @@ tests:
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="node-unfit"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="schema-unsafe"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="stores-differ"}', values: 0x30 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="events-missing"}', values: 0x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="writer-expired"}', values: 0x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="success"}', values: 0+6000x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="unavailable"}', values: 0x30 }
@@ -83,6 +84,7 @@ tests:
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="node-unfit"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="schema-unsafe"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="stores-differ"}', values: 0+3x30 }
+      - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="events-missing"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="writer-expired"}', values: 0+3x30 }
       - { series: 'holdfast_problems_total{job="holdfast",instance="a",problem="snapshot-unreadable"}', values: 0+3x30 }
       - { series: 'holdfast_eventstore_appends_seconds_count{job="holdfast",instance="a",outcome="success"}', values: 0+6000x30 }
@@ -127,6 +129,7 @@ tests:
           - { labels: '{alertname="HoldfastNodeUnfit"}', value: 1 }
           - { labels: '{alertname="HoldfastSchemaUnsafe"}', value: 1 }
           - { labels: '{alertname="HoldfastStoresDiffer"}', value: 1 }
+          - { labels: '{alertname="HoldfastEventsMissing"}', value: 1 }
           - { labels: '{alertname="HoldfastWriterExpired"}', value: 1 }
           - { labels: '{alertname="HoldfastSnapshotUnreadable"}', value: 1 }
           - { labels: '{alertname="HoldfastAppendsUnavailable"}', value: 1 }

@@ -77,6 +77,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.instance }}: another member of the cluster uses another store"
+      - alert: HoldfastEventsMissing
+        expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="events-missing"}[2m])) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.instance }}: Cassandra lacks events that it has acknowledged"
       - alert: HoldfastLogStuck
         expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="log-stuck"}[2m])) > 0
         for: 1m

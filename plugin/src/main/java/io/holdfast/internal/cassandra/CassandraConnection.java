@@ -653,7 +653,10 @@ final class CassandraConnection {
                         fitness::shutOut);
                 presence = entering;
                 ended.thenRun(entering::leave);
-                ended.thenRun(new RollingRestarts(opened, knownWrites, losses::lookFor).watch());
+                RollingRestarts restarts =
+                    new RollingRestarts(opened, knownWrites, losses::lookFor);
+                ended.thenRun(restarts.watch());
+                HiddenAppends hidden = new HiddenAppends(knownWrites, restarts, record, fitness);
                 KeyspaceWatch keyspace =
                     new KeyspaceWatch(
                         opened,
@@ -662,7 +665,8 @@ final class CassandraConnection {
                         stored,
                         fitness,
                         knownWrites::count,
-                        heldLock() == null ? losses::poll : () -> {});
+                        heldLock() == null ? losses::poll : () -> {},
+                        heldLock() == null ? hidden::check : () -> {});
                 entered =
                     keyspace
                         .noteTables()

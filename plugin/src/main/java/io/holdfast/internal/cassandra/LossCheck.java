@@ -186,9 +186,23 @@ final class LossCheck {
 
   private CompletionStage<Optional<Loss>> findUnlessDamaged(Written written) {
     return find(written)
+        .thenCompose(
+            loss ->
+                loss.isEmpty() && due.contains(written) ? findGap(written) : completedFuture(loss))
         .exceptionallyCompose(
             failure ->
                 isOfOneStream(failure) ? completedFuture(Optional.empty()) : failedFuture(failure));
+  }
+
+  /** Later appends may have raised the stream's version over the lost event. */
+  private CompletionStage<Optional<Loss>> findGap(Written written) {
+    return record
+        .isMissing(written)
+        .thenCompose(
+            isMissing ->
+                isMissing
+                    ? lost(written, "lacks its event " + written.sequenceNr())
+                    : completedFuture(Optional.empty()));
   }
 
   /** Whether the stream's own rows fail the read, so that the node would wait for ever. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
+import static java.util.stream.Collectors.toSet;
+
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
@@ -15,28 +17,35 @@ import io.holdfast.internal.fitness.KnownWrites.Written;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Starts a {@link LossCheck} when all Cassandra nodes have been away, one after the other. It looks
- * for the writes from before the first of these outages. They are not read earlier, because a read
- * would repair them, and only them. Thread-safe.
+ * for the writes from before the first of these outages. Any outage may be that first one, so each
+ * keeps its own sample. These writes are not read earlier, because a read would repair them, and
+ * only them. Thread-safe.
  */
 final class RollingRestarts {
+  /** Bounds the memory and the reads if one Cassandra node restarts again and again. */
+  private static final int MAX_OUTAGES_PER_NODE = 8;
+
+  /** {@code away} has the node itself, and those that have been away since. */
+  private record Outage(Node node, List<Latest> before, Set<Node> away) {}
+
   private final CqlSession session;
   private final KnownWrites known;
   private final Consumer<List<Written>> lookFor;
 
-  /** The writes before each Cassandra node's latest outage; the earliest outage comes first. */
+  /** The outages whose writes were not looked for yet, the earliest first. */
   @GuardedBy("this")
-  private final Map<Node, List<Latest>> beforeOutage = new LinkedHashMap<>();
+  private final List<Outage> outages = new ArrayList<>();
 
-  /** The streams of the latest checks. */
+  /** The writes of the latest checks. */
   @GuardedBy("this")
-  private final Deque<List<String>> checked = new ArrayDeque<>();
+  private final Deque<List<Written>> checked = new ArrayDeque<>();
 
   RollingRestarts(CqlSession session, KnownWrites known, Consumer<List<Written>> lookFor) {
     this.session = session;
@@ -53,39 +62,55 @@ final class RollingRestarts {
 
   private synchronized void onChange(NodeStateEvent event) {
     if (event.newState == NodeState.DOWN) {
-      beforeOutage.remove(event.node);
-      beforeOutage.put(event.node, known.all());
+      List<Outage> ofNode = outages.stream().filter(one -> one.node().equals(event.node)).toList();
+      if (ofNode.size() >= MAX_OUTAGES_PER_NODE) {
+        outages.remove(ofNode.get(0));
+      }
+      outages.add(new Outage(event.node, known.all(), new HashSet<>()));
+      outages.forEach(one -> one.away().add(event.node));
     } else if (event.newState == NodeState.UP) {
       List<Node> local =
           session.getMetadata().getNodes().values().stream()
               .filter(node -> node.getDistance() == NodeDistance.LOCAL)
               .toList();
-      beforeOutage.keySet().retainAll(local);
+      List<Outage> complete =
+          outages.stream().filter(one -> one.away().containsAll(local)).toList();
+      outages.removeIf(one -> complete.contains(one) || !local.contains(one.node()));
       // Reconnection covers a single Cassandra node.
-      if (local.size() > 1 && beforeOutage.size() == local.size()) {
-        lookFor.accept(unreadShare(beforeOutage.values().iterator().next(), local.size()));
+      if (local.size() > 1 && !complete.isEmpty()) {
+        lookFor.accept(unreadShare(writesBefore(complete), local.size()));
       }
     }
   }
 
+  /** The writes that a later check may look for, and that no other check should repair. */
+  synchronized Set<Written> reserved() {
+    return writesBefore(outages).stream()
+        .flatMap(latest -> latest.streams().stream())
+        .collect(toSet());
+  }
+
+  private static List<Latest> writesBefore(List<Outage> some) {
+    return some.stream().flatMap(one -> one.before().stream()).toList();
+  }
+
   /**
    * After one round of restarts, each return causes a check. So a round's checks take different
-   * streams.
+   * writes.
    */
   @GuardedBy("this")
   private List<Written> unreadShare(List<Latest> sample, int nodes) {
     while (checked.size() >= nodes) {
       checked.removeFirst();
     }
-    List<String> read = checked.stream().flatMap(List::stream).toList();
+    List<Written> read = checked.stream().flatMap(List::stream).toList();
     List<Written> share = new ArrayList<>();
     for (Latest latest : sample) {
-      List<Written> unread =
-          latest.streams().stream().filter(one -> !read.contains(one.persistenceId())).toList();
+      List<Written> unread = latest.streams().stream().filter(one -> !read.contains(one)).toList();
       int count = Math.max(1, latest.streams().size() / nodes);
       share.addAll(unread.subList(Math.max(0, unread.size() - count), unread.size()));
     }
-    checked.addLast(share.stream().map(Written::persistenceId).toList());
+    checked.addLast(share);
     return share;
   }
 }

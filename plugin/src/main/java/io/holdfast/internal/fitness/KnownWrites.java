@@ -50,6 +50,11 @@ public final class KnownWrites {
     return count;
   }
 
+  /** The latest writes of this node. */
+  public synchronized List<Written> own() {
+    return List.copyOf(own.values());
+  }
+
   synchronized Latest toShare() {
     List<Written> last =
         own.values().stream()

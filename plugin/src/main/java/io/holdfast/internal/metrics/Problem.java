@@ -39,7 +39,9 @@ public enum Problem {
   /** The keyspace was changed in a way that the next start would refuse. */
   SCHEMA_UNSAFE,
   /** The journal of another member of the cluster uses another store. */
-  STORES_DIFFER;
+  STORES_DIFFER,
+  /** Cassandra lacks an event that this node has recently stored. */
+  EVENTS_MISSING;
 
   /** The name in metrics and health checks. */
   String id() {

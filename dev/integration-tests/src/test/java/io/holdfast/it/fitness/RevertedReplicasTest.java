@@ -50,11 +50,17 @@ class RevertedReplicasTest {
         String stream = "Later|" + i;
         await().until(() -> append(node, stream).failure().isEmpty());
       }
+      // Neither a higher version nor another restart may hide the loss.
+      appendToAll(node, 3);
+      replicas.node(0).stop();
+      replicas.node(0).restart();
+      replicas.awaitAllUp(Patience.LIMIT);
+      await().until(() -> append(node, "First|1").failure().isEmpty());
       assertNoAlarm(node);
 
       revert(replicas.node(1));
       replicas.awaitAllUp(Patience.LIMIT);
-      awaitProblem(node, "node-unfit", "had version 2, and now has 1");
+      awaitProblem(node, "node-unfit", "lacks its event 2");
     }
   }
 

@@ -68,6 +68,7 @@ public final class KeyspaceWatch {
   private final Fitness fitness;
   private final LongSupplier writes;
   private final Runnable pollLosses;
+  private final Runnable readBack;
   private final SetupRequests requests;
   private final Optional<String> datacenter;
   private final Map<String, UUID> idsAtStart = new ConcurrentHashMap<>();
@@ -87,6 +88,7 @@ public final class KeyspaceWatch {
   /**
    * @param stored the rows of the table {@code settings}, as the start has found them
    * @param writes counts the writes of this node
+   * @param readBack looks for the latest of these writes, once a minute
    */
   public KeyspaceWatch(
       CqlSession session,
@@ -95,9 +97,11 @@ public final class KeyspaceWatch {
       Map<String, String> stored,
       Fitness fitness,
       LongSupplier writes,
-      Runnable pollLosses) {
+      Runnable pollLosses,
+      Runnable readBack) {
     this.writes = writes;
     this.pollLosses = pollLosses;
+    this.readBack = readBack;
     this.session = session;
     this.settings = settings;
     this.setup = setup;
@@ -157,6 +161,9 @@ public final class KeyspaceWatch {
     long tick = ticks.incrementAndGet();
     if (tick % TICKS_PER_CHECK == 0 || fitness.refusal().isPresent()) {
       isDue.set(true);
+    }
+    if (tick % TICKS_PER_CHECK == 0 && fitness.refusal().isEmpty()) {
+      sameStore.get().thenRun(readBack);
     }
     if (tick % TICKS_PER_POLL == 0 && !fitness.isShutOut()) {
       sameStore.get().thenRun(pollLosses).thenCompose(same -> checkTruncations());

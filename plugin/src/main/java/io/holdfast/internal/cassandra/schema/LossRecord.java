@@ -14,6 +14,7 @@ import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.events.StreamsTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
+import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fitness.KnownWrites.Written;
 import io.holdfast.internal.lock.LockState;
 import io.holdfast.internal.reserved.SettingsKeys;
@@ -187,18 +188,41 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
     return hasEvent(written).thenCompose(found -> isInRow(written, found));
   }
 
-  /** An event of a later epoch has only reused the version. */
-  private CompletionStage<Boolean> hasEvent(Written written) {
+  /**
+   * Whether the write's last event is gone although its stream has not deleted it. Unlike the
+   * stream's version, this still shows after later appends. A takeover has only recorded the head,
+   * and has written no event.
+   */
+  public CompletionStage<Boolean> isMissing(Written written) {
+    long last = written.sequenceNr();
+    return first("SELECT *" + fromEvent(written))
+        .thenCompose(
+            event ->
+                event.isPresent()
+                    ? completedFuture(false)
+                    : readOwner(written)
+                        .thenApply(
+                            found ->
+                                found
+                                    .filter(row -> row.deletedTo() >= last || row.head() == last)
+                                    .isEmpty()));
+  }
+
+  private String fromEvent(Written written) {
     Partitions partitions = new Partitions(settings.partitionSize());
     long last = Math.max(1, written.sequenceNr());
-    String from =
-        " FROM %s.events WHERE persistence_id = %s AND partition_nr IN (%s, %s) AND seq_nr = %s"
-            .formatted(
-                settings.keyspace(),
-                TypeCodecs.TEXT.format(written.persistenceId()),
-                partitions.lowestOf(last),
-                partitions.highestOf(last),
-                written.sequenceNr());
+    return " FROM %s.events WHERE persistence_id = %s AND partition_nr IN (%s, %s) AND seq_nr = %s"
+        .formatted(
+            settings.keyspace(),
+            TypeCodecs.TEXT.format(written.persistenceId()),
+            partitions.lowestOf(last),
+            partitions.highestOf(last),
+            written.sequenceNr());
+  }
+
+  /** An event of a later epoch has only reused the version. */
+  private CompletionStage<Boolean> hasEvent(Written written) {
+    String from = fromEvent(written);
     // The whole row comes first, because a read repairs only the columns that it selects.
     return requests
         .rows("SELECT *" + from)
@@ -216,14 +240,18 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
   }
 
   private CompletionStage<Boolean> isInRow(Written written, boolean hasEvent) {
-    return first(StreamsTable.selectOne(settings.keyspace(), written.persistenceId()))
+    return readOwner(written)
         .thenApply(
             found ->
                 found
-                    .flatMap(row -> StoredStream.of(row).owner())
                     .filter(row -> row.epoch() >= written.epoch())
                     .filter(row -> hasEvent || row.deletedTo() >= written.sequenceNr())
                     .isPresent());
+  }
+
+  private CompletionStage<Optional<StreamOwnership>> readOwner(Written written) {
+    return first(StreamsTable.selectOne(settings.keyspace(), written.persistenceId()))
+        .thenApply(found -> found.flatMap(row -> StoredStream.of(row).owner()));
   }
 
   private CompletionStage<Optional<Row>> first(String cql) {
