@@ -78,6 +78,7 @@ public final class ReliabilityPage {
       return "No kept run has a planted bug.\n";
     }
     List<String> missed = new ArrayList<>();
+    List<String> untried = new ArrayList<>();
     int found = 0;
     for (String bug : bugs) {
       String name = bug.toLowerCase(Locale.ROOT);
@@ -85,13 +86,20 @@ public final class ReliabilityPage {
       long misses = ofBug.stream().filter(run -> run.violations().isEmpty()).count();
       found += misses < ofBug.size() ? 1 : 0;
       if (ofBug.isEmpty()) {
-        missed.add(" No run has tried `%s`.".formatted(name));
+        untried.add("`%s`".formatted(name));
       } else if (misses > 0) {
         missed.add(
             " It missed `%s` in %s of %s.".formatted(name, misses, some(ofBug.size(), "run")));
       }
     }
-    return "In %s, the checker found %s of the %s bugs.%s\n"
-        .formatted(some(planted.size(), "kept run"), found, bugs.size(), String.join("", missed));
+    if (!untried.isEmpty()) {
+      missed.add(" These bugs have no kept run: %s.".formatted(String.join(", ", untried)));
+    }
+    return "In %s, the checker found %s of %s.%s\n"
+        .formatted(
+            some(planted.size(), "kept run"),
+            found,
+            some(bugs.size() - untried.size(), "planted bug"),
+            String.join("", missed));
   }
 }

@@ -73,7 +73,7 @@ class ReliabilityPageTest {
 
     assertThat(page)
         .contains(
-            "In 2 kept runs, the checker found 1 of the 2 bugs. It missed `log_off` in 1 of 2 runs. No run has tried `no_clearing`.");
+            "In 2 kept runs, the checker found 1 of 1 planted bug. It missed `log_off` in 1 of 2 runs. These bugs have no kept run: `no_clearing`.");
   }
 
   @Test
