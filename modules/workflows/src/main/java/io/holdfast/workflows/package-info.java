@@ -24,7 +24,7 @@
  * </ol>
  *
  * <p>{@code Positions} decides where a reset resumes. The classes {@code Former…} serve the data
- * and the nodes of earlier releases.
+ * and the nodes that use a former format.
  */
 @NullMarked
 package io.holdfast.workflows;
