@@ -12,8 +12,8 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.entity.ConflictSearch;
 import io.holdfast.internal.entity.Duplicates;
-import io.holdfast.internal.entity.EventSearch;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.PartAnswers;
@@ -352,10 +352,10 @@ final class InMemoryStreams implements Streams, StoredStreams {
         List<EventData> added, ExpectedVersion expected, boolean freshIds) {
       applyRetention();
       StreamState.Decision decision =
-          state.decide(added, expected, freshIds, EventSearch.Result.NONE);
+          state.decide(added, expected, freshIds, ConflictSearch.Result.NONE);
       if (decision instanceof StreamState.Search needed) {
         // The state cannot decide from what it remembers. An actor would now search Cassandra.
-        EventSearch search = needed.stored();
+        ConflictSearch search = needed.stored();
         search.in(version -> events.get((int) version - 1).event().data());
         state.addSearched(search);
         decision = state.decide(added, expected, freshIds, search.result());

@@ -76,7 +76,7 @@ final class AppendGroup implements InFlight {
   private final List<Answer> answers = new ArrayList<>();
   private long bytes;
   private long nameBytes; // Of the types and tags, which have a limit of their own.
-  private @Nullable EventSearch search;
+  private @Nullable ConflictSearch search;
   private boolean needsRecentIds;
 
   /** The part of a transaction that this write is; {@code null} if it is none. */
@@ -159,7 +159,7 @@ final class AppendGroup implements InFlight {
               "this id belongs to a persistent actor, which could not recover after an append of the event store; give the stream another id"));
     }
     Optional<StreamState.Decision> byEarlierAttempts = earlier.find();
-    EventSearch.Result found = append.searched(); // Set if an earlier group asked for a search.
+    ConflictSearch.Result found = append.searched(); // Set if an earlier group asked for a search.
     return byEarlierAttempts.orElseGet(
         () -> state.decide(append.events(), append.expectedVersion(), append.freshIds(), found));
   }
@@ -177,7 +177,7 @@ final class AppendGroup implements InFlight {
   }
 
   /** The next append's search in storage. It may need this group's events, so write them first. */
-  Optional<EventSearch> search() {
+  Optional<ConflictSearch> search() {
     return Optional.ofNullable(search);
   }
 
@@ -252,7 +252,7 @@ final class AppendGroup implements InFlight {
         // It may hold later streams, so waiting for this one again could end in a deadlock.
         answer.append().answer(new AttemptReply.Displaced());
       } else {
-        withdrawn.add(answer.append().withSearched(EventSearch.Result.NONE));
+        withdrawn.add(answer.append().withSearched(ConflictSearch.Result.NONE));
       }
     }
     return withdrawn;

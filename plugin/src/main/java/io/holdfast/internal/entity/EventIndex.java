@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It knows the last version of each <em>name</em>, which is a type or a tag. If type T last
  * occurred at version 90 and tag x at 40, no event above 40 has both. It also knows the most recent
  * events, among which it can {@link #find} a match. Both memories begin empty and are limited.
- * {@link EventSearch} reads older events, and adds the names that it sees.
+ * {@link ConflictSearch} reads older events, and adds the names that it sees.
  */
 final class EventIndex {
   /** How many names, and how many recent events, an index remembers. */
@@ -104,7 +104,7 @@ final class EventIndex {
   }
 
   /** Adds the names of a search, which knows those above its {@code namesAbove} up to its end. */
-  void addOlder(EventSearch search) {
+  void addOlder(ConflictSearch search) {
     boolean leavesGap = search.to() < namesKnownAbove;
     boolean reachesFurtherBack = search.namesAbove() < namesKnownAbove;
     if (leavesGap || !reachesFurtherBack) {

@@ -31,7 +31,7 @@ record PendingAppend(
     ActorRef<StreamReply.ToAppend> replyTo,
     int bytes,
     long nameBytes,
-    EventSearch.Result searched,
+    ConflictSearch.Result searched,
     @Nullable TransactionPart part,
     @Nullable Stamp stamp)
     implements PendingCommands.Pending {
@@ -81,12 +81,12 @@ record PendingAppend(
         replyTo,
         bytes,
         StreamLimits.nameBytes(events),
-        EventSearch.Result.NONE,
+        ConflictSearch.Result.NONE,
         part,
         stamp);
   }
 
-  PendingAppend withSearched(EventSearch.Result result) {
+  PendingAppend withSearched(ConflictSearch.Result result) {
     return new PendingAppend(
         events, expectedVersion, freshIds, replyTo, bytes, nameBytes, result, part, stamp);
   }

@@ -40,7 +40,9 @@ final class PendingCommands {
 
   private final ArrayDeque<Pending> queue = new ArrayDeque<>(1);
 
-  /** Appends that wait for an {@link EventSearch} while others pass. They count for the limits. */
+  /**
+   * Appends that wait for a {@link ConflictSearch} while others pass. They count for the limits.
+   */
   private final ArrayDeque<Pending> deferred = new ArrayDeque<>(0);
 
   private final int maxAppends; // Changes count, too.

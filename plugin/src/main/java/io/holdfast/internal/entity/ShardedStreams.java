@@ -146,7 +146,7 @@ public final class ShardedStreams implements Streams {
   }
 
   /** A prepared stream, and the route by which it was reached. */
-  private record Destination(String streamId, Route route) {}
+  private record RoutedStream(String streamId, Route route) {}
 
   /** Sends the requests of one transaction: prepare each part, decide, and tell the streams. */
   private final class TransactionAccess implements StreamTransaction.Access {
@@ -157,7 +157,7 @@ public final class ShardedStreams implements Streams {
     /** By stream. The call records them only at the commit: before it, no part can take effect. */
     private final Map<String, Ticket> tickets = new ConcurrentHashMap<>();
 
-    private final Map<ActorRef<StreamCommand>, Destination> waiting = new ConcurrentHashMap<>();
+    private final Map<ActorRef<StreamCommand>, RoutedStream> waiting = new ConcurrentHashMap<>();
     private volatile @Nullable ReroutedException rerouted;
     private volatile boolean holdsStream;
 
@@ -181,7 +181,7 @@ public final class ShardedStreams implements Streams {
       Duration probeTimeout = transaction.isPresent() ? probeTimeout() : null;
       holdsStream =
           transaction.isPresent(); // The next part follows only if this one has its stream.
-      Destination target = new Destination(part.streamId(), failover.routeOf(part.streamId()));
+      RoutedStream target = new RoutedStream(part.streamId(), failover.routeOf(part.streamId()));
       CompletableFuture<StreamReply.ToPrepare> answer =
           requests.attempt(
               part.streamId(),
@@ -262,7 +262,7 @@ public final class ShardedStreams implements Streams {
     @Override
     public CompletionStage<StreamReply.ToAppend> tell(
         ActorRef<StreamCommand> stream, UUID transaction, boolean committed) {
-      Destination target = requireNonNull(waiting.get(stream));
+      RoutedStream target = requireNonNull(waiting.get(stream));
       return requests.tell(
           target.streamId(),
           target.route(),

@@ -122,7 +122,7 @@ final class StoredEvents {
   }
 
   /** Shows the search the events in its range, until one matches. It keeps the result itself. */
-  CompletionStage<Void> search(EventSearch search) {
+  CompletionStage<Void> search(ConflictSearch search) {
     return environment.reader().visit(streamId, search.above() + 1, search.to(), search::visit);
   }
 

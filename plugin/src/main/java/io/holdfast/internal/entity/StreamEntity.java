@@ -125,7 +125,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
   /** Stored events were read, and {@code next} continues with them. */
   private record StoredRead(Reading reading, Supplier<StreamPhase> next) {}
 
-  private record SearchEnded(EventSearch search, @Nullable Throwable failure) {}
+  private record SearchEnded(ConflictSearch search, @Nullable Throwable failure) {}
 
   private final Environment environment;
   private final String streamId;
@@ -468,7 +468,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
    * so the other commands do not wait. Further appends that need a search wait for this one,
    * because what it sees may be enough for them.
    */
-  private void search(EventSearch search) {
+  private void search(ConflictSearch search) {
     boolean isFirst = !pending.isDeferring();
     pending.defer(); // Later commands overtake the append, until resume() puts it first again.
     if (isFirst) {

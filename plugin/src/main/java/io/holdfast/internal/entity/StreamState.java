@@ -42,7 +42,7 @@ public final class StreamState {
    * The append depends on stored events that the state does not remember. They must be searched,
    * and the append decided again with the result.
    */
-  public record Search(EventSearch stored) implements Decision {}
+  public record Search(ConflictSearch stored) implements Decision {}
 
   /** The append is a retry, and the stream cannot know whether an earlier attempt has stored it. */
   record Untraceable(String reason) implements Decision {}
@@ -169,7 +169,7 @@ public final class StreamState {
       List<EventData> events,
       ExpectedVersion expected,
       boolean freshIds,
-      EventSearch.Result searched) {
+      ConflictSearch.Result searched) {
     boolean mayBeStored = !events.isEmpty() && exists();
     if (!isAsExpected(expected)) {
       // A retry fails its own expectation: it expects 4, but its first attempt has stored 5.
@@ -200,7 +200,7 @@ public final class StreamState {
 
   /** Looks for a matching event: in an earlier search, then in the index, and last in storage. */
   private Decision decideCondition(
-      ExpectedVersion.NoneMatching condition, EventSearch.Result searched) {
+      ExpectedVersion.NoneMatching condition, ConflictSearch.Result searched) {
     if (condition.afterVersion() > version) {
       String reason = "the stream has no event %s".formatted(condition.afterVersion());
       return refuseCondition(condition, reason);
@@ -228,7 +228,8 @@ public final class StreamState {
     long unknownTo = Math.min(lastCandidate, known.eventsAbove());
     return unknownTo > checkedTo
         ? new Search(
-            new EventSearch(condition.query(), checkedTo, unknownTo, version, indexLimits.names()))
+            new ConflictSearch(
+                condition.query(), checkedTo, unknownTo, version, indexLimits.names()))
         : APPEND;
   }
 
@@ -242,7 +243,7 @@ public final class StreamState {
   }
 
   /** Remembers the types and tags that a search has seen. */
-  public void addSearched(EventSearch search) {
+  public void addSearched(ConflictSearch search) {
     if (index != null) {
       index.addOlder(search);
     }

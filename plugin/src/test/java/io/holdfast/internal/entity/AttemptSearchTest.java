@@ -576,7 +576,7 @@ class AttemptSearchTest {
                               != (found instanceof StreamState.Untraceable
                                   ? Bug.DELETED_EVENTS_COUNT_AS_ABSENT
                                   : Bug.ONLY_KEPT_EVENTS_ARE_FOUND))
-              .orElseGet(() -> state.decide(EVENTS, expected, isFresh, EventSearch.Result.NONE));
+              .orElseGet(() -> state.decide(EVENTS, expected, isFresh, ConflictSearch.Result.NONE));
       if (decision instanceof StreamState.Append) {
         return new Write(known.with(OURS), message.attempt(), Answer.STORED);
       } else if (decision instanceof StreamState.Untraceable) {

@@ -44,9 +44,10 @@ class EventIndexTest {
   private long decide(EventQuery query, long after) {
     ExpectedVersion expected = ExpectedVersion.noneMatching(query, after);
     List<EventData> nothing = List.of();
-    StreamState.Decision decision = state.decide(nothing, expected, true, EventSearch.Result.NONE);
+    StreamState.Decision decision =
+        state.decide(nothing, expected, true, ConflictSearch.Result.NONE);
     if (decision instanceof StreamState.Search needed) {
-      EventSearch search = needed.stored();
+      ConflictSearch search = needed.stored();
       searches++;
       search.in(
           version -> {

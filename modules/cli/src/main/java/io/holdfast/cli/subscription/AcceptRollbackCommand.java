@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
@@ -18,7 +18,7 @@ final class AcceptRollbackCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+  CompletionStage<ChangeResult> change(SubscriptionOperations operations) {
     return operations.acceptRollback(name());
   }
 

@@ -5,7 +5,7 @@ import io.holdfast.cli.common.Confirmation;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
-import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Mixin;
@@ -24,7 +24,7 @@ abstract class ChangeCommand extends SubscriptionCommand {
   final int run(LocalNode node) {
     SubscriptionOperations operations = wait.applyTo(node.operations());
     confirmation.require(question(), this::tell);
-    Outcome outcome = Operations.get(change(operations));
+    ChangeResult outcome = Operations.get(change(operations));
     print(
         new Changed(name(), change(), outcome.isSeen()),
         out -> out.println(Printable.of(outcome.text())));
@@ -35,7 +35,7 @@ abstract class ChangeCommand extends SubscriptionCommand {
   abstract String question();
 
   /** Makes the change. */
-  abstract CompletionStage<Outcome> change(SubscriptionOperations operations);
+  abstract CompletionStage<ChangeResult> change(SubscriptionOperations operations);
 
   /** The change in the command's output, as a participle such as "paused". */
   abstract String change();

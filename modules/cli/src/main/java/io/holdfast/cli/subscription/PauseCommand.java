@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.concurrent.CompletionStage;
 import picocli.CommandLine.Command;
@@ -17,7 +17,7 @@ final class PauseCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+  CompletionStage<ChangeResult> change(SubscriptionOperations operations) {
     return operations.pause(name());
   }
 

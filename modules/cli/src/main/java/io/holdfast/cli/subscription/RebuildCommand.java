@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.subscription;
 
-import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ final class RebuildCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+  CompletionStage<ChangeResult> change(SubscriptionOperations operations) {
     return operations.rebuild(
         name(), Optional.ofNullable(from).map(ResetCommand.Place::offset), emptied);
   }

@@ -2,7 +2,7 @@
 package io.holdfast.cli.subscription;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.subscription.operations.Outcome;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -67,7 +67,7 @@ final class ResetCommand extends ChangeCommand {
   }
 
   @Override
-  CompletionStage<Outcome> change(SubscriptionOperations operations) {
+  CompletionStage<ChangeResult> change(SubscriptionOperations operations) {
     return operations.reset(name(), to.offset(), isForced);
   }
 

@@ -42,7 +42,7 @@ record OperatorChanges(
     return Build.Stored.in(before).map(Build.Stored::storesOffsets).isPresent();
   }
 
-  CompletionStage<Outcome> pause() {
+  CompletionStage<ChangeResult> pause() {
     return changes()
         .setPaused(true)
         .thenCompose(
@@ -52,7 +52,7 @@ record OperatorChanges(
   }
 
   /** A resume accepts the restore of a SQL database only if a node has seen that restore before. */
-  CompletionStage<Outcome> resume() {
+  CompletionStage<ChangeResult> resume() {
     CompletionStage<?> prepared =
         SubscriptionChanges.isReadModel(before) && hasCurrentNode() && !running.isEmpty()
             ? nodes.askBriefly(new Request.PrepareResume(), Object.class)
@@ -79,12 +79,12 @@ record OperatorChanges(
         : state == State.RETRYING ? Evidence.NONE : Evidence.NOT_YET;
   }
 
-  CompletionStage<Outcome> interrupt() {
+  CompletionStage<ChangeResult> interrupt() {
     if (!hasCurrentNode()) {
       String text =
           "The interrupt of subscription '%s' is stored. A node that does not take requests follows it without confirming it; check with holdfast subscriptions list, and upgrade that node (docs/operations/early-builds.md)."
               .formatted(nodes.name());
-      return changes().interrupt().thenApply(done -> new Outcome(false, text));
+      return changes().interrupt().thenApply(done -> new ChangeResult(false, text));
     }
     return changes()
         .interrupt()
@@ -94,14 +94,14 @@ record OperatorChanges(
             outcome ->
                 outcome.isSeen()
                     ? outcome
-                    : new Outcome(
+                    : new ChangeResult(
                         false,
                         "Not all instances of subscription '%s' are running. Those that run are interrupted."
                             .formatted(nodes.name())));
   }
 
   /** The effect shows in the parked events: none waits for the newer build any more. */
-  CompletionStage<Outcome> acceptRollback() {
+  CompletionStage<ChangeResult> acceptRollback() {
     CompletionStage<Void> accepted = changes().acceptRollback();
     if (before.paused() || running.size() < before.instances()) {
       return accepted.thenApply(
@@ -132,7 +132,7 @@ record OperatorChanges(
     return Collections.frequency(attemptsOfFirst.values(), 0);
   }
 
-  CompletionStage<Outcome> rescale(int instances) {
+  CompletionStage<ChangeResult> rescale(int instances) {
     return changes()
         .requestInstances(before, instances)
         .thenCompose(
@@ -144,7 +144,7 @@ record OperatorChanges(
                         .thenApply(over -> nodes.seen("rescaled")));
   }
 
-  CompletionStage<Outcome> reset(FeedOffset to, boolean isForced) {
+  CompletionStage<ChangeResult> reset(FeedOffset to, boolean isForced) {
     CompletionStage<Boolean> movesOnlyBeginning =
         SubscriptionChanges.handlerStoresOffsets(before)
             ? hasNoPlaceInFeed()
@@ -179,8 +179,8 @@ record OperatorChanges(
             });
   }
 
-  private Outcome beginningMoved() {
-    return new Outcome(
+  private ChangeResult beginningMoved() {
+    return new ChangeResult(
         false,
         "Subscription '%s' has a new beginning, but the offsets that its handler stores are unchanged. %s"
             .formatted(
@@ -190,7 +190,7 @@ record OperatorChanges(
                     : "Delete them together with the handler's data."));
   }
 
-  private CompletionStage<Outcome> awaitReset(Subscription now) {
+  private CompletionStage<ChangeResult> awaitReset(Subscription now) {
     return nodes
         .awaitFollowed(
             now,
@@ -201,20 +201,20 @@ record OperatorChanges(
             outcome ->
                 hasCurrentNode()
                     ? outcome
-                    : new Outcome(
+                    : new ChangeResult(
                         false,
                         outcome.text()
                             + " That has no effect if its handler stores its own offsets, which its nodes' release does not record."));
   }
 
-  CompletionStage<Outcome> rebuild(Optional<FeedOffset> from, List<String> emptied) {
+  CompletionStage<ChangeResult> rebuild(Optional<FeedOffset> from, List<String> emptied) {
     SubscriptionChanges.checkRebuild(before);
     Request request = new Request.Rebuild(from.map(FeedOffset::toString).orElse(null), emptied);
     return nodes
         .ask(request, Object.class)
         .thenApply(
             committed ->
-                new Outcome(
+                new ChangeResult(
                     true,
                     "Read model '%s' begins again%s. Its tables are incomplete until it has caught up."
                         .formatted(nodes.name(), before.paused() ? " when you resume it" : "")));

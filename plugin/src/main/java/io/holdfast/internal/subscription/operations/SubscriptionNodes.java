@@ -101,7 +101,7 @@ public record SubscriptionNodes(
    *
    * @param change a participle, such as "paused"
    */
-  CompletionStage<Outcome> awaitFollowed(
+  CompletionStage<ChangeResult> awaitFollowed(
       Subscription definition, String change, BiFunction<Integer, Progress, Evidence> evidence) {
     Set<Integer> followed = ConcurrentHashMap.newKeySet();
     return afterChange(
@@ -157,12 +157,12 @@ public record SubscriptionNodes(
         failure -> unconfirmed("its effect cannot be read: " + failure.getMessage()));
   }
 
-  Outcome seen(String change) {
-    return new Outcome(true, "Subscription '%s' is %s.".formatted(name, change));
+  ChangeResult seen(String change) {
+    return new ChangeResult(true, "Subscription '%s' is %s.".formatted(name, change));
   }
 
-  Outcome stored(String change, String reason) {
-    return new Outcome(
+  ChangeResult stored(String change, String reason) {
+    return new ChangeResult(
         false,
         "The change is stored, but %s. Subscription '%s' will be %s when it runs."
             .formatted(reason, name, change));

@@ -142,27 +142,27 @@ public final class SubscriptionOperations {
     return with(name, /* isChange= */ false, row -> new ParkedRows(store, name, row).first(limit));
   }
 
-  public CompletionStage<Outcome> pause(String name) {
+  public CompletionStage<ChangeResult> pause(String name) {
     return change(name, OperatorChanges::pause);
   }
 
-  public CompletionStage<Outcome> resume(String name) {
+  public CompletionStage<ChangeResult> resume(String name) {
     return change(name, OperatorChanges::resume);
   }
 
-  public CompletionStage<Outcome> interrupt(String name) {
+  public CompletionStage<ChangeResult> interrupt(String name) {
     return change(name, OperatorChanges::interrupt);
   }
 
-  public CompletionStage<Outcome> acceptRollback(String name) {
+  public CompletionStage<ChangeResult> acceptRollback(String name) {
     return change(name, OperatorChanges::acceptRollback);
   }
 
-  public CompletionStage<Outcome> rescale(String name, int instances) {
+  public CompletionStage<ChangeResult> rescale(String name, int instances) {
     return change(name, changes -> changes.rescale(instances));
   }
 
-  public CompletionStage<Outcome> reset(String name, FeedOffset to, boolean isForced) {
+  public CompletionStage<ChangeResult> reset(String name, FeedOffset to, boolean isForced) {
     return change(name, changes -> changes.reset(to, isForced));
   }
 
@@ -171,7 +171,7 @@ public final class SubscriptionOperations {
    *
    * @param emptied the tables that the operator has emptied; the transaction fails if one has rows
    */
-  public CompletionStage<Outcome> rebuild(
+  public CompletionStage<ChangeResult> rebuild(
       String name, Optional<FeedOffset> from, List<String> emptied) {
     return change(name, changes -> changes.rebuild(from, emptied));
   }

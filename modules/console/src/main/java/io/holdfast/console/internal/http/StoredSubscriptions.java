@@ -9,8 +9,8 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
+import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.InstanceReport;
-import io.holdfast.internal.subscription.operations.Outcome;
 import io.holdfast.internal.subscription.operations.Overview;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
 import io.holdfast.internal.subscription.operations.SubscriptionOperations;
@@ -164,8 +164,8 @@ final class StoredSubscriptions implements Subscriptions {
             event -> "Event %s of '%s' is parked.".formatted(event.version(), event.stream()));
   }
 
-  private static CompletionStage<String> report(CompletionStage<Outcome> change) {
-    return explained(change).thenApply(Outcome::text);
+  private static CompletionStage<String> report(CompletionStage<ChangeResult> change) {
+    return explained(change).thenApply(ChangeResult::text);
   }
 
   /** Keeps the message of a failure, which names the remedy. */

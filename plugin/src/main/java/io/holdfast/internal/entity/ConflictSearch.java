@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * first match. It also records the <em>names</em>, the types and tags, that it sees. The index
  * takes them over, so the next append may need no search. Used by one thread at a time.
  */
-public final class EventSearch {
+public final class ConflictSearch {
   /**
    * The result of a search for a condition.
    *
@@ -45,7 +45,7 @@ public final class EventSearch {
   private @Nullable Entry found;
 
   /** The index has ruled out the events above {@code to}, so the result covers them, too. */
-  EventSearch(EventQuery query, long above, long to, long streamVersion, int maxNames) {
+  ConflictSearch(EventQuery query, long above, long to, long streamVersion, int maxNames) {
     this.query = query;
     this.above = above;
     this.to = to;

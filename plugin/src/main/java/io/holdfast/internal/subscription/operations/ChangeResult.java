@@ -8,4 +8,4 @@ package io.holdfast.internal.subscription.operations;
  *     subscription
  * @param text says what has happened, in whole sentences
  */
-public record Outcome(boolean isSeen, String text) {}
+public record ChangeResult(boolean isSeen, String text) {}
