@@ -316,7 +316,7 @@ public final class KeyspaceReader implements AutoCloseable {
     return new PartDecisions(tails());
   }
 
-  /** Whether the table {@code transactions} has this commit. */
+  /** Whether the commit itself is stored, whatever other rows prove. */
   public CompletionStage<Boolean> hasCommit(UUID transaction) {
     return tables.transactions().read(transaction).thenApply(Optional.of(Decision.COMMIT)::equals);
   }
