@@ -76,7 +76,7 @@ public abstract class ForwardingEventStore implements EventStore {
   /**
    * This wrapper with whatever it needs from the current thread, such as a user or a span. A
    * command service calls this method on the caller's thread, and then uses the result on any
-   * thread.
+   * thread. Other appends call it, too, in case a refusal must be checked with a read.
    */
   public ForwardingEventStore forCaller() {
     return this;

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Finds calls by the identity of a payload or of metadata. Several calls may hold one object:
- * nested calls, which enter through different classes, and rivals with a constant. Thread-safe.
+ * Finds calls by the identity of a payload, a condition or metadata. Several calls may hold one
+ * object: nested calls, which enter through different classes, and rivals with a constant.
+ * Thread-safe.
  */
 final class ByContent<T> {
   /** A value is used only while the map has locked its key. */

@@ -21,34 +21,37 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * The batches that reach any store of this JVM with an object of one {@linkplain DirectAppends
  * direct call}. The wrapper's refusal counts only if none of them is stored as the call's append.
  * Thread-safe.
  *
- * <p>A copy under the caller's stream id is that append, in whichever store. Under another id, or
+ * <p>A copy under the caller's stream id is that append. Under another id, in another store, or
  * beside a copy that a store has refused, it may be an audit entry or a mirror's. A read through
  * the wrapper then shows whether the caller's stream has it.
  *
  * <p>Unlike {@link UnrecognizedAppends}, this class suspects no batch without such an object:
  * direct calls do not take turns, so rivals in their streams are normal.
  */
-final class CopiedAppends {
+public final class CopiedAppends {
   /** Bounds the memory for a wrapper that never answers, while rivals use its constant payload. */
   private static final int MAX_COPIES = 10_000;
 
   private static final ByContent<CopiedAppends> IN_FLIGHT = new ByContent<>();
 
   /**
-   * @param hasEvents whether it has a payload of the call, or both its stream and its condition
+   * @param hasEvents whether it has a payload of the call, or its stream and condition in another
+   *     store
    * @param isOwn whether it has the call's condition or metadata, which no rival can have
+   * @param isElsewhere whether it has reached another store than the wrapped one
    */
   private record Copy(
       String streamId,
       boolean hasEvents,
       boolean isOwn,
+      boolean isElsewhere,
       CompletionStage<AppendAllOutcome> outcome) {}
 
   private record Answer(Copy copy, AppendAllOutcome outcome) {
@@ -58,28 +61,65 @@ final class CopiedAppends {
   }
 
   private final EventStore wrapper;
-  private final List<String> streamIds = new ArrayList<>();
-  private final Set<Object> contents = Collections.newSetFromMap(new IdentityHashMap<>(2));
+  private final Class<?> entry;
+  private final List<String> streamIds;
+
+  @GuardedBy("this")
+  private final Set<Object> contents = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
   @GuardedBy("this")
   private final List<Copy> copies = new ArrayList<>();
 
-  /** No rival may use the input's metadata objects. */
-  CopiedAppends(EventStore wrapper, AppendToStreams input) {
+  @GuardedBy("this")
+  private boolean hasEnded;
+
+  private CopiedAppends(EventStore wrapper, Class<?> entry, List<String> streamIds) {
     this.wrapper = wrapper;
+    this.entry = entry;
+    this.streamIds = streamIds;
+  }
+
+  /**
+   * Call it on the caller's thread. No rival may use the input's conditions or metadata objects.
+   */
+  static CopiedAppends watch(EventStore wrapper, Class<?> entry, AppendToStreams input) {
+    List<String> streamIds = input.batches().stream().map(AppendBatchInput::streamId).toList();
+    CopiedAppends call = new CopiedAppends(forCaller(wrapper), entry, streamIds);
     for (AppendBatchInput batch : input.batches()) {
-      streamIds.add(batch.streamId());
-      batch
-          .events()
-          .forEach(event -> Collections.addAll(contents, event.payload(), event.metadata()));
+      for (NewEvent<?> event : batch.events()) {
+        call.hold(event.payload());
+        call.hold(event.metadata());
+        follow(event, batch.expectedVersion());
+      }
+    }
+    return call;
+  }
+
+  private static EventStore forCaller(EventStore wrapper) {
+    try {
+      return StoreView.forCaller(wrapper);
+    } catch (Throwable unsupported) { // Only command services depend on that method.
+      return wrapper;
     }
   }
 
-  void watch(Class<?> entry) {
-    contents.forEach(content -> IN_FLIGHT.put(content, entry, this));
+  /**
+   * Lets the calls of an event recognize it although an inner wrapper replaces its metadata.
+   *
+   * @param successor a new condition or metadata object that travels with the event
+   */
+  public static void follow(NewEvent<?> event, Object successor) {
+    IN_FLIGHT.holders(event.metadata()).forEach(call -> call.hold(successor));
   }
 
-  void end() {
+  private synchronized void hold(Object content) {
+    if (!hasEnded && contents.add(content)) {
+      IN_FLIGHT.put(content, entry, this);
+    }
+  }
+
+  synchronized void end() {
+    hasEnded = true;
     contents.forEach(content -> IN_FLIGHT.remove(content, this));
   }
 
@@ -89,38 +129,40 @@ final class CopiedAppends {
 
   /** Call it before the append's sender gets the stage. */
   static void arrived(
-      AppendToStreams input,
-      CompletionStage<AppendAllOutcome> outcome,
-      @Nullable CopiedAppends byCondition) {
+      Object backend, AppendToStreams input, CompletionStage<AppendAllOutcome> outcome) {
     for (AppendBatchInput batch : input.batches()) {
       Set<CopiedAppends> calls = new HashSet<>();
       for (NewEvent<?> event : batch.events()) {
         calls.addAll(IN_FLIGHT.holders(event.metadata()));
         calls.addAll(IN_FLIGHT.holdersWithoutRivals(event.payload()));
-        if (byCondition != null) {
-          calls.add(byCondition);
-        }
       }
-      calls.forEach(call -> call.add(batch, outcome, call.equals(byCondition)));
+      if (!batch.events().isEmpty()) {
+        calls.addAll(IN_FLIGHT.holders(batch.expectedVersion()));
+      }
+      calls.forEach(
+          call -> call.add(batch, StoreView.wrapsAnother(call.wrapper, backend), outcome));
     }
   }
 
   private synchronized void add(
-      AppendBatchInput batch, CompletionStage<AppendAllOutcome> outcome, boolean hasCondition) {
-    boolean hasEvents = hasCondition && streamIds.contains(batch.streamId());
-    boolean isOwn = hasCondition;
+      AppendBatchInput batch, boolean isElsewhere, CompletionStage<AppendAllOutcome> outcome) {
+    boolean isOwn = contents.contains(batch.expectedVersion());
+    boolean hasEvents = isOwn && isElsewhere && streamIds.contains(batch.streamId());
     for (NewEvent<?> event : batch.events()) {
       hasEvents |= contents.contains(event.payload());
       isOwn |= contents.contains(event.metadata());
     }
     if (isOwn || copies.size() < MAX_COPIES) {
-      copies.add(new Copy(batch.streamId(), hasEvents, isOwn, outcome));
+      copies.add(new Copy(batch.streamId(), hasEvents, isOwn, isElsewhere, outcome));
     }
   }
 
-  /** A wrapper that refuses the call's stream may first record that, with the caller's metadata. */
+  /**
+   * A correct wrapper may refuse the call's stream after it has recorded that with the caller's
+   * metadata, or while a rival stores the same constant.
+   */
   private boolean isSuspect(Copy copy, RuntimeException refusal) {
-    return copy.hasEvents() || !SentAppends.isAbout(refusal, streamIds);
+    return (copy.hasEvents() && copy.isOwn()) || !SentAppends.isAbout(refusal, streamIds);
   }
 
   boolean hasSuspects(RuntimeException refusal) {
@@ -154,28 +196,33 @@ final class CopiedAppends {
       Answer answer, boolean hasRefusedTwin, RuntimeException refusal) {
     Copy copy = answer.copy();
     boolean isWinningRival =
-        !copy.isOwn()
-            && hasRefusedTwin
-            && (SentAppends.isAbout(refusal, streamIds)
-                || SentAppends.isAbout(refusal, List.of(copy.streamId())));
+        !copy.isOwn() && hasRefusedTwin && SentAppends.isAbout(refusal, List.of(copy.streamId()));
     if (answer.isRefused() || isWinningRival || !isSuspect(copy, refusal)) {
       return completedFuture(false);
     }
     boolean hasStreamId = streamIds.contains(copy.streamId());
-    boolean resemblesCall = hasStreamId || copy.hasEvents();
-    if ((hasStreamId && !hasRefusedTwin)
-        || !(answer.outcome() instanceof AppendAllOutcome.Stored stored)) {
-      return completedFuture(resemblesCall);
+    boolean isAboutCall = SentAppends.isAbout(refusal, streamIds);
+    if (!(answer.outcome() instanceof AppendAllOutcome.Stored stored)) {
+      return completedFuture(hasStreamId || copy.hasEvents());
+    } else if (hasStreamId && !hasRefusedTwin && !(copy.isElsewhere() && isAboutCall)) {
+      return completedFuture(true);
     }
+    // A wrapper that denies access to the stream refuses the read, too.
+    boolean ifUnreadable = hasStreamId || (copy.hasEvents() && !isAboutCall);
     return completedFuture(Objects.requireNonNull(stored.streams().get(copy.streamId())))
         .thenCompose(batch -> Stages.results(streamIds, id -> has(id, batch.events().get(0))))
-        .handle((found, unreadable) -> unreadable == null ? found.contains(true) : resemblesCall);
+        .handle((found, unreadable) -> unreadable == null ? found.contains(true) : ifUnreadable);
   }
 
+  /** Makes both forms of read, because a wrapper may redirect only the one that its callers use. */
   private CompletionStage<Boolean> has(String streamId, StreamDomainEvent<?> event) {
     ReadStreamOptions only = ReadStreamOptions.all().fromVersion(event.version()).limit(1);
     return wrapper
         .readStream(streamId, only, StreamPages.PAGE_BYTES)
-        .thenApply(page -> page.events().stream().anyMatch(read -> read.id().equals(event.id())));
+        .thenCombine(
+            wrapper.readStream(streamId, only),
+            (one, other) ->
+                Stream.concat(one.events().stream(), other.events().stream())
+                    .anyMatch(read -> read.id().equals(event.id())));
   }
 }

@@ -28,14 +28,11 @@ import java.util.concurrent.CompletionStage;
 public final class DirectAppends {
   private static final ByCondition<Call> IN_FLIGHT = new ByCondition<>();
 
-  private record Call(
-      EventStore store, AppendToStreams input, SentAppends sent, CopiedAppends copies) {
+  private record Call(EventStore store, AppendToStreams input, SentAppends sent) {
     /** An audit stream may reuse the condition, and a mirror in another store the whole input. */
     boolean includes(Object backend, AppendToStreams arrival) {
-      boolean isElsewhere =
-          StoreView.innermost(store) instanceof StreamEventStore own
-              && !own.backend().equals(backend);
-      return !isElsewhere && arrival.batches().stream().anyMatch(this::sharesStreamOrEvents);
+      return !StoreView.wrapsAnother(store, backend)
+          && arrival.batches().stream().anyMatch(this::sharesStreamOrEvents);
     }
 
     private boolean sharesStreamOrEvents(AppendBatchInput batch) {
@@ -118,9 +115,8 @@ public final class DirectAppends {
             .toList();
     AppendToStreams input = new AppendToStreams(batches, given.checks());
     SentAppends sent = new SentAppends(input);
-    CopiedAppends copies = new CopiedAppends(store, input);
-    IN_FLIGHT.put(input, new Call(store, input, sent, copies));
-    copies.watch(entry);
+    CopiedAppends copies = CopiedAppends.watch(store, entry, input);
+    IN_FLIGHT.put(input, new Call(store, input, sent));
     CompletionStage<AppendAllOutcome> answer;
     try {
       answer = wrapper.send(input);
@@ -176,7 +172,7 @@ public final class DirectAppends {
         call != null && call.includes(backend, input)
             ? call.sent().send(input, append)
             : append.send(input);
-    CopiedAppends.arrived(input, outcome, call == null ? null : call.copies());
+    CopiedAppends.arrived(backend, input, outcome);
     return outcome;
   }
 }

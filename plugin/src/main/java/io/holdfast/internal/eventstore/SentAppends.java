@@ -38,16 +38,20 @@ final class SentAppends {
   private final List<String> streamIds;
   private final AppendToStreams call;
 
-  /** The outcome of each append; empty if it has written nothing. */
+  /** The outcome of each append; empty if it has failed with an exception of the application. */
   @GuardedBy("this")
   private final List<CompletionStage<Optional<AppendAllOutcome>>> sent = new ArrayList<>();
 
   @GuardedBy("this")
   private boolean isRefused;
 
-  /** Whether a sent append lacks events of a stream, so that its outcome is not the call's. */
+  /** Whether a sent append lacks the events of a stream, so that its outcome is not the call's. */
   @GuardedBy("this")
   private boolean isDiverted;
+
+  /** Whether a sent append has fewer events than the call. The refusal may be that of the rest. */
+  @GuardedBy("this")
+  private boolean isPartial;
 
   SentAppends(AppendToStreams call) {
     this.streamIds = call.batches().stream().map(AppendBatchInput::streamId).toList();
@@ -82,14 +86,14 @@ final class SentAppends {
                         .formatted(streamId()))));
       }
       sent.add(written);
-      isDiverted |=
-          call.batches().stream()
-              .anyMatch(own -> eventsOf(input, own.streamId()) < own.events().size());
+      for (AppendBatchInput own : call.batches()) {
+        int events = eventsOf(input, own.streamId());
+        isPartial |= events < own.events().size();
+        isDiverted |= events == 0 && !own.events().isEmpty();
+      }
     }
     CompletionStage<AppendAllOutcome> outcome = AppendOutcomes.outcomeOf(input, next);
-    outcome.whenComplete(
-        (done, failure) ->
-            written.complete(Optional.ofNullable(done).filter(SentAppends::mayHaveWritten)));
+    outcome.whenComplete((done, failure) -> written.complete(Optional.ofNullable(done)));
     return Stages.unwrapped(outcome); // A copy, because the wrapper may complete it with a timeout.
   }
 
@@ -105,7 +109,7 @@ final class SentAppends {
         answer.thenCompose(
             outcome ->
                 outcome instanceof AppendAllOutcome.Stored stored ? verifyStored(stored) : answer);
-    return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(answer, refusal)));
+    return Stages.unwrapped(ifRefused(own, refusal -> verifyRefusal(own, refusal)));
   }
 
   /** Also makes a refusal unknown if an append that has bypassed this object may be stored. */
@@ -156,9 +160,10 @@ final class SentAppends {
     boolean isSentOnce;
     synchronized (this) {
       isRefused = true;
-      isSentOnce = sent.size() == 1 && !isDiverted;
+      isSentOnce = sent.size() == 1 && !isPartial;
     }
-    return writes()
+    return outcomes()
+        .thenApply(SentAppends::writes)
         .thenCompose(
             writes -> {
               if (writes.isEmpty()) {
@@ -181,21 +186,48 @@ final class SentAppends {
             });
   }
 
-  /** A wrapper may return the outcome of its own, second append by mistake. */
+  /**
+   * A wrapper may return the outcome of its own, second append by mistake. That would also
+   * acknowledge a call which the store has refused.
+   */
   private CompletionStage<AppendAllOutcome> verifyStored(AppendAllOutcome.Stored answer) {
-    Set<String> answered = answer.streams().keySet();
-    if (streamIds.containsAll(answered)) {
+    if (streamIds.containsAll(answer.streams().keySet()) || isDiverted()) {
       return completedFuture(answer);
     }
-    return writes()
-        .thenApply(
-            writes ->
-                writes.size() == 1
-                        && writes.get(0) instanceof AppendAllOutcome.Stored own
-                        && !isDiverted()
-                        && Collections.disjoint(answered, own.streams().keySet())
-                    ? own
-                    : answer);
+    return outcomes().thenApply(all -> all.isEmpty() ? answer : insteadOf(answer, all));
+  }
+
+  private AppendAllOutcome insteadOf(AppendAllOutcome.Stored answer, List<AppendAllOutcome> all) {
+    Set<String> answered = answer.streams().keySet();
+    List<AppendAllOutcome> writes = writes(all);
+    AppendAllOutcome own = writes.isEmpty() ? all.get(all.size() - 1) : writes.get(0);
+    if (own instanceof AppendAllOutcome.Stored stored) {
+      return writes.size() == 1 && Collections.disjoint(answered, stored.streams().keySet())
+          ? own
+          : answer;
+    } else if (!Collections.disjoint(answered, streamIds)) {
+      return answer;
+    }
+    return hasPayloadOfCall(answer)
+        ? AppendOutcomes.failed(
+            new UnknownOutcomeException(
+                streamId(),
+                "an append to stream '%s' has failed, but a wrapper has stored its events in %s; let the wrapper return the outcome of the append that it was given"
+                    .formatted(streamId(), answered),
+                own.failure().orElseThrow()))
+        : own;
+  }
+
+  private boolean hasPayloadOfCall(AppendAllOutcome.Stored answer) {
+    List<Object> payloads = new ArrayList<>();
+    call.batches().forEach(batch -> batch.events().forEach(event -> payloads.add(event.payload())));
+    return answer.streams().values().stream()
+        .flatMap(stream -> stream.events().stream())
+        .anyMatch(event -> payloads.contains(event.payload()));
+  }
+
+  private static List<AppendAllOutcome> writes(List<AppendAllOutcome> outcomes) {
+    return outcomes.stream().filter(SentAppends::mayHaveWritten).toList();
   }
 
   private synchronized boolean isDiverted() {
@@ -203,7 +235,7 @@ final class SentAppends {
   }
 
   /** Waits for the appends in flight. */
-  private synchronized CompletionStage<List<AppendAllOutcome>> writes() {
+  private synchronized CompletionStage<List<AppendAllOutcome>> outcomes() {
     return Stages.results(sent, one -> one)
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }

@@ -49,6 +49,11 @@ public record StoreView(
     return inner;
   }
 
+  /** False if the innermost store is not one of Holdfast, so that its backend is unknown. */
+  static boolean wrapsAnother(EventStore store, Object backend) {
+    return innermost(store) instanceof StreamEventStore own && !own.backend().equals(backend);
+  }
+
   public static boolean allowsSharedAppends(EventStore store) {
     return store instanceof ForwardingEventStore wrapper
         ? wrapper.allowsSharedAppends()
@@ -56,7 +61,7 @@ public record StoreView(
   }
 
   @SuppressWarnings("ReferenceEquality")
-  private static EventStore forCaller(EventStore store) {
+  static EventStore forCaller(EventStore store) {
     if (!(store instanceof ForwardingEventStore wrapper)) {
       return store;
     }

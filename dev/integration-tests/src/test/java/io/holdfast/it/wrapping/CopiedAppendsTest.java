@@ -12,24 +12,30 @@ import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.WriteStatus;
+import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.it.fixtures.OnBothStores;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.wrapping.Tally.Marked;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -50,10 +56,12 @@ class CopiedAppendsTest extends OnBothStores {
 
   private static final Marked CONSTANT = new Marked(1);
 
+  private final CompletableFuture<Void> gate = new CompletableFuture<>();
   private String id;
   private String stream;
   private String storedAs;
   private EventStore store;
+  private boolean deniesReads;
 
   @BeforeEach
   void startStore() {
@@ -87,7 +95,7 @@ class CopiedAppendsTest extends OnBothStores {
           @Override
           public CompletionStage<ReadStreamResult> readStream(
               String streamId, ReadStreamOptions options, long pageBytes) {
-            return super.readStream(storedAs, options, pageBytes);
+            return deniesReads ? refusal() : super.readStream(storedAs, options, pageBytes);
           }
         };
     return entry == Entry.ON_APPEND
@@ -121,7 +129,7 @@ class CopiedAppendsTest extends OnBothStores {
             .withExpectedVersion(7));
   }
 
-  private CompletionStage<AppendBatchResult> refusal() {
+  private <T> CompletionStage<T> refusal() {
     return failedFuture(new RejectedException(stream, "forbidden"));
   }
 
@@ -159,7 +167,7 @@ class CopiedAppendsTest extends OnBothStores {
         appendTwo(
             entry,
             given -> {
-              var unused = store.appendBatch(copy(given, stream, Keeps.PAYLOAD));
+              var unused = store.appendBatch(copy(given, stream, Keeps.EVENT));
               throw new RejectedException(stream, "too late");
             }));
   }
@@ -250,12 +258,110 @@ class CopiedAppendsTest extends OnBothStores {
   @ParameterizedTest
   @EnumSource
   void aRefusalCountsWhileARivalSendsTheSameConstantThroughTheWrapper(Entry entry) {
-    CompletableFuture<Void> gate = new CompletableFuture<>();
     var refused = appendTwo(entry, given -> gate.thenCompose(open -> conflictOfAudit()));
     assertStatus(
         WriteStatus.STORED,
         appendTwo(entry, given -> store.appendBatch(copy(given, stream, Keeps.PAYLOAD))));
     gate.complete(null);
     assertStatus(WriteStatus.NOT_STORED, refused);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRefusalCountsWhileARivalStoresTheSameConstant(Entry entry) {
+    assertStatus(
+        WriteStatus.NOT_STORED,
+        appendTwo(entry, given -> store.appendBatch(twoEvents()).thenCompose(rival -> refusal())));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWrapperMayKeepTheEventsThatItRefuses(Entry entry) {
+    EventStore quarantine = InMemoryEventStore.of(Marked.class);
+    assertStatus(
+        WriteStatus.NOT_STORED,
+        appendTwo(entry, given -> quarantine.appendBatch(given).thenCompose(kept -> refusal())));
+    deniesReads = true;
+    assertStatus(
+        WriteStatus.NOT_STORED,
+        appendTwo(
+            entry,
+            given ->
+                store
+                    .appendBatch(copy(given, stream + "-denied", Keeps.EVENT))
+                    .thenCompose(kept -> refusal())));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aCopyIsFoundAlthoughAnInnerWrapperReplacesItsMetadata(Entry entry) {
+    EventStore stamping =
+        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams given, Append next) {
+            AppendBatchInput batch = given.batches().get(0);
+            return next.send(
+                AppendToStreams.of(
+                    copy(batch, stream, Keeps.PAYLOAD)
+                        .withExpectedVersion(batch.expectedVersion())));
+          }
+        };
+    try (OpenTelemetrySdk telemetry = OpenTelemetrySdk.builder().build()) {
+      for (EventStore inner : List.of(stamping, TracingEventStore.of(store, telemetry))) {
+        useNewStream("");
+        assertStatus(
+            WriteStatus.UNKNOWN,
+            appendTwo(
+                entry,
+                given ->
+                    inner
+                        .appendBatch(copy(given, stream, Keeps.EVENT))
+                        .thenCompose(done -> refusal())));
+      }
+    }
+  }
+
+  /** Redirects only the short form of a read. */
+  private final class OfTenant extends ForwardingEventStore {
+    private final Supplier<String> tenant;
+
+    OfTenant(EventStore wrapped, Supplier<String> tenant) {
+      super(wrapped);
+      this.tenant = tenant;
+    }
+
+    @Override
+    public OfTenant withDelegate(EventStore view) {
+      return new OfTenant(view, tenant);
+    }
+
+    @Override
+    public OfTenant forCaller() {
+      String current = tenant.get();
+      return new OfTenant(delegate(), () -> current);
+    }
+
+    @Override
+    public CompletionStage<ReadStreamResult> readStream(
+        String streamId, ReadStreamOptions options) {
+      return super.readStream(streamId + tenant.get(), options);
+    }
+
+    @Override
+    public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams given, Append next) {
+      return store
+          .appendBatch(copy(given.batches().get(0), stream + tenant.get(), Keeps.EVENT))
+          .thenCompose(done -> gate)
+          .thenCompose(open -> refusal());
+    }
+  }
+
+  @Test
+  void aCopyIsLookedForAsTheCallersTenant() {
+    AtomicReference<String> tenant = new AtomicReference<>("-a");
+    var outcome = new OfTenant(store, tenant::get).tryAppend(twoEvents());
+    tenant.set("-b");
+    gate.complete(null);
+    assertStatus(WriteStatus.UNKNOWN, outcome);
   }
 }

@@ -363,4 +363,26 @@ class LateFailuresTest extends OnBothStores {
     failure(tally.service.handle(stream, new Marked(1)), SecurityException.class);
     assertDecidedAndStored(tally, 1);
   }
+
+  private EventStore answeringWithAuditOf(Marked entry) {
+    var audited = AppendToStreams.of(AppendBatchInput.of(audit, List.of(NewEvent.of(entry))));
+    return wrapper(
+        false, (given, next) -> next.send(given).thenCompose(own -> store.tryAppendAll(audited)));
+  }
+
+  @Test
+  void theSuccessOfAnotherAppendDoesNotHideAConflict() {
+    AppendBatchInput stale = input.withExpectedVersion(7);
+    failure(answeringWithAuditOf(new Marked(0)).appendBatch(stale), ConcurrencyException.class);
+    failure(answeringWithAuditOf(new Marked(1)).appendBatch(stale), UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aCommandIsRetriedIfOnlyItsAuditEntryIsStored() {
+    Tally tally = new Tally(answeringWithAuditOf(new Marked(0)));
+    get(tally.service.handle(stream, new Marked(1)));
+    get(store.appendBatch(input));
+    get(tally.service.handle(stream, new Marked(2)));
+    assertThat(get(store.getStreamVersion(stream))).isEqualTo(3);
+  }
 }
