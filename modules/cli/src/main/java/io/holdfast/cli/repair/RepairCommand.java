@@ -196,6 +196,11 @@ public final class RepairCommand extends KeyspaceCommand {
     if (!force) {
       requireNoLoss(reads, plan);
     }
+    if (givesUpUnasked(plan)) {
+      tell(
+          "This gives up missing events for good, and new events may get their versions. Read models can skip those unless you take all steps of"
+              + " docs/operations/recovery.md, \"Returning to service\". If nodes have used this keyspace since the loss, try \"Damaged streams\" first.");
+    }
     confirmation.require(
         "The keyspace is changed in %s, which deletes %s."
             .formatted(Plural.of(plan.results().size(), "place"), plan.planned()),
@@ -219,15 +224,18 @@ public final class RepairCommand extends KeyspaceCommand {
                   intact.get(0).sequenceNr(),
                   intact.get(0).persistenceId()));
     }
-    boolean givesUp =
-        unasked.stream()
-            .flatMap(one -> one.mend().findings().stream())
-            .anyMatch(one -> one.kind() == FindingKind.MISSING_EVENTS);
-    if (givesUp
+    if (givesUpUnasked(plan)
         && reads.get(keyspace -> keyspace.scanEvents(TokenRange.part(0, 1)).next()).isEmpty()) {
       throw new IllegalArgumentException(
           "Nothing was changed, since the table events is empty. Load it first: after this repair, its events would count as deleted. To give them all up, add --force.");
     }
+  }
+
+  private static boolean givesUpUnasked(RepairReport plan) {
+    return plan.results().stream()
+        .filter(one -> !(one.mend() instanceof GiveUpEvents))
+        .flatMap(one -> one.mend().findings().stream())
+        .anyMatch(one -> one.kind() == FindingKind.MISSING_EVENTS);
   }
 
   private void saveIntactEvents(Reads reads, Result planned) {

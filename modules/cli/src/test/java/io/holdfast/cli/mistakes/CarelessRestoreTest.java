@@ -5,6 +5,7 @@ import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Tool;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.NewEvent;
@@ -91,6 +92,24 @@ class CarelessRestoreTest {
     try (Application node = scene.start()) {
       assertThat(node.append("a", 1)).isEqualTo(2);
       node.assertWhole(List.of("a", "b"));
+    }
+  }
+
+  @Test
+  void aRepairOfAUsedKeyspaceSaysWhatItGivesUp() throws Exception {
+    String repair = "repair --restored --apply -y";
+    scene.fill("a");
+    List<String> events = scene.rows("events");
+    assertThat(scene.run(0, repair).err()).doesNotContain("gives up");
+    assertThat(scene.rows("events")).isEqualTo(events);
+
+    scene.execute(
+        "DELETE FROM KS.events WHERE persistence_id = 'a' AND partition_nr = 0 AND seq_nr > 2");
+    Tool.Result repaired = scene.run(0, repair);
+    assertThat(repaired.err()).contains("gives up missing events", "Returning to service");
+    assertThat(repaired.out()).contains("a: events 3 to 5");
+    try (Application node = scene.start()) {
+      assertThat(node.append("a", 1)).isEqualTo(3);
     }
   }
 
