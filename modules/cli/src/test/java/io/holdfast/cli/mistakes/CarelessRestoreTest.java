@@ -5,6 +5,7 @@ import static io.holdfast.cli.Application.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.cli.Application;
+import io.holdfast.cli.Diary;
 import io.holdfast.cli.Tool;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
@@ -12,6 +13,7 @@ import io.holdfast.eventstore.NewEvent;
 import io.holdfast.testkit.CassandraExtension;
 import java.util.List;
 import java.util.UUID;
+import org.apache.pekko.actor.ActorRef;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +44,35 @@ class CarelessRestoreTest {
     assertThat(scene.warningsOfStart()).singleElement().asString().contains("table events");
     assertThat(scene.run(2, "repair --restored --apply -y").err())
         .contains("table events", "--force");
+  }
+
+  /** Pekko lets an actor delete events without a snapshot, so nothing shows that one is lost. */
+  @Test
+  void withSnapshotsFromBeforeADeletion() throws Exception {
+    List<String> ids = List.of("saved", "never-saved");
+    try (Application node = scene.start()) {
+      for (String id : ids) {
+        ActorRef diary = Diary.open(node.system().classicSystem(), id);
+        Diary.ask(diary, new Diary.Write(3));
+        if (id.equals("saved")) {
+          Diary.ask(diary, new Diary.Save(1));
+        }
+        Diary.ask(diary, new Diary.Delete(3));
+      }
+    }
+    assertThat(scene.rows("snapshots")).isNotEmpty();
+    scene.replace("snapshots");
+
+    assertThat(scene.rows("events")).isEmpty();
+    var streams = scene.execute("SELECT JSON head, deleted_to, properties FROM KS.streams");
+    assertThat(streams.get(0).getString(0)).isEqualTo(streams.get(1).getString(0));
+    scene.run(0, "verify");
+    try (Application node = scene.start()) {
+      for (String id : ids) {
+        ActorRef diary = Diary.open(node.system().classicSystem(), id);
+        assertThat(Diary.ask(diary, new Diary.Write(1))).isEqualTo(4);
+      }
+    }
   }
 
   private UUID loseACommit() throws Exception {
