@@ -5,6 +5,7 @@ import static io.holdfast.cli.Application.get;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.typesafe.config.ConfigFactory;
@@ -277,6 +278,24 @@ class StreamImportTest {
 
     assertThat(node.append("Order|2", 1)).isEqualTo(7);
     assertThat(node.append("Order|3", 1)).isEqualTo(6);
+  }
+
+  @Test
+  void stopsAtAStreamThatANodeAppendsTo() throws Exception {
+    node.append("Busy|1", 3);
+    String export = export("Busy|1", "Busy|2");
+    String file = Files.writeString(folder.resolve("log"), export).toString();
+    Runnable append = () -> assertDoesNotThrow(() -> node.append("Busy|2", 1));
+
+    Result stopped = tool.confirmingAfter(append, "stream", "import", file);
+    assertThat(stopped.code()).as(stopped.toString()).isEqualTo(3);
+    assertThat(stopped.err()).contains("'Busy|2' was changed during the import");
+    List<String> appended = stored("Busy|2");
+    assertThat(appended).hasSize(1);
+
+    assertThat(importing(2, export)).contains("another event at version 1", "--after 1");
+    assertThat(importing(0, export, "--after=1")).contains("Imported 3 events");
+    assertThat(stored("Busy|2")).hasSize(4).startsWith(appended.get(0));
   }
 
   private static String foreign(String stream, String members) {
