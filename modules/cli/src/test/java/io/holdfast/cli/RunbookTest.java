@@ -82,8 +82,8 @@ class RunbookTest {
   private static final SortedMap<String, Set<String>> LATER =
       new TreeMap<>(
           Map.of(
-              "monday-2", Set.of("streams", "transactions", "subject_keys", "writers"),
-              "monday-3", Set.of("snapshots", "parked_events"),
+              "monday-2", Set.of("streams", "subject_keys", "writers"),
+              "monday-3", Set.of("transactions", "snapshots", "parked_events"),
               "monday-4", Set.of("snapshot_chunks")));
 
   private static final Path OUTPUT = Path.of("target", "runbook.txt");
