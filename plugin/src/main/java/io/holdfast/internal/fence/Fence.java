@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class Fence {
   static final Duration MAX_DELAY = Duration.ofHours(1);
-  static final Duration MAX_SILENCE = Duration.ofDays(1);
+  static final Duration MAX_UNREAD = Duration.ofDays(1);
 
   /** The interval at which an idle writer reads its inbox. */
   private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
@@ -146,7 +146,7 @@ final class Fence {
     if (isExpired()) {
       return Optional.of(
           "this writer did not reach Cassandra for more than %s hours and has lost its streams; recover stream '%s' first"
-              .formatted(MAX_SILENCE.toHours(), id));
+              .formatted(MAX_UNREAD.toHours(), id));
     }
     return Optional.empty();
   }
@@ -167,9 +167,9 @@ final class Fence {
     }
   }
 
-  /** Whether this writer has been silent for so long that it can never confirm anything again. */
+  /** Whether the inbox was unread for so long that this writer can never confirm anything again. */
   synchronized boolean isExpired() {
-    expired = expired || clocks.hasPassed(MAX_SILENCE, lastRead);
+    expired = expired || clocks.hasPassed(MAX_UNREAD, lastRead);
     return expired;
   }
 
@@ -179,15 +179,15 @@ final class Fence {
 
   /** Reads the inbox if nobody has for a while, and removes obsolete revocations. */
   CompletionStage<Void> maintain() {
-    boolean silent;
+    boolean isIdle;
     synchronized (this) {
       if (maintaining || isExpired()) {
         return completedFuture(null);
       }
       maintaining = true;
-      silent = clocks.hasPassed(IDLE_INTERVAL, lastRead);
+      isIdle = clocks.hasPassed(IDLE_INTERVAL, lastRead);
     }
-    CompletionStage<Void> read = silent ? read(/* requests= */ 0) : completedFuture(null);
+    CompletionStage<Void> read = isIdle ? read(/* requests= */ 0) : completedFuture(null);
     return read.thenCompose(done -> inbox.cleanUp()).whenComplete((done, failure) -> maintained());
   }
 
