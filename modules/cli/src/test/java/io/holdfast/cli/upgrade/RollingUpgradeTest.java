@@ -56,7 +56,7 @@ class RollingUpgradeTest {
 
       Tool.Result ignored = tool.run("parked", "replay", "all", "--all", "--wait=3", "-y");
       assertThat(ignored.code()).isEqualTo(ExitCode.FAILED);
-      assertThat(ignored.err()).contains("nothing was done", "186bd455");
+      assertThat(ignored.err()).contains("nothing was done", "upgrade that node");
       Tool.Result interrupt = tool.run("subscriptions", "interrupt", "all", "--wait=1", "-y");
       assertThat(interrupt.code()).isEqualTo(ExitCode.FINE);
       assertThat(interrupt.out()).contains("is stored", "without confirming");
