@@ -52,11 +52,28 @@ public final class CopiedAppends {
       boolean hasEvents,
       boolean isOwn,
       boolean isElsewhere,
-      CompletionStage<AppendAllOutcome> outcome) {}
+      CompletionStage<AppendAllOutcome> outcome) {
+    boolean isWhole() {
+      return hasEvents && isOwn;
+    }
+
+    /**
+     * A correct wrapper may refuse the call after it has recorded that with the caller's metadata,
+     * or while a rival stores the same constant.
+     */
+    boolean isSuspect(boolean refusalIsAboutCall) {
+      return isWhole() || !refusalIsAboutCall;
+    }
+  }
 
   private record Answer(Copy copy, AppendAllOutcome outcome) {
     boolean isRefused() {
       return outcome.writeStatus() == WriteStatus.NOT_STORED;
+    }
+
+    /** Whether a store has given this refusal to the call itself, whichever stream it names. */
+    boolean explains(RuntimeException refusal) {
+      return copy.isWhole() && outcome.failure().filter(refusal::equals).isPresent();
     }
   }
 
@@ -157,16 +174,9 @@ public final class CopiedAppends {
     }
   }
 
-  /**
-   * A correct wrapper may refuse the call's stream after it has recorded that with the caller's
-   * metadata, or while a rival stores the same constant.
-   */
-  private boolean isSuspect(Copy copy, RuntimeException refusal) {
-    return (copy.hasEvents() && copy.isOwn()) || !SentAppends.isAbout(refusal, streamIds);
-  }
-
   boolean hasSuspects(RuntimeException refusal) {
-    return copies().stream().anyMatch(copy -> isSuspect(copy, refusal));
+    boolean namesCall = SentAppends.isAbout(refusal, streamIds);
+    return copies().stream().anyMatch(copy -> copy.isSuspect(namesCall));
   }
 
   private synchronized List<Copy> copies() {
@@ -186,29 +196,33 @@ public final class CopiedAppends {
               answers.stream()
                   .filter(Answer::isRefused)
                   .forEach(one -> refused.add(one.copy().streamId()));
+              boolean isPassedOn = answers.stream().anyMatch(one -> one.explains(refusal));
               return Stages.results(
-                  answers, one -> mayBeCall(one, refused.contains(one.copy().streamId()), refusal));
+                  answers,
+                  one ->
+                      mayBeCall(one, refused.contains(one.copy().streamId()), refusal, isPassedOn));
             })
         .handle((found, failure) -> failure != null || found.contains(true));
   }
 
   private CompletionStage<Boolean> mayBeCall(
-      Answer answer, boolean hasRefusedTwin, RuntimeException refusal) {
+      Answer answer, boolean hasRefusedTwin, RuntimeException refusal, boolean isPassedOn) {
     Copy copy = answer.copy();
+    boolean namesCall = SentAppends.isAbout(refusal, streamIds);
+    boolean isAboutCall = namesCall || isPassedOn;
     boolean isWinningRival =
         !copy.isOwn() && hasRefusedTwin && SentAppends.isAbout(refusal, List.of(copy.streamId()));
-    if (answer.isRefused() || isWinningRival || !isSuspect(copy, refusal)) {
+    if (answer.isRefused() || isWinningRival || !copy.isSuspect(isAboutCall)) {
       return completedFuture(false);
     }
     boolean hasStreamId = streamIds.contains(copy.streamId());
-    boolean isAboutCall = SentAppends.isAbout(refusal, streamIds);
     if (!(answer.outcome() instanceof AppendAllOutcome.Stored stored)) {
       return completedFuture(hasStreamId || copy.hasEvents());
     } else if (hasStreamId && !hasRefusedTwin && !(copy.isElsewhere() && isAboutCall)) {
       return completedFuture(true);
     }
     // A wrapper that denies access to the stream refuses the read, too.
-    boolean ifUnreadable = hasStreamId || (copy.hasEvents() && !isAboutCall);
+    boolean ifUnreadable = hasStreamId || (copy.hasEvents() && !namesCall);
     return completedFuture(Objects.requireNonNull(stored.streams().get(copy.streamId())))
         .thenCompose(batch -> Stages.results(streamIds, id -> has(id, batch.events().get(0))))
         .handle((found, unreadable) -> unreadable == null ? found.contains(true) : ifUnreadable);

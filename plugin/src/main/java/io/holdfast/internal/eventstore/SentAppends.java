@@ -188,7 +188,7 @@ final class SentAppends {
 
   /**
    * A wrapper may return the outcome of its own, second append by mistake. That would also
-   * acknowledge a call which the store has refused.
+   * acknowledge a call which the store has refused. But it may store the call's events elsewhere.
    */
   private CompletionStage<AppendAllOutcome> verifyStored(AppendAllOutcome.Stored answer) {
     if (streamIds.containsAll(answer.streams().keySet()) || isDiverted()) {
@@ -205,17 +205,8 @@ final class SentAppends {
       return writes.size() == 1 && Collections.disjoint(answered, stored.streams().keySet())
           ? own
           : answer;
-    } else if (!Collections.disjoint(answered, streamIds)) {
-      return answer;
     }
-    return hasPayloadOfCall(answer)
-        ? AppendOutcomes.failed(
-            new UnknownOutcomeException(
-                streamId(),
-                "an append to stream '%s' has failed, but a wrapper has stored its events in %s; let the wrapper return the outcome of the append that it was given"
-                    .formatted(streamId(), answered),
-                own.failure().orElseThrow()))
-        : own;
+    return !Collections.disjoint(answered, streamIds) || hasPayloadOfCall(answer) ? answer : own;
   }
 
   private boolean hasPayloadOfCall(AppendAllOutcome.Stored answer) {

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 public final class WatchedAppends {
   private static final ByCondition<Attempt> IN_FLIGHT = new ByCondition<>();
 
-  private record Attempt(SentAppends sent, UnrecognizedAppends others) {
+  private record Attempt(EventStore store, SentAppends sent, UnrecognizedAppends others) {
     CompletionStage<AppendAllOutcome> send(
         AppendToStreams input, ForwardingEventStore.Append append) {
       others.recognized();
@@ -59,7 +59,7 @@ public final class WatchedAppends {
     AppendToStreams input = new AppendToStreams(batches, Map.of());
     Attempt attempt =
         new Attempt(
-            new SentAppends(input), new UnrecognizedAppends(store, batches, checksRefusals));
+            store, new SentAppends(input), new UnrecognizedAppends(store, batches, checksRefusals));
     IN_FLIGHT.put(input, attempt);
     attempt.others().watch();
     var answer =
@@ -107,11 +107,12 @@ public final class WatchedAppends {
 
   /**
    * Runs an append that has arrived at the store, and tells its command the outcome, if it has one.
+   * Another store's outcome may be that of a mirror, so it does not count as the command's.
    */
   static CompletionStage<AppendAllOutcome> arrived(
       Object backend, AppendToStreams input, ForwardingEventStore.Append append) {
     Attempt attempt = IN_FLIGHT.get(input);
-    if (attempt != null) {
+    if (attempt != null && !StoreView.wrapsAnother(attempt.store(), backend)) {
       return attempt.send(input, append);
     }
     CompletionStage<AppendAllOutcome> outcome = DirectAppends.arrived(backend, input, append);

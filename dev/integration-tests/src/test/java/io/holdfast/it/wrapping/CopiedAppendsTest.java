@@ -12,6 +12,7 @@ import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
@@ -26,6 +27,9 @@ import io.holdfast.it.wrapping.Tally.Marked;
 import io.holdfast.serialization.JsonEventSerializer;
 import io.holdfast.testkit.InMemoryEventStore;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -276,6 +280,40 @@ class CopiedAppendsTest extends OnBothStores {
 
   @ParameterizedTest
   @EnumSource
+  void aConflictOfARenamedStreamCountsBesideAMirrorAndARival(Entry entry) {
+    useNewStream("-of-tenant");
+    EventStore mirror = InMemoryEventStore.of(Marked.class);
+    get(store.appendBatch(copy(twoEvents(), storedAs, Keeps.EVENT)));
+    assertStatus(
+        WriteStatus.NOT_STORED,
+        appendTwo(
+            entry,
+            given ->
+                mirror
+                    .appendBatch(given)
+                    .thenCompose(mirrored -> store.appendBatch(twoEvents()))
+                    .thenCompose(rival -> store.appendBatch(copy(given, storedAs, Keeps.EVENT)))));
+  }
+
+  @Test
+  void aFailedCheckCountsWhileARivalStoresTheSameConstant() {
+    EventStore wrapper =
+        new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+          @Override
+          public CompletionStage<AppendAllOutcome> onAppend(AppendToStreams given, Append next) {
+            return gate.thenCompose(open -> next.send(given));
+          }
+        };
+    var outcome =
+        wrapper.tryAppendAll(
+            AppendToStreams.of(twoEvents()).checking(stream + "-rule", ExpectedVersion.exactly(3)));
+    get(store.appendBatch(twoEvents()));
+    gate.complete(null);
+    assertThat(get(outcome).writeStatus()).isEqualTo(WriteStatus.NOT_STORED);
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void aWrapperMayKeepTheEventsThatItRefuses(Entry entry) {
     EventStore quarantine = InMemoryEventStore.of(Marked.class);
     assertStatus(
@@ -306,7 +344,11 @@ class CopiedAppendsTest extends OnBothStores {
                         .withExpectedVersion(batch.expectedVersion())));
           }
         };
-    try (OpenTelemetrySdk telemetry = OpenTelemetrySdk.builder().build()) {
+    var provider =
+        SdkTracerProvider.builder()
+            .addSpanProcessor(SimpleSpanProcessor.create(InMemorySpanExporter.create()))
+            .build();
+    try (var telemetry = OpenTelemetrySdk.builder().setTracerProvider(provider).build()) {
       for (EventStore inner : List.of(stamping, TracingEventStore.of(store, telemetry))) {
         useNewStream("");
         assertStatus(

@@ -18,6 +18,8 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
@@ -364,6 +366,60 @@ class LateFailuresTest extends OnBothStores {
     assertDecidedAndStored(tally, 1);
   }
 
+  private EventStore mirroringFirst(boolean shares, boolean refuses) {
+    EventStore mirror = InMemoryEventStore.of(Marked.class);
+    return wrapper(
+        shares,
+        (given, next) ->
+            mirror
+                .tryAppendAll(given)
+                .thenCompose(
+                    mirrored ->
+                        refuses
+                            ? failedFuture(new RejectedException(stream, "forbidden"))
+                            : next.send(given)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCopyInAnotherStoreDoesNotAcknowledgeARefusedCommand(boolean shares) {
+    Tally tally = new Tally(mirroringFirst(shares, /* refuses= */ true));
+    failure(tally.service.handle(stream, new Marked(1)), RejectedException.class);
+    assertThat(get(store.getStreamVersion(stream))).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCommandIsRetriedIfOnlyAMirrorHasStoredIt(boolean shares) {
+    Tally tally = new Tally(mirroringFirst(shares, /* refuses= */ false));
+    get(tally.service.handle(stream, new Marked(1)));
+    get(store.appendBatch(input));
+    assertThat(get(tally.service.handle(stream, new Marked(2))).version()).isEqualTo(3);
+  }
+
+  @Test
+  void aCommandThatIsRoutedToAnotherStoreIsStoredOnce() {
+    EventStore tenant = InMemoryEventStore.of(Marked.class);
+    Tally tally =
+        new Tally(
+            new Wrapper.Checking(store, batch -> {}, /* shares= */ false) {
+              @Override
+              public CompletionStage<AppendAllOutcome> onAppend(
+                  AppendToStreams given, Append next) {
+                return tenant.tryAppendAll(given).thenCompose(done -> failingAudit(done));
+              }
+
+              @Override
+              public CompletionStage<ReadStreamResult> readStream(
+                  String streamId, ReadStreamOptions options, long pageBytes) {
+                return tenant.readStream(streamId, options, pageBytes);
+              }
+            });
+    failure(tally.service.handle(stream, new Marked(1)), UnknownOutcomeException.class);
+    assertThat(get(tenant.getStreamVersion(stream))).isEqualTo(1);
+    assertThat(tally.decisions).hasValue(1);
+  }
+
   private EventStore answeringWithAuditOf(Marked entry) {
     var audited = AppendToStreams.of(AppendBatchInput.of(audit, List.of(NewEvent.of(entry))));
     return wrapper(
@@ -374,7 +430,14 @@ class LateFailuresTest extends OnBothStores {
   void theSuccessOfAnotherAppendDoesNotHideAConflict() {
     AppendBatchInput stale = input.withExpectedVersion(7);
     failure(answeringWithAuditOf(new Marked(0)).appendBatch(stale), ConcurrencyException.class);
-    failure(answeringWithAuditOf(new Marked(1)).appendBatch(stale), UnknownOutcomeException.class);
+  }
+
+  @Test
+  void aWrapperMayStoreRefusedEventsInAnotherStream() {
+    EventStore fallingBack = answeringWithAuditOf(new Marked(1));
+    assertThat(get(fallingBack.appendBatch(input.withExpectedVersion(7))).events())
+        .singleElement()
+        .satisfies(event -> assertThat(event.streamId()).isEqualTo(audit));
   }
 
   @Test
