@@ -3,6 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.internal.OnceEach;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -18,10 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Recovers the streams of persistent actors, and replays their events. Deleted events that are
  * still kept for the feed are hidden by {@link KeptDeletions#applyTo}. Thread-safe.
+ *
+ * @param gaps the ids whose gap after a snapshot has been logged
  */
 public record ActorRecoveries(
     CassandraStorage storage,
@@ -30,7 +35,9 @@ public record ActorRecoveries(
     OwnDeletions deletions,
     EventReplay events,
     ReplayBackpressure replays,
-    Measurements measurements) {
+    Measurements measurements,
+    OnceEach gaps) {
+  private static final Logger LOG = LoggerFactory.getLogger(ActorRecoveries.class);
 
   /**
    * Returns the sequence number after which the actor writes.
@@ -82,9 +89,21 @@ public record ActorRecoveries(
       long fromSequenceNr,
       long toSequenceNr,
       long max) {
+    warnOfGap(persistenceId, fromSequenceNr - 1, stream.deletedTo());
     long from = Math.max(Math.max(1, fromSequenceNr), stream.deletedTo() + 1);
     long to = Math.min(toSequenceNr, stream.highestSequenceNr());
     return read(persistenceId, range(from, to, max).with(stream.sizes()));
+  }
+
+  /** Pekko allows a deletion without any snapshot, but a snapshot before it gives a torn state. */
+  private void warnOfGap(String persistenceId, long snapshotSequenceNr, long deletedTo) {
+    if (snapshotSequenceNr > 0 && snapshotSequenceNr < deletedTo && gaps.isFirst(persistenceId)) {
+      LOG.warn(
+          "Actor '{}' recovers from its snapshot at sequence number {}, but its events are deleted up to {}, so its state lacks those in between. After a restore, stop the nodes, and load the tables snapshots and snapshot_chunks from a later backup. Otherwise let the actor delete events only up to a saved snapshot",
+          persistenceId,
+          snapshotSequenceNr,
+          deletedTo);
+    }
   }
 
   private EventPages.Range range(long from, long to, long max) {

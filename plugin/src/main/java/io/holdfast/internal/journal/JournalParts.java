@@ -2,6 +2,7 @@
 package io.holdfast.internal.journal;
 
 import io.holdfast.internal.Clocks;
+import io.holdfast.internal.OnceEach;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -82,7 +83,8 @@ public record JournalParts(
             ownDeletions,
             new EventReplay(mapper, measurements, system.dispatcher()),
             new ReplayBackpressure(context.self()),
-            measurements),
+            measurements,
+            new OnceEach()),
         new OwnerRequests(storage, settings, writer, writes, requests, measurements),
         new Maintenance(
             storage,

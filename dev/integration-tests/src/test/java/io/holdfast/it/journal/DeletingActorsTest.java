@@ -11,6 +11,7 @@ import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.it.fixtures.Guide;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
+import io.holdfast.it.fixtures.LoggedWarnings;
 import io.holdfast.it.fixtures.StoredOwner;
 import io.holdfast.it.fixtures.TestEvent;
 import io.holdfast.it.fixtures.WriterLogs;
@@ -70,6 +71,25 @@ class DeletingActorsTest {
   @AfterAll
   void stop() {
     node.close();
+  }
+
+  /** A backup that takes the snapshots before the events leaves the same rows. */
+  @Test
+  void aRecoveryWarnsOfDeletedEventsAfterItsSnapshot() {
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      Diary.run(node, "gap-covered", new Write("ab"), SAVE, new Write("cd"), new Delete(2));
+      Diary.run(node, "gap-unsaved", new Write("abcd"), new Delete(3));
+      Diary.run(node, "gap-open", new Write("ab"), SAVE, new Write("cd"), new Delete(3));
+
+      for (String id : List.of("gap-covered", "gap-unsaved", "gap-open", "gap-open")) {
+        Diary.run(node, id);
+      }
+
+      assertThat(warnings.containing("'gap-"))
+          .singleElement()
+          .asString()
+          .contains("'gap-open'", "snapshot at sequence number 2", "deleted up to 3");
+    }
   }
 
   @Test
