@@ -57,6 +57,19 @@ class DeletedPartitionTest {
     }
   }
 
+  @Test
+  void theOwnerReportsItThoughAnotherNodeHasReusedTheVersion() throws Exception {
+    try (Application node = scene.start()) {
+      hideAnAppend(node);
+      try (Application next = scene.start()) {
+        assertThat(next.append(HIDDEN, 3)).isEqualTo(3);
+      }
+
+      HoldfastHealthCheck health = new HoldfastHealthCheck(node.system().classicSystem());
+      await().until(() -> health.recentProblems().containsKey("events-missing"));
+    }
+  }
+
   /** So a node that does not read this partition gets the same answers in both histories. */
   @Test
   void cassandraAnswersAHiddenWriteLikeAStoredOne() throws Exception {

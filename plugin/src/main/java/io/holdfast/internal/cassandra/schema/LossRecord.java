@@ -195,10 +195,10 @@ public record LossRecord(SetupRequests requests, CassandraSettings settings, Str
    */
   public CompletionStage<Boolean> isMissing(Written written) {
     long last = written.sequenceNr();
-    return first("SELECT *" + fromEvent(written))
+    return hasEvent(written)
         .thenCompose(
-            event ->
-                event.isPresent()
+            hasEvent ->
+                hasEvent
                     ? completedFuture(false)
                     : readOwner(written)
                         .thenApply(
