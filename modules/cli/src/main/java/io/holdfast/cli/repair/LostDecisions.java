@@ -42,19 +42,29 @@ final class LostDecisions {
   private final Set<UncommittedPart> lastParts = ConcurrentHashMap.newKeySet();
 
   private final Set<UUID> proven = ConcurrentHashMap.newKeySet();
+
+  /** The commit that {@code settings} names, if the table lacks it. Nodes do not start then. */
+  private final Optional<UUID> known;
+
   private boolean isTableLost;
 
   private LostDecisions(Reads reads) {
     this.reads = reads;
+    this.known = reads.get(keyspace -> keyspace.knownCommit().findMissing());
+    this.isTableLost = known.isPresent();
+    known.ifPresent(proven::add);
   }
 
-  /** Scans the events up to twice, but only if decisions may be lost. Blocks. */
-  static LostDecisions find(Reads reads, Report report, PassRunner runner) {
+  /**
+   * Scans the events up to twice, but only if decisions may be lost. Blocks.
+   *
+   * @param restored whether the table may be older than the events. The report does not show that
+   *     if only a part in the middle of a stream proves a commit
+   */
+  static LostDecisions find(Reads reads, Report report, boolean restored, PassRunner runner) {
     LostDecisions found = new LostDecisions(reads);
-    Optional<UUID> known = reads.get(keyspace -> keyspace.knownCommit().findMissing());
-    known.ifPresent(found.proven::add);
-    found.isTableLost = known.isPresent();
-    if (found.isTableLost
+    if (restored
+        || found.isTableLost
         || report.endedEarly()
         || report.findings().stream().anyMatch(LostDecisions::isMissingCommit)) {
       found.search(runner);
@@ -147,25 +157,31 @@ final class LostDecisions {
    * Lets the next run know of a lost table, even if the operator has inserted some commits by then.
    */
   void recordLoss() {
-    if (isTableLost
-        && !proven.isEmpty()
-        && reads.get(keyspace -> keyspace.knownCommit().findMissing()).isEmpty()) {
+    if (isTableLost && !proven.isEmpty() && known.isEmpty()) {
       reads.get(keyspace -> keyspace.knownCommit().record(proven.iterator().next()));
     }
   }
 
   /**
    * The report with a missing commit for exactly the last parts of proven transactions. The {@link
-   * Planner} stores these commits, and leaves the ends of their streams to the next run.
+   * Planner} stores these commits, and leaves the ends of their streams to the next run. The known
+   * commit lets nodes start again, so it follows all others.
    */
   Report complete(Report report) {
     Stream<Finding> commits =
         lastParts.stream()
             .filter(part -> proven.contains(part.transaction()))
-            .map(UncommittedPart::finding)
-            .sorted(Comparator.comparing(Finding::subject).thenComparingLong(Finding::first));
+            .sorted(
+                Comparator.comparing(this::isOfKnownCommit)
+                    .thenComparing(part -> part.row().persistenceId())
+                    .thenComparingLong(part -> part.row().sequenceNr()))
+            .map(UncommittedPart::finding);
     return report.with(
         Stream.concat(commits, report.findings().stream().filter(one -> !isMissingCommit(one)))
             .toList());
+  }
+
+  private boolean isOfKnownCommit(UncommittedPart part) {
+    return known.equals(Optional.of(part.transaction()));
   }
 }

@@ -191,6 +191,7 @@ final class Planner {
       case SNAPSHOT_BEYOND_STREAM, MISSING_CHUNKS, CHANGED_SNAPSHOT ->
           addByStream(badSnapshots, finding);
       case MISSING_COMMIT -> planCommit(finding);
+      case LOST_TRANSACTIONS -> planKnownCommit(finding);
       case EPOCHS_OUT_OF_ORDER -> planClearing(finding);
       case MISSING_EVENTS, PARTIAL_BATCH, FOREIGN_EPOCH, UNKNOWN_STREAM -> {
         if (restored) {
@@ -233,6 +234,12 @@ final class Planner {
         .ifPresentOrElse(
             transaction -> mends.add(new StoreCommit(List.of(finding), transaction)),
             () -> leave(finding, "not mended, since the stream has changed"));
+  }
+
+  private void planKnownCommit(Finding finding) {
+    reads
+        .get(keyspace -> keyspace.knownCommit().findMissing())
+        .ifPresent(transaction -> mends.add(new StoreCommit(List.of(finding), transaction)));
   }
 
   /** Accepts the loss of a stream's events, as the operator has asked with an option. */

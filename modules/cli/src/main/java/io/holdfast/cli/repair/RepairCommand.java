@@ -151,7 +151,7 @@ public final class RepairCommand extends KeyspaceCommand {
     Report verified = options.verify(keyspace, this::tell);
     LostDecisions decisions =
         LostDecisions.find(
-            reads, verified, new PassRunner(reads, options.scan().threads(), this::tell));
+            reads, verified, restored, new PassRunner(reads, options.scan().threads(), this::tell));
     requireNoneOpen(keyspace, decisions, beforeChanges);
     Report found = decisions.complete(verified);
     Plan plan = new Planner(reads, found, needsStoppedNodes(), restored, consent).plan();

@@ -75,6 +75,12 @@ public enum FindingKind {
       "Other rows show that 'transactions' has lost the decision about these events. Reads may fail, and a takeover may"
           + " delete the transaction's events in some of its streams.",
       "Load 'transactions' from the backup. If it is lost, run `holdfast repair`, which stores the commits that it can prove."),
+  LOST_TRANSACTIONS(
+      Level.DAMAGE,
+      Subject.TABLE,
+      "",
+      "The table lacks the commit that 'settings' names, so it was not restored whole. Nodes do not start.",
+      "Load 'transactions' from the backup. If it is lost, run `holdfast repair --restored`."),
   UNLOGGED_BATCH(
       Level.DAMAGE,
       Subject.STREAM,

@@ -6,12 +6,14 @@ import io.holdfast.cli.common.Pass;
 import io.holdfast.cli.common.PassRunner;
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.internal.cassandra.table.TokenRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
@@ -126,7 +128,23 @@ public final class Verification {
         chunks.compare(), // finds chunks without such a snapshot
         new UnloggedPass(reads, knowledge, logs, begins).unlogged(),
         new WriterPass(reads, knowledge).writers(),
-        new SubscriptionPass(reads, knowledge.findings()).subscriptions());
+        new SubscriptionPass(reads, knowledge.findings()).subscriptions(),
+        new Pass("Transactions", 1, index -> checkKnownCommit(knowledge.findings())));
+  }
+
+  /** Like a start, accepts a store whose streams were all removed. */
+  private void checkKnownCommit(Findings findings) {
+    Optional<UUID> lost = reads.get(keyspace -> keyspace.knownCommit().findMissing());
+    if (lost.isPresent()
+        && !reads.get(keyspace -> keyspace.scanStreams(TokenRange.part(0, 1)).next()).isEmpty()) {
+      findings.add(
+          new Finding(
+              FindingKind.LOST_TRANSACTIONS,
+              "transactions",
+              /* first= */ 0,
+              /* last= */ 0,
+              "transaction " + lost.get()));
+    }
   }
 
   /**

@@ -74,12 +74,9 @@ class LostTransactionsTest {
     try (Application node = startWithoutFeed()) {
       node.append("a", 1);
     }
-    UUID transaction = restore();
-    String remedy =
-        "INSERT INTO %s.transactions (transaction_id, committed) VALUES (%s, true)"
-            .formatted(scene.tool.keyspace(), transaction);
-    Scene.assertRefused(startWithoutFeed(), "table transactions", remedy);
-    scene.execute(remedy);
+    restore();
+    Scene.assertRefused(startWithoutFeed(), "table transactions", "repair --restored");
+    scene.run(0, REPAIR);
     try (Application node = startWithoutFeed()) {
       assertThat(node.append("b", 1)).isEqualTo(2);
     }
@@ -216,6 +213,39 @@ class LostTransactionsTest {
     scene.run(0, REPAIR);
     try (Application node = startWithoutFeed()) {
       assertThat(node.append("b", 1)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aRepairStoresTheKnownCommitAlthoughEventsFollowItsParts() throws Exception {
+    try (Application node = scene.start()) {
+      commit(node);
+      node.append("a", 1);
+      node.append("b", 1);
+    }
+    scene.replace("transactions");
+    assertThat(scene.run(1, "verify").out()).contains("lost-transactions");
+    scene.run(0, REPAIR);
+    scene.run(0, "verify");
+    try (Application node = scene.start()) {
+      assertThat(node.append("b", 1)).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aRepairKeepsTheLastPartOfATransactionThatAnOlderTableLacks() throws Exception {
+    UUID later;
+    try (Application node = startWithoutFeed()) {
+      commit(node);
+      get(node.store().appendAll(toStreams("c", "d")));
+      node.append("c", 1);
+      later = transactionOf(node, "d");
+    }
+    removeSeals();
+    scene.execute("DELETE FROM KS.transactions WHERE transaction_id = ?", later);
+    scene.run(0, REPAIR);
+    try (Application node = startWithoutFeed()) {
+      assertThat(node.append("d", 1)).isEqualTo(2);
     }
   }
 

@@ -54,9 +54,11 @@ import org.junit.jupiter.api.io.TempDir;
 class VerificationTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
-  /** All that a verification can find, but for the one that {@code CarelessRestoreTest} plants. */
+  /** All that a verification can find, but for those that {@code LostTransactionsTest} plants. */
   private static final Set<FindingKind> KINDS =
-      EnumSet.complementOf(EnumSet.of(FindingKind.DERIVED_ROWS, FindingKind.MISSING_COMMIT));
+      EnumSet.complementOf(
+          EnumSet.of(
+              FindingKind.DERIVED_ROWS, FindingKind.MISSING_COMMIT, FindingKind.LOST_TRANSACTIONS));
 
   private static final int FILTER_BYTES = 1 << 20;
 

@@ -124,8 +124,8 @@ public final class KnownCommit {
     String refusal =
         ("the table transactions lacks the commit of transaction %s, so nodes would delete acknowledged events."
                 + " Load the table from the same backup. If it is lost, run `holdfast repair --restored --apply`, which recovers the commits"
-                + " that other rows prove, and lists the rest. If this one is still missing after that repair, run: INSERT INTO %s.transactions (transaction_id, committed) VALUES (%s, true)")
-            .formatted(transaction, keyspace, transaction);
+                + " that other rows prove, and lists the rest")
+            .formatted(transaction);
     return findCommit("WHERE transaction_id = " + UUID.fromString(transaction))
         .thenApply(
             found -> {
