@@ -45,13 +45,13 @@ public final class CopiedAppends {
    * @param hasEvents whether it has a payload of the call, or its stream and condition in another
    *     store
    * @param isOwn whether it has the call's condition or metadata, which no rival can have
-   * @param isElsewhere whether it has reached another store than the wrapped one
+   * @param backend that of the store which it has reached
    */
   private record Copy(
       String streamId,
       boolean hasEvents,
       boolean isOwn,
-      boolean isElsewhere,
+      Object backend,
       CompletionStage<AppendAllOutcome> outcome) {
     boolean isWhole() {
       return hasEvents && isOwn;
@@ -156,13 +156,13 @@ public final class CopiedAppends {
       if (!batch.events().isEmpty()) {
         calls.addAll(IN_FLIGHT.holders(batch.expectedVersion()));
       }
-      calls.forEach(
-          call -> call.add(batch, StoreView.wrapsAnother(call.wrapper, backend), outcome));
+      calls.forEach(call -> call.add(batch, backend, outcome));
     }
   }
 
   private synchronized void add(
-      AppendBatchInput batch, boolean isElsewhere, CompletionStage<AppendAllOutcome> outcome) {
+      AppendBatchInput batch, Object backend, CompletionStage<AppendAllOutcome> outcome) {
+    boolean isElsewhere = StoreView.wrapsAnother(wrapper, backend);
     boolean isOwn = contents.contains(batch.expectedVersion());
     boolean hasEvents = isOwn && isElsewhere && streamIds.contains(batch.streamId());
     for (NewEvent<?> event : batch.events()) {
@@ -170,7 +170,7 @@ public final class CopiedAppends {
       isOwn |= contents.contains(event.metadata());
     }
     if (isOwn || copies.size() < MAX_COPIES) {
-      copies.add(new Copy(batch.streamId(), hasEvents, isOwn, isElsewhere, outcome));
+      copies.add(new Copy(batch.streamId(), hasEvents, isOwn, backend, outcome));
     }
   }
 
@@ -218,7 +218,7 @@ public final class CopiedAppends {
     boolean hasStreamId = streamIds.contains(copy.streamId());
     if (!(answer.outcome() instanceof AppendAllOutcome.Stored stored)) {
       return completedFuture(hasStreamId || copy.hasEvents());
-    } else if (hasStreamId && !hasRefusedTwin && !(copy.isElsewhere() && isAboutCall)) {
+    } else if (hasStreamId && !hasRefusedTwin && !(isAboutCall && isElsewhere(copy))) {
       return completedFuture(true);
     }
     // A wrapper that denies access to the stream refuses the read, too.
@@ -226,6 +226,11 @@ public final class CopiedAppends {
     return completedFuture(Objects.requireNonNull(stored.streams().get(copy.streamId())))
         .thenCompose(batch -> Stages.results(streamIds, id -> has(id, batch.events().get(0))))
         .handle((found, unreadable) -> unreadable == null ? found.contains(true) : ifUnreadable);
+  }
+
+  private boolean isElsewhere(Copy copy) {
+    return StoreView.wrapsAnother(wrapper, copy.backend())
+        || new Destination(wrapper, copy.streamId()).isOutside(copy.backend());
   }
 
   /** Makes both forms of read, because a wrapper may redirect only the one that its callers use. */

@@ -152,6 +152,11 @@ public final class Destination {
     return reached().isEmpty();
   }
 
+  /** Whether the stream is known to be in another store than that with this backend. */
+  boolean isOutside(Object backend) {
+    return !isHidden() && stores().stream().noneMatch(one -> one.backend().equals(backend));
+  }
+
   /** Whether the stream has this id in its store. */
   boolean hasId(String storedId) {
     return reached().stream().anyMatch(one -> one.streamId().orElse(streamId).equals(storedId));

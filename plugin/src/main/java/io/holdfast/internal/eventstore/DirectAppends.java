@@ -170,7 +170,7 @@ public final class DirectAppends {
     Call call = IN_FLIGHT.get(input);
     CompletionStage<AppendAllOutcome> outcome =
         call != null && call.includes(backend, input)
-            ? call.sent().send(input, append)
+            ? call.sent().send(input, append, call.store(), backend)
             : append.send(input);
     CopiedAppends.arrived(backend, input, outcome);
     return outcome;

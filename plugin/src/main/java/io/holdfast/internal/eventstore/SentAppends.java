@@ -7,6 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.RejectedException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +40,20 @@ final class SentAppends {
   private final List<String> streamIds;
   private final AppendToStreams call;
 
-  /** The outcome of each append; empty if it has failed with an exception of the application. */
+  /**
+   * @param outcome empty if the append has failed with an exception of the application
+   * @param isMirrored may call the wrapper, so it is asked only about a write that contradicts it
+   */
+  private record Sent(
+      CompletionStage<Optional<AppendAllOutcome>> outcome, BooleanSupplier isMirrored) {
+    CompletionStage<Optional<AppendAllOutcome>> ownOutcome() {
+      return outcome.thenApply(
+          done -> done.filter(one -> !(mayHaveWritten(one) && isMirrored.getAsBoolean())));
+    }
+  }
+
   @GuardedBy("this")
-  private final List<CompletionStage<Optional<AppendAllOutcome>>> sent = new ArrayList<>();
+  private final List<Sent> sent = new ArrayList<>();
 
   @GuardedBy("this")
   private boolean isRefused;
@@ -75,6 +88,17 @@ final class SentAppends {
 
   /** Sends an append, unless the wrapper has refused the call. */
   CompletionStage<AppendAllOutcome> send(AppendToStreams input, ForwardingEventStore.Append next) {
+    return send(input, next, /* isMirrored= */ () -> false);
+  }
+
+  /** The same for an append that has bypassed {@code next}, and may have reached any store. */
+  CompletionStage<AppendAllOutcome> send(
+      AppendToStreams input, ForwardingEventStore.Append next, EventStore wrapper, Object backend) {
+    return send(input, next, () -> new Destination(wrapper, streamId()).isOutside(backend));
+  }
+
+  private CompletionStage<AppendAllOutcome> send(
+      AppendToStreams input, ForwardingEventStore.Append next, BooleanSupplier isMirrored) {
     CompletableFuture<Optional<AppendAllOutcome>> written = new CompletableFuture<>();
     synchronized (this) {
       if (isRefused) {
@@ -85,7 +109,7 @@ final class SentAppends {
                     "a wrapper has already refused this append to stream '%s'; send it on before answering"
                         .formatted(streamId()))));
       }
-      sent.add(written);
+      sent.add(new Sent(written, isMirrored));
       for (AppendBatchInput own : call.batches()) {
         int events = eventsOf(input, own.streamId());
         isPartial |= events < own.events().size();
@@ -225,9 +249,13 @@ final class SentAppends {
     return isDiverted;
   }
 
+  private synchronized List<Sent> sent() {
+    return List.copyOf(sent);
+  }
+
   /** Waits for the appends in flight. */
-  private synchronized CompletionStage<List<AppendAllOutcome>> outcomes() {
-    return Stages.results(sent, one -> one)
+  private CompletionStage<List<AppendAllOutcome>> outcomes() {
+    return Stages.results(sent(), Sent::ownOutcome)
         .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
   }
 }

@@ -11,6 +11,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -125,10 +126,19 @@ final class UnrecognizedAppends {
     }
   }
 
-  /** Resumes the watch after the recognized append, which the wrapper may send again. */
-  void refused(AppendToStreams input, AppendAllOutcome refusal) {
-    add(input, completedFuture(WrittenEvents.by(refusal)), refusal.failure().orElseThrow());
-    watch();
+  /**
+   * Records the recognized append, in case it has reached another store. After a refusal, the watch
+   * resumes, because the wrapper may send it again.
+   */
+  void answered(AppendToStreams input, AppendAllOutcome outcome) {
+    boolean isRefused = outcome.writeStatus() == WriteStatus.NOT_STORED;
+    add(
+        input,
+        completedFuture(WrittenEvents.by(outcome)),
+        isRefused ? outcome.failure().orElseThrow() : null);
+    if (isRefused) {
+      watch();
+    }
   }
 
   private synchronized void add(

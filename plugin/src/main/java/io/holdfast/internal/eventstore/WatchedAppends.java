@@ -10,7 +10,6 @@ import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.internal.Stages;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,17 +31,17 @@ public final class WatchedAppends {
 
   private record Attempt(EventStore store, SentAppends sent, UnrecognizedAppends others) {
     CompletionStage<AppendAllOutcome> send(
-        AppendToStreams input, ForwardingEventStore.Append append) {
+        Object backend, AppendToStreams input, ForwardingEventStore.Append append) {
       others.recognized();
-      return Stages.unwrapped(
-          sent.send(input, append)
-              .thenApply(
-                  outcome -> {
-                    if (outcome.writeStatus() == WriteStatus.NOT_STORED) {
-                      others.refused(input, outcome);
-                    }
-                    return outcome;
-                  }));
+      ForwardingEventStore.Append recorded =
+          given ->
+              AppendOutcomes.outcomeOf(given, append)
+                  .thenApply(
+                      outcome -> {
+                        others.answered(given, outcome);
+                        return outcome;
+                      });
+      return sent.send(input, recorded, store, backend);
     }
   }
 
@@ -113,7 +112,7 @@ public final class WatchedAppends {
       Object backend, AppendToStreams input, ForwardingEventStore.Append append) {
     Attempt attempt = IN_FLIGHT.get(input);
     if (attempt != null && !StoreView.wrapsAnother(attempt.store(), backend)) {
-      return attempt.send(input, append);
+      return attempt.send(backend, input, append);
     }
     CompletionStage<AppendAllOutcome> outcome = DirectAppends.arrived(backend, input, append);
     UnrecognizedAppends.arrived(input, outcome);

@@ -398,6 +398,36 @@ class LateFailuresTest extends OnBothStores {
   }
 
   @Test
+  void theMirrorOfAProxyAcknowledgesNoRefusedAppend() {
+    EventStore mirror = InMemoryEventStore.of(Marked.class);
+    EventStore refusing =
+        proxy(
+            "appendBatch",
+            AppendBatchInput.class,
+            given ->
+                mirror
+                    .appendBatch(given)
+                    .thenCompose(done -> failedFuture(new RejectedException(stream, "forbidden"))));
+    failure(new Tally(refusing).service.handle(stream, new Marked(1)), RejectedException.class);
+    EventStore outer = new Wrapper.Checking(refusing, batch -> {}, /* shares= */ false);
+    failure(outer.appendBatch(input), RejectedException.class);
+  }
+
+  @Test
+  void aCommandIsRetriedIfOnlyTheMirrorOfAProxyHasStoredIt() {
+    EventStore mirror = InMemoryEventStore.of(Marked.class);
+    Tally tally =
+        new Tally(
+            proxy(
+                "appendBatch",
+                AppendBatchInput.class,
+                given -> mirror.tryAppend(given).thenCompose(done -> store.appendBatch(given))));
+    get(tally.service.handle(stream, new Marked(1)));
+    get(store.appendBatch(input));
+    assertThat(get(tally.service.handle(stream, new Marked(2))).version()).isEqualTo(3);
+  }
+
+  @Test
   void aCommandThatIsRoutedToAnotherStoreIsStoredOnce() {
     EventStore tenant = InMemoryEventStore.of(Marked.class);
     Tally tally =
