@@ -93,12 +93,12 @@ public final class Readiness {
         new Readiness((ExtendedActorSystem) system, settings, schemaVersion, outsiders);
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     Map<String, String> probeIds = settings.probeIds();
-    ActorRef nobody = readiness.system.provider().ignoreRef();
     // A message to a probe id, which is no stream's, makes the region look up the shard's home.
     BiConsumer<ActorRef, String> locate =
         (region, shard) -> {
           String probeId = probeIds.getOrDefault(shard, shard);
-          region.tell(new ShardingEnvelope<>(probeId, new Identify(0)), nobody);
+          // The answer is not needed, but another node would warn about ignoreRef as the sender.
+          var unused = readiness.ask(region, new ShardingEnvelope<>(probeId, new Identify(0)));
         };
     var usual = ClusterSharding.get(system).defaultShardAllocationStrategy(sharding);
     Duration interval = Duration.ofNanos(sharding.tuningParameters().rebalanceInterval().toNanos());
