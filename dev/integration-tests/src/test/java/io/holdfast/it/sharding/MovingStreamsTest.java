@@ -176,6 +176,8 @@ class MovingStreamsTest {
                       remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
                       cluster.downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
                       cluster.jmx.enabled = off
+                      # The nodes share a JVM. If it pauses, a stopping one would seem to be alone.
+                      cluster.failure-detector.acceptable-heartbeat-pause = 1 minute
                       coordinated-shutdown.run-by-jvm-shutdown-hook = off
                     }
                     %s
