@@ -94,6 +94,7 @@ abstract class ReadModelContract {
   final AtomicInteger calls = new AtomicInteger();
   HikariDataSource pool;
   private CutCommits commits;
+  private final List<JdbcReadModel> started = new ArrayList<>();
   EffectLog log;
   TypedStreams<Booking> bookings;
   JdbcReadModelBuilder builder;
@@ -161,20 +162,27 @@ abstract class ReadModelContract {
   }
 
   @AfterEach
-  void closePool() {
+  void stopModels() {
+    List<CompletionStage<Void>> ends =
+        started.stream().map(model -> model.subscription().stop()).toList();
     pool.close();
+    ends.forEach(end -> get(end));
   }
 
   JdbcReadModel start() {
-    return builder
-        .build(
+    return start(
+        builder.build(
             bookings,
             (connection, event) -> {
               calls.incrementAndGet();
               EffectLog.add(connection, event);
               then.handle(connection, event);
-            })
-        .start();
+            }));
+  }
+
+  private JdbcReadModel start(JdbcReadModel model) {
+    started.add(model.start());
+    return model;
   }
 
   AppendBatchResult append(String id, Booking... events) {
@@ -1143,7 +1151,8 @@ abstract class ReadModelContract {
     }
     try (HikariDataSource own = secondPool()) {
       JdbcReadModel model =
-          JdbcReadModel.of(
+          start(
+              JdbcReadModel.of(
                   own,
                   name,
                   bookings,
@@ -1151,8 +1160,7 @@ abstract class ReadModelContract {
                     enter(connection, home);
                     EffectLog.add(connection, event);
                     enter(connection, "INFORMATION_SCHEMA");
-                  })
-              .start();
+                  }));
       for (int seat = 1; seat <= 2; seat++) {
         append("a", new Booked(seat));
         assertComplete(model);
@@ -1208,7 +1216,7 @@ abstract class ReadModelContract {
                 await().until(() -> overlaps.get(round).getCount() == 0);
               }
             };
-        models.add(JdbcReadModel.of(strict, table, bookings, handler).start());
+        models.add(start(JdbcReadModel.of(strict, table, bookings, handler)));
         catchUp(models.get(nr));
       }
       for (int round = 1; round <= rounds; round++) {
