@@ -81,7 +81,7 @@ class StoppingNodeTest {
         leaver.system().terminate();
         get(hasNoRegion);
 
-        AppendEventInput late = AppendEventInput.of("Order|1", "Placed", Map.of());
+        var late = AppendEventInput.of("Order|1", "Placed", Map.of());
         assertThat(failure(leaver.store().append(late), UnavailableException.class))
             .hasMessageContaining("shuts down, and has given up its streams");
       } finally {
