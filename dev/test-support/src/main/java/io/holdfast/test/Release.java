@@ -34,7 +34,8 @@ public record Release(String commit) {
           new Release("00a1a07d"),
           new Release("a7b76198"),
           new Release("186bd455"),
-          new Release("a2bd545d"));
+          new Release("a2bd545d"),
+          new Release("37a8bd50"));
 
   private interface Content {
     void writeTo(Path folder) throws IOException;
