@@ -99,9 +99,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
       return Stages.all(
           all,
           storage ->
-              storage
-                  .probe(settings.timeout())
-                  .thenCompose(time -> storage.agreement().toBeReady()));
+              storage.probe(settings.timeout()).thenCompose(time -> storage.agreement().toSend()));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

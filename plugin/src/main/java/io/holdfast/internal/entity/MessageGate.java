@@ -110,10 +110,7 @@ final class MessageGate {
     if (cluster.state().members().isEmpty() && !cluster.isTerminated()) {
       Stages.after(JOIN_POLL).thenRun(this::decide);
     } else {
-      agreement
-          .toSend()
-          .thenCompose(admitted -> agreement.outsiders().withoutShards())
-          .whenComplete((allowed, refusal) -> release(refusal));
+      agreement.toSend().whenComplete((allowed, refusal) -> release(refusal));
     }
   }
 
@@ -129,11 +126,11 @@ final class MessageGate {
     }
   }
 
-  static void refuse(Object message, String reason) {
+  private static void refuse(Object message, String reason) {
     callerOf(message).ifPresent(caller -> caller.tell(new StreamReply.Unavailable(reason)));
   }
 
-  static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
+  private static Optional<org.apache.pekko.actor.typed.ActorRef<StreamReply.Unavailable>> callerOf(
       Object message) {
     if (message instanceof StreamCommand.Append command) {
       return Optional.of(command.replyTo().narrow());

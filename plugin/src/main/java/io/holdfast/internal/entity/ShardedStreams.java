@@ -403,7 +403,7 @@ public final class ShardedStreams implements Streams {
                     ? fromStorage(
                         storage
                             .probe(readTimeout)
-                            .thenCompose(time -> storage.agreement().toServe()))
+                            .thenCompose(time -> storage.agreement().toHost()))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
   }
 
@@ -445,8 +445,7 @@ public final class ShardedStreams implements Streams {
         system.classicSystem(),
         settings.failover(),
         () -> mayHost(system, settings),
-        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number),
-        storage.agreement().outsiders());
+        () -> storage.with(tables -> tables.settings().version()).thenApply(SchemaVersion::number));
   }
 
   @Override

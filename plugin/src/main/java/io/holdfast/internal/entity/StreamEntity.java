@@ -35,7 +35,6 @@ import io.holdfast.internal.query.StreamReader;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -92,7 +91,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
    *     it may stand still
    * @param turns limits the requests of all streams to the journal
    * @param mayHost completes if this node may serve streams
-   * @param outsiders by address, the proofs for which the requests of other members wait
    */
   record Environment(
       EventStoreSettings settings,
@@ -103,8 +101,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
       OpenTerms terms,
       CallQueue turns,
       Supplier<CompletionStage<Void>> mayHost,
-      Contact contact,
-      Supplier<Map<String, ? extends CompletionStage<Void>>> outsiders) {}
+      Contact contact) {}
 
   private static final StreamReply.Unavailable CUT_OFF =
       new StreamReply.Unavailable(
@@ -142,7 +139,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
   private final Admission admission = new Admission();
 
   private @Nullable AdvisoryLock lock;
-  private @Nullable HeldRequests held;
 
   private StreamPhase phase = new Unloaded(/* isTaken= */ false);
 
@@ -200,7 +196,7 @@ final class StreamEntity extends AbstractBehavior<Object> {
     return new Receive<>() {
       @Override
       public Behavior<Object> receiveMessage(Object message) {
-        return holdIfFromOutsider(message) ? Behaviors.same() : onMessage(message);
+        return onMessage(message);
       }
 
       @Override
@@ -208,14 +204,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
         return signal instanceof PostStop ? onPostStop() : Behaviors.unhandled();
       }
     };
-  }
-
-  private boolean holdIfFromOutsider(Object message) {
-    var proofs = environment.outsiders().get();
-    if (held == null && !proofs.isEmpty()) {
-      held = new HeldRequests(getContext(), environment.settings().maxPendingAppends());
-    }
-    return held != null && held.hold(message, proofs);
   }
 
   private Behavior<Object> onMessage(Object message) {
@@ -243,11 +231,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
       return this;
     } else if (message instanceof AdvisoryLock.Expired lease) {
       lock().expire(lease);
-      return this;
-    } else if (message instanceof HeldRequests.Decided decided) {
-      if (!stopping) { // So none of these requests stops the actor.
-        requireNonNull(held).release(decided).forEach(this::onMessage);
-      }
       return this;
     } else if (message instanceof StoredRead read) {
       return onRead(read);
@@ -708,9 +691,6 @@ final class StreamEntity extends AbstractBehavior<Object> {
     if (phase instanceof Writing writing) {
       String reason = "the node stopped while the stream was written";
       writing.request().fail(new StreamReply.Unknown(reason));
-    }
-    if (held != null) {
-      held.close();
     }
     if (lock != null) {
       lock.close();

@@ -61,12 +61,14 @@ public final class StreamHost {
 
   private static final class Hosts implements Extension {
     final ActorSystem<?> system;
+    private final ApplicationShards applicationShards;
 
     @GuardedBy("this")
     private final Map<String, StreamHost> byEntityType = new HashMap<>();
 
     Hosts(ActorSystem<?> system) {
       this.system = system;
+      this.applicationShards = new ApplicationShards(system.classicSystem());
     }
 
     synchronized StreamHost start(EventStoreSettings settings, @Nullable InstantSource clock) {
@@ -76,8 +78,10 @@ public final class StreamHost {
         return hosted;
       }
       checkSettings(system, settings);
+      applicationShards.exclude(settings.entityType());
       StreamHost begun =
           new StreamHost(system, settings, clock == null ? InstantSource.system() : clock);
+      begun.agreement.whenRefused().thenRun(applicationShards::giveUp);
       byEntityType.put(settings.entityType(), begun);
       return begun;
     }
@@ -131,8 +135,7 @@ public final class StreamHost {
         region,
         streamId -> StreamEntity.create(streamId, environment, /* shard= */ null), // a stand-in
         DISPATCHER_PATH,
-        () -> ShardedStreams.mayHost(system, settings),
-        agreement.outsiders());
+        () -> ShardedStreams.mayHost(system, settings));
     this.requests =
         new StreamRequests(
             handoffs,
@@ -159,8 +162,7 @@ public final class StreamHost {
         termsOfEvictedActors,
         journalRequests,
         agreement::toHost,
-        ShardedStreams.contact(system, settings),
-        agreement.outsiders()::proofs);
+        ShardedStreams.contact(system, settings));
   }
 
   private ActorRef startRegion(StreamEntity.Environment environment) {

@@ -4,7 +4,6 @@ package io.holdfast.internal.failover;
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.internal.fitness.Agreement;
-import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +15,6 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.sharding.typed.ShardingEnvelope;
 
 /**
@@ -45,9 +43,6 @@ public final class Failover {
   /** The shards whose requests bypass Cluster Sharding. */
   private volatile Map<String, Route> routes = Map.of();
 
-  /** The route of all other shards. */
-  private volatile Supplier<Route> defaultRoute = () -> Route.SHARDING;
-
   private volatile boolean hasStrangers;
   private volatile ActorRef failoverActor;
   private volatile ActorRef standIns;
@@ -69,8 +64,7 @@ public final class Failover {
       ActorRef region,
       Function<String, Behavior<StreamCommand>> entity,
       String dispatcherPath,
-      Supplier<CompletionStage<Void>> connect,
-      Outsiders outsiders) {
+      Supplier<CompletionStage<Void>> connect) {
     if (settings.isOn()) {
       standIns =
           system.systemActorOf(
@@ -78,14 +72,10 @@ public final class Failover {
                       StandIns.class, () -> new StandIns(this, region, entity, dispatcherPath))
                   .withDispatcher(dispatcherPath),
               settings.standInsName());
-      Route here =
-          new Route(Route.Kind.STAND_IN, Membership.idOf(Cluster.get(system).selfMember()));
-      defaultRoute = () -> outsiders.mayHaveShards() ? here : Route.SHARDING;
       failoverActor =
           system.systemActorOf(
               PortableCalls.props(
-                      FailoverActor.class,
-                      () -> new FailoverActor(this, region, connect, outsiders))
+                      FailoverActor.class, () -> new FailoverActor(this, region, connect))
                   // Callbacks of the application must not delay the reports.
                   .withDispatcher("pekko.actor.internal-dispatcher"),
               settings.actorName());
@@ -104,9 +94,7 @@ public final class Failover {
             Integer.toString(settings.numberOfShards()),
             "pekko.cluster.sharding.guardian-name",
             guardian),
-        settings.readinessName(),
-        settings.clusterTimeout(),
-        settings.isOn() && (role.isEmpty() || Cluster.get(system).getSelfRoles().contains(role)));
+        settings.clusterTimeout());
   }
 
   public LocalStreams local() {
@@ -120,8 +108,8 @@ public final class Failover {
   public Route routeOf(String streamId) {
     Map<String, Route> diverted = routes;
     return diverted.isEmpty()
-        ? defaultRoute.get()
-        : diverted.getOrDefault(settings.shardOf(streamId), defaultRoute.get());
+        ? Route.SHARDING
+        : diverted.getOrDefault(settings.shardOf(streamId), Route.SHARDING);
   }
 
   /** Takes the requests whose routes name a node. */

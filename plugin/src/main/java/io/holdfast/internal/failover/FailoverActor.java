@@ -9,7 +9,6 @@ import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.failover.RoutingRule.All;
 import io.holdfast.internal.failover.RoutingRule.Divert;
 import io.holdfast.internal.failover.RoutingRule.View;
-import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.MessageCases;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +71,6 @@ final class FailoverActor extends AbstractActorWithTimers {
   private final LocalStreams localStreams;
   private final ActorRef region;
   private final Supplier<CompletionStage<Void>> connect;
-  private final Outsiders outsiders;
   private final RoutingRule rule;
   private final ShardProbes probes;
 
@@ -86,12 +84,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   private boolean hasSeenLoss; // Whether this node has ever made its shards unconfirmed.
   private long ticks;
 
-  FailoverActor(
-      Failover failover,
-      ActorRef region,
-      Supplier<CompletionStage<Void>> connect,
-      Outsiders outsiders) {
-    this.outsiders = outsiders;
+  FailoverActor(Failover failover, ActorRef region, Supplier<CompletionStage<Void>> connect) {
     this.failover = failover;
     this.settings = failover.settings;
     this.localStreams = failover.local();
@@ -119,12 +112,9 @@ final class FailoverActor extends AbstractActorWithTimers {
     ping();
     updateMembership(now);
     updatePeers();
-    if (outsiders.mayHaveShards()) {
-      unconfirmAllShards();
-    }
     if (isFailingOver()) {
       RoutingRule.voters(view()).forEach(this::askForReport); // Step 2.
-      if (membership.suspects().isEmpty() && !outsiders.mayHaveShards()) { // Step 4.
+      if (membership.suspects().isEmpty()) { // Step 4.
         probes.sendDue(now, id -> region.tell(new ShardRegion.StartEntity(id), getSelf()));
       }
     }
@@ -153,14 +143,7 @@ final class FailoverActor extends AbstractActorWithTimers {
   }
 
   private View view() {
-    Set<String> ofThisStore = new HashSet<>(peers.ids());
-    ofThisStore.removeIf(id -> outsiders.addresses().contains(Node.addressOf(id)));
-    List<Node> members = new ArrayList<>(membership.members());
-    // In a partition, outsiders count for the split brain resolver.
-    if (outsiders.mayHaveShards() && membership.suspects().isEmpty()) {
-      members.removeIf(node -> outsiders.addresses().contains(Node.addressOf(node.id())));
-    }
-    return new View(members, membership.suspects(), ofThisStore, reports);
+    return new View(membership.members(), membership.suspects(), peers.ids(), reports);
   }
 
   private void updateMembership(long now) {

@@ -7,8 +7,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
-import io.holdfast.internal.fitness.Agreement;
-import io.holdfast.internal.fitness.Outsiders;
 import io.holdfast.internal.pekko.MessageCases;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.net.URLEncoder;
@@ -47,29 +45,24 @@ public final class Readiness {
     READY,
     UNKNOWN,
     STOPPING,
-    UNREADY,
-    /** See {@link Outsiders}. It would acknowledge appends in another store. */
-    OUTSIDER
+    UNREADY
   }
 
   /** The schema version of the builds that have a failover, but not the actor of this class. */
   private static final int FAILOVER_VERSION = 8;
 
-  private static final String QUESTION = Agreement.READY;
+  private static final String QUESTION = "ready";
 
   private final ExtendedActorSystem system;
   private final String name;
   private final String formerFailover;
   private final Duration timeout;
   private final Supplier<CompletionStage<Integer>> schemaVersion;
-  private final Outsiders outsiders;
 
   private Readiness(
       ExtendedActorSystem system,
       FailoverSettings settings,
-      Supplier<CompletionStage<Integer>> schemaVersion,
-      Outsiders outsiders) {
-    this.outsiders = outsiders;
+      Supplier<CompletionStage<Integer>> schemaVersion) {
     this.system = system;
     this.name = settings.readinessName();
     this.formerFailover = "holdfast-failover-" + URLEncoder.encode(settings.entityType(), UTF_8);
@@ -87,10 +80,8 @@ public final class Readiness {
       ActorSystem system,
       FailoverSettings settings,
       Supplier<CompletionStage<?>> connect,
-      Supplier<CompletionStage<Integer>> schemaVersion,
-      Outsiders outsiders) {
-    Readiness readiness =
-        new Readiness((ExtendedActorSystem) system, settings, schemaVersion, outsiders);
+      Supplier<CompletionStage<Integer>> schemaVersion) {
+    Readiness readiness = new Readiness((ExtendedActorSystem) system, settings, schemaVersion);
     ClusterShardingSettings sharding = ClusterShardingSettings.create(system);
     Map<String, String> probeIds = settings.probeIds();
     // A message to a probe id, which is no stream's, makes the region look up the shard's home.
@@ -119,21 +110,9 @@ public final class Readiness {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? ask(found.get(), QUESTION)
-                        .thenCompose(answer -> confirm(region, (Boolean) answer))
+                    ? ask(found.get(), QUESTION).thenApply(answer -> state((Boolean) answer))
                     : schemaVersion.get().thenCompose(version -> ofEarlierBuild(region, version)))
-        .exceptionally(failure -> State.UNKNOWN)
-        .thenApply(
-            state ->
-                outsiders.addresses().contains(region.path().address().toString())
-                    ? State.OUTSIDER
-                    : state);
-  }
-
-  private CompletionStage<State> confirm(ActorRef region, boolean isReady) {
-    return isReady
-        ? outsiders.mayHost(region.path().address()).thenApply(Readiness::state)
-        : completedFuture(State.UNREADY);
+        .exceptionally(failure -> State.UNKNOWN);
   }
 
   private CompletionStage<State> ofEarlierBuild(ActorRef region, int version) {

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Compares this node's store with that of the other members. With an event store, the node must be
  * <em>admitted</em> by the {@link AgreementRule} before it serves a stream or sends to one. That
  * happens once, so an append pays nothing for it. A refused node is {@linkplain Fitness#shutOut
- * shut out}. Otherwise it would take the cluster over when the others restart.
+ * shut out}. Otherwise it would take the cluster over when the others restart. Members of releases
+ * before 37a8bd50 tell no values, and count as agreeing.
  *
  * <p>Journals of different stores may share a cluster on purpose, so they only report it.
  * Thread-safe.
@@ -49,9 +50,6 @@ public final class Agreement {
   public static final String STORE_ID = "the store's id";
   public static final String ENTITY_TYPE = "event-store.entity-type";
   public static final String ROLE = "event-store.role";
-
-  /** The question to a node's readiness actor, which every member with an event store answers. */
-  public static final String READY = "ready";
 
   /**
    * The store to which this node has connected.
@@ -70,12 +68,9 @@ public final class Agreement {
   /**
    * The event store of this node.
    *
-   * @param readinessActor the name of the actor that answers {@link #READY}
    * @param timeout how long a request waits for the other members
-   * @param canStandIn whether its calls can bypass Cluster Sharding
    */
-  public record Placement(
-      Map<String, String> values, String readinessActor, Duration timeout, boolean canStandIn) {}
+  public record Placement(Map<String, String> values, Duration timeout) {}
 
   private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(1);
   private static final String VALUES = "values";
@@ -88,7 +83,7 @@ public final class Agreement {
   private final Supplier<CompletionStage<?>> connect;
   private final OtherMembers members;
   private final KnownWrites writes;
-  private final Outsiders outsiders;
+  private final CompletableFuture<Void> refused = new CompletableFuture<>();
 
   /** The members that were seen in this node's table {@code nodes}, and so use no clone. */
   private final Set<String> listedMembers = ConcurrentHashMap.newKeySet();
@@ -96,8 +91,6 @@ public final class Agreement {
   private volatile @Nullable Store store;
   private volatile @Nullable Placement placement;
   private volatile Stage stage = Stage.IDLE;
-  private volatile Optional<Verdict> suspension = Optional.empty();
-  private volatile long suspendedNanos;
   private volatile CompletableFuture<Void> nextVerdict = new CompletableFuture<>();
 
   @GuardedBy("this")
@@ -116,11 +109,6 @@ public final class Agreement {
     this.connect = connect;
     this.members = new OtherMembers(system);
     this.writes = writes;
-    this.outsiders = new Outsiders(members, fitness);
-  }
-
-  public Outsiders outsiders() {
-    return outsiders;
   }
 
   public synchronized void connected(Store found) {
@@ -145,9 +133,8 @@ public final class Agreement {
       isAnswering = true;
     }
     Store found = store;
-    Placement wanted = placement;
-    if (found != null && wanted != null) {
-      askUntilDecided(found, wanted);
+    if (found != null && placement != null) {
+      askUntilDecided(found, /* misses= */ Map.of());
     }
   }
 
@@ -171,31 +158,17 @@ public final class Agreement {
         .thenCompose(decided -> toHost());
   }
 
-  /** Like {@link #toHost}, but also waits while a call could reach one of the {@link Outsiders}. */
-  public CompletionStage<Void> toServe() {
-    return canStandIn() ? toHost() : toHost().thenCompose(fit -> outsiders.withoutShards());
-  }
-
-  private boolean canStandIn() {
-    Placement wanted = placement;
-    return wanted != null && wanted.canStandIn();
-  }
-
   /**
-   * Like {@link #toServe}, but a node without other members need not wait: its requests stay here.
+   * Like {@link #toHost}, but a node without other members need not wait: its requests stay here.
    */
   public CompletionStage<Void> toSend() {
-    return isStartingAlone() ? ALLOWED : toServe();
-  }
-
-  /** Like {@link #toSend}, but a node stays ready while its calls only wait for an outsider. */
-  public CompletionStage<Void> toBeReady() {
-    return isStartingAlone() || canStandIn() ? toSend() : toHost().thenRun(outsiders::checkOverdue);
-  }
-
-  private boolean isStartingAlone() {
     boolean isWaiting = stage != Stage.ADMITTED && placement != null && fitness.refusal().isEmpty();
-    return isWaiting && members.all().isEmpty();
+    return isWaiting && members.all().isEmpty() ? ALLOWED : toHost();
+  }
+
+  /** Completes if this node turns out to differ from the members. That lasts until its restart. */
+  public CompletionStage<Void> whenRefused() {
+    return refused;
   }
 
   private static StorageException undecided(Throwable timeout) {
@@ -205,54 +178,55 @@ public final class Agreement {
         timeout);
   }
 
-  private void askUntilDecided(Store found, Placement wanted) {
+  private void askUntilDecided(Store found, Map<String, Integer> misses) {
     stage = Stage.CANDIDATE;
     var unused =
         completedFuture(found)
-            .thenCompose(same -> ask(found, wanted))
-            .whenComplete(
-                (verdict, failure) -> {
-                  if (failure == null && verdict.kind() != AgreementRule.Kind.RETRY) {
-                    carryOut(verdict);
-                  }
-                  if (stage != Stage.ADMITTED) {
-                    stage = Stage.IDLE;
-                    if (fitness.refusal().isPresent()) {
-                      wakeCallers();
-                    }
-                    if (!fitness.isShutOut() && !system.whenTerminated().isCompleted()) {
-                      Stages.after(backoff()).thenRun(() -> askUntilDecided(found, wanted));
-                    }
-                  }
-                });
+            .thenCompose(same -> ask(found, misses))
+            .exceptionally(failure -> Verdict.RETRY)
+            .thenAccept(verdict -> carryOut(found, verdict));
+  }
+
+  private void carryOut(Store found, Verdict verdict) {
+    stage = verdict.kind() == AgreementRule.Kind.ADMIT ? Stage.ADMITTED : Stage.IDLE;
+    if (verdict.kind() == AgreementRule.Kind.REFUSE) {
+      fitness.shutOut(
+          "This node differs from member %s, which already uses the cluster's streams: %s. So this node serves no requests. Correct its configuration, and restart it. If the other members are wrong, or the change is intended, stop all nodes first"
+              .formatted(verdict.member(), String.join("; ", verdict.differences())));
+      refused.completeAsync(() -> null, SharedThreads.workers());
+    }
+    if (stage == Stage.ADMITTED || fitness.refusal().isPresent()) {
+      wakeCallers();
+    }
+    if (stage == Stage.IDLE && !fitness.isShutOut() && !system.whenTerminated().isCompleted()) {
+      Stages.after(backoff(verdict)).thenRun(() -> askUntilDecided(found, verdict.misses()));
+    }
   }
 
   /** Random, so that one of two differing candidates comes first. */
-  private Duration backoff() {
-    boolean isJoining = members.all().isEmpty() && suspension.isEmpty();
-    return Duration.ofMillis(isJoining ? 50 : ThreadLocalRandom.current().nextInt(100, 700));
+  private Duration backoff(Verdict last) {
+    boolean isUrgent = members.all().isEmpty() || !last.misses().isEmpty();
+    return Duration.ofMillis(isUrgent ? 50 : ThreadLocalRandom.current().nextInt(100, 700));
   }
 
-  private CompletionStage<Verdict> ask(Store found, Placement wanted) {
+  private CompletionStage<Verdict> ask(Store found, Map<String, Integer> misses) {
     boolean isKnown = members.knowThisNode();
     List<Member> asked = members.all();
     return members
-        .askEach(asked, member -> standingOf(member, wanted, VALUES_AND_LISTING))
+        .askEach(asked, member -> standingOf(member, VALUES_AND_LISTING))
         .thenCompose(
             answers -> {
               boolean isComplete = isKnown && answers.size() == asked.size();
               CompletionStage<Set<String>> listed =
-                  suspension.isPresent()
-                          || answers.values().stream().anyMatch(one -> one.stage() != Stage.IDLE)
+                  answers.values().stream().anyMatch(one -> one.stage() != Stage.IDLE)
                       ? listedOrOnSameServer(found, answers)
                       : completedFuture(Set.of());
               return listed
-                  .thenApply(
-                      ids -> AgreementRule.decide(own(), answers, isComplete, ids, suspension))
+                  .thenApply(ids -> AgreementRule.decide(own(), answers, isComplete, ids, misses))
                   .thenCompose(
                       verdict ->
                           verdict.kind() == AgreementRule.Kind.ADMIT
-                              ? beforeAdmission(found, wanted, answers).thenApply(done -> verdict)
+                              ? beforeAdmission(found, answers).thenApply(done -> verdict)
                               : completedFuture(verdict));
             });
   }
@@ -277,16 +251,9 @@ public final class Agreement {
   }
 
   /** The members may not have noticed a loss yet, and this node would take their streams. */
-  private CompletionStage<Void> beforeAdmission(
-      Store found, Placement wanted, Map<String, Standing> answers) {
+  private CompletionStage<Void> beforeAdmission(Store found, Map<String, Standing> answers) {
     answers.forEach((member, answer) -> learn(found, member, answer, /* isAdmitted= */ true));
-    var sources =
-        new Outsiders.Sources(
-            member -> standingOf(member, wanted, VALUES),
-            found.listed(),
-            wanted.values().getOrDefault(ROLE, ""));
-    return (answers.isEmpty() ? ALLOWED : found.findWrites().get())
-        .thenCompose(intact -> outsiders.watch(sources));
+    return answers.isEmpty() ? ALLOWED : found.findWrites().get();
   }
 
   /** A clone has the same history. Only an admission or the table {@code nodes} rules it out. */
@@ -345,11 +312,9 @@ public final class Agreement {
     return members.askEach(
         members.all(),
         member ->
-            members
-                .ask(member, name, VALUES)
+            standingOf(member, VALUES)
                 .thenApply(
-                    answer -> {
-                      Standing standing = (Standing) answer.orElse(Standing.NONE);
+                    standing -> {
                       Store found = store;
                       if (found != null) {
                         learn(found, OtherMembers.idOf(member), standing, stage == Stage.ADMITTED);
@@ -358,49 +323,10 @@ public final class Agreement {
                     }));
   }
 
-  private CompletionStage<Standing> standingOf(Member member, Placement wanted, String question) {
+  private CompletionStage<Standing> standingOf(Member member, String question) {
     return members
         .ask(member, name, question)
-        .thenCompose(
-            answer ->
-                answer.isPresent()
-                    ? completedFuture((Standing) answer.get())
-                    : members
-                        .ask(member, wanted.readinessActor(), READY)
-                        .thenApply(
-                            ready ->
-                                ready.equals(Optional.of(true)) ? Standing.FORMER : Standing.NONE));
-  }
-
-  private void carryOut(Verdict verdict) {
-    String reason =
-        "This node differs from member %s, which already uses the cluster's streams: %s. So this node serves no requests. Correct its configuration, and restart it. If the other members are wrong, or the change is intended, stop all nodes first"
-            .formatted(verdict.member(), String.join("; ", verdict.differences()));
-    if (verdict.kind() == AgreementRule.Kind.ADMIT) {
-      stage = Stage.ADMITTED;
-      fitness.suspend(Fitness.Check.PROOF, Optional.empty());
-      fitness.suspend(Fitness.Check.AGREEMENT, Optional.empty());
-    } else if (verdict.kind() == AgreementRule.Kind.SUSPEND) {
-      suspend(verdict, reason);
-    } else {
-      fitness.shutOut(reason);
-    }
-    wakeCallers();
-  }
-
-  /** A correct member may have failed to write its row, so the alert waits for its next attempt. */
-  private void suspend(Verdict verdict, String reason) {
-    if (suspension.isEmpty()) {
-      suspendedNanos = System.nanoTime();
-      fitness.suspend(
-          Fitness.Check.PROOF,
-          Optional.of(
-              "This node serves no requests until its table 'nodes' lists member %s. If this lasts, check that both use the same keyspace and Cassandra"
-                  .formatted(verdict.member())));
-    } else if (System.nanoTime() - suspendedNanos > Outsiders.PROOF_TIMEOUT.toNanos()) {
-      fitness.suspend(Fitness.Check.AGREEMENT, Optional.of(reason));
-    }
-    suspension = Optional.of(verdict);
+        .thenApply(answer -> (Standing) answer.orElse(Standing.NONE));
   }
 
   private void wakeCallers() {
@@ -419,7 +345,7 @@ public final class Agreement {
       askMembers()
           .thenAccept(
               answers -> {
-                fitness.warn(Problem.STORES_DIFFER, otherStore(answers).or(outsiders::problem));
+                fitness.warn(Problem.STORES_DIFFER, otherStore(answers));
                 recordListed(found, answers);
               });
     }
@@ -468,11 +394,8 @@ public final class Agreement {
         found
             .listed()
             .get()
-            .thenCompose(
-                ids ->
-                    ids.contains(members.ownId())
-                        ? completedFuture(own(Listing.FOUND, /* server= */ null))
-                        : found.servers().any().thenApply(server -> own(Listing.ABSENT, server)));
+            .thenApply(ids -> ids.contains(members.ownId()) ? Listing.FOUND : Listing.ABSENT)
+            .thenCombine(found.servers().any(), this::own);
     return Stages.within(OtherMembers.TIMEOUT.dividedBy(2), Stages.unwrapped(read), late -> late)
         .exceptionally(failure -> own(Listing.UNKNOWN, /* server= */ null));
   }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fitness;
 
+import io.holdfast.internal.fitness.Standing.Listing;
 import io.holdfast.internal.fitness.Standing.Stage;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -17,81 +18,76 @@ import java.util.TreeMap;
  * the other. If they differ, it withdraws and asks again.
  *
  * <p>A clone has all values of its original. But only the original's table {@code nodes} lists the
- * members that run on it. A member without a row counts as listed if both reach the same
- * {@linkplain Servers Cassandra process}.
+ * members that run on it. A member also counts as listed if both reach the same {@linkplain Servers
+ * Cassandra process}. It is a <em>miss</em> if a member finds its row, and this node then does not.
+ * One miss proves nothing, because the row may have gone in between.
  */
 final class AgreementRule {
   enum Kind {
     ADMIT,
     /** Nothing is known to be wrong. */
     RETRY,
-    /**
-     * The node's store does not list a member that {@linkplain Standing#FORMER tells no values},
-     * whose row may only have expired. It lasts until that member is listed, or an admitted member
-     * agrees. Otherwise the node would take the cluster over when that member leaves.
-     */
-    SUSPEND,
     REFUSE
   }
 
-  /** {@code member} is the one that has caused the verdict, if any. */
-  record Verdict(Kind kind, String member, List<String> differences) {}
+  /**
+   * @param member the one that has caused a refusal
+   * @param misses by admitted member, the consecutive rounds up to this one that had a miss
+   */
+  record Verdict(Kind kind, String member, List<String> differences, Map<String, Integer> misses) {
+    static final Verdict RETRY = new Verdict(Kind.RETRY, "", List.of(), Map.of());
+  }
+
+  /**
+   * In one store, a row can expire before the first read, and its member can renew it and then stop
+   * before the second. But a member that has stopped finds no row, and a renewed row lasts a
+   * minute. So after three misses, the row was in the member's table while this node's lacked it.
+   */
+  static final int MISSES_OF_A_CLONE = 3;
 
   private static final String UNLISTED =
       "the table 'nodes' does not list that member, so it uses another keyspace or another Cassandra";
 
   private AgreementRule() {}
 
-  /** For a node that is not suspended. */
-  static Verdict decide(
-      Standing own, Map<String, Standing> answers, boolean isComplete, Set<String> listed) {
-    return decide(own, answers, isComplete, listed, Optional.empty());
-  }
-
   /**
    * @param answers by member
    * @param isComplete whether all members know this node, and have answered
    * @param listed the members that count as listed for this node, read after the answers
-   * @param suspension the last verdict that has suspended this node
+   * @param earlierMisses those of the previous round's verdict; none if that round has failed
    */
   static Verdict decide(
       Standing own,
       Map<String, Standing> answers,
       boolean isComplete,
       Set<String> listed,
-      Optional<Verdict> suspension) {
-    Verdict verdict =
-        suspension
-            .filter(earlier -> !listed.contains(earlier.member()))
-            .orElseGet(() -> new Verdict(isComplete ? Kind.ADMIT : Kind.RETRY, "", List.of()));
+      Map<String, Integer> earlierMisses) {
+    Map<String, Integer> misses = new HashMap<>();
     boolean hasSponsor = false;
+    boolean isUnopposed = isComplete;
     for (Map.Entry<String, Standing> answer : new TreeMap<>(answers).entrySet()) {
       String member = answer.getKey();
       Standing other = answer.getValue();
       if (other.stage() == Stage.IDLE || !own.concerns(other)) {
         continue;
       }
+      boolean isAdmitted = other.stage() == Stage.ADMITTED;
       List<String> differences = own.differences(other);
-      if (differences.isEmpty() && !listed.contains(member)) {
-        if (other.listing() != Standing.Listing.FOUND) {
-          // It may use a clone, or its row may have expired. Only another member can tell.
-          if (verdict.kind() == Kind.ADMIT) {
-            verdict = new Verdict(Kind.RETRY, member, List.of());
-          }
-          continue;
-        }
-        differences = List.of(UNLISTED);
+      if (differences.isEmpty() && listed.contains(member)) {
+        hasSponsor |= isAdmitted;
+        continue;
       }
-      if (differences.isEmpty()) {
-        hasSponsor |= other.stage() == Stage.ADMITTED;
-      } else if (other.equals(Standing.FORMER)) {
-        verdict = new Verdict(Kind.SUSPEND, member, differences);
-      } else if (other.stage() == Stage.ADMITTED) {
-        return new Verdict(Kind.REFUSE, member, differences);
-      } else if (verdict.kind() == Kind.ADMIT) {
-        verdict = new Verdict(Kind.RETRY, member, differences);
+      isUnopposed = false;
+      if (isAdmitted && !differences.isEmpty()) {
+        return new Verdict(Kind.REFUSE, member, differences, Map.of());
+      } else if (isAdmitted && other.listing() == Listing.FOUND) {
+        int count = earlierMisses.getOrDefault(member, 0) + 1;
+        if (count >= MISSES_OF_A_CLONE) {
+          return new Verdict(Kind.REFUSE, member, List.of(UNLISTED), Map.of());
+        }
+        misses.put(member, count);
       }
     }
-    return hasSponsor ? new Verdict(Kind.ADMIT, "", List.of()) : verdict;
+    return new Verdict(hasSponsor || isUnopposed ? Kind.ADMIT : Kind.RETRY, "", List.of(), misses);
   }
 }

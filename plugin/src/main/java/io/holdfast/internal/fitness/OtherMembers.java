@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorSystem;
@@ -52,15 +51,6 @@ record OtherMembers(ActorSystem system) {
                     && Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(member.status()));
   }
 
-  /** The member that runs the shard coordinator of a role; empty if that is this node. */
-  Optional<Member> coordinator(String role) {
-    Member self = Cluster.get(system).selfMember();
-    return Stream.concat(all().stream(), Stream.of(self))
-        .filter(member -> role.isEmpty() || member.hasRole(role))
-        .min(Member.ageOrdering())
-        .filter(oldest -> !oldest.equals(self));
-  }
-
   String ownId() {
     return idOf(Cluster.get(system).selfMember());
   }
@@ -70,7 +60,7 @@ record OtherMembers(ActorSystem system) {
     return member.address() + "#" + member.uniqueAddress().longUid();
   }
 
-  List<Member> reachable(List<Member> members) {
+  private List<Member> reachable(List<Member> members) {
     Set<Member> unreachable = Cluster.get(system).state().getUnreachable();
     return members.stream().filter(member -> !unreachable.contains(member)).toList();
   }

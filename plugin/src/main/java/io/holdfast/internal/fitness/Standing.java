@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     store
  * @param listing whether it has just found its own row in the table {@code nodes}
  * @param writes null unless it is connected
- * @param server null unless it has looked for its row in vain
+ * @param server null unless it has looked for its row. Release 37a8bd50 tells it only without a row
  */
 record Standing(
     Stage stage,
@@ -50,13 +50,9 @@ record Standing(
   /** A member that has no say: it has not started the store, or is shut out. */
   static final Standing NONE = new Standing(Stage.IDLE, Map.of(), Map.of(), Listing.ABSENT);
 
-  /** A connected event store that takes no part in the agreement, and so tells no values. */
-  static final Standing FORMER = new Standing(Stage.ADMITTED, Map.of(), Map.of(), Listing.FOUND);
-
   /** Whether both are meant to have the same streams. Separate services may share a cluster. */
   boolean concerns(Standing other) {
-    return other.equals(FORMER)
-        || agree(placement, other.placement, Agreement.ENTITY_TYPE)
+    return agree(placement, other.placement, Agreement.ENTITY_TYPE)
         || (agree(store, other.store, Agreement.STORE_ID)
             && agree(placement, other.placement, Agreement.ROLE));
   }

@@ -35,7 +35,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -92,8 +91,7 @@ class StreamEntityTest {
                 terms,
                 CallQueue.unlimited(),
                 () -> CompletableFuture.completedFuture(null),
-                new Contact(),
-                Map::of),
+                new Contact()),
             system.ignoreRef()),
         name,
         Props.empty());

@@ -5,13 +5,13 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.internal.fitness.AgreementRule.Kind;
+import io.holdfast.internal.fitness.AgreementRule.Verdict;
 import io.holdfast.internal.fitness.Standing.Listing;
 import io.holdfast.internal.fitness.Standing.Stage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -21,11 +21,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Interleaves the questions of nodes on a store, on its clone and on another store, and loses some.
- * Admitted nodes must have one store, and a node is refused only if it has another. All nodes know
- * each other, as members that are up do.
+ * Admitted nodes that run must have one store, and only an admitted node of another store causes a
+ * refusal. All nodes know each other, as members that are up do. Nodes stop, and their rows expire.
+ * A row expires only once, because a renewed row outlasts a round of questions.
  */
 class AgreementSearchTest {
-  private static final int CLUSTERS = 1_000;
+  private static final int CLUSTERS = 10_000;
   private static final int STEPS = 60;
 
   enum Bug {
@@ -35,6 +36,8 @@ class AgreementSearchTest {
     TRUSTS_EQUAL_IDS,
     TRUSTS_A_MEMBER_WITHOUT_A_ROW,
     REFUSES_FOR_A_MISSING_ROW,
+    REFUSES_AT_THE_FIRST_MISS,
+    REFUSES_AT_THE_SECOND_MISS,
     YIELDS_TO_A_CANDIDATE
   }
 
@@ -47,8 +50,11 @@ class AgreementSearchTest {
     final Map<String, Standing> answers = new HashMap<>();
     final List<Member> unasked = new ArrayList<>();
     Stage stage = Stage.IDLE;
-    boolean isRefused;
+    Verdict verdict = Verdict.RETRY;
+    int asked;
     boolean hasRow;
+    boolean hasExpired;
+    boolean isStopped;
 
     Member(String id, int store) {
       this.id = id;
@@ -77,33 +83,70 @@ class AgreementSearchTest {
 
     /** Finds the other's row, or reaches the Cassandra process that has answered it. */
     boolean finds(Member other, SplittableRandom random, Bug bug) {
-      return (other.store == store && (other.hasRow || random.nextBoolean()))
+      return (other.store == store && (other.hasRow || random.nextInt(4) == 0))
           || bug == Bug.TRUSTS_EQUAL_IDS
           || (bug == Bug.TRUSTS_A_MEMBER_WITHOUT_A_ROW && !other.hasRow);
     }
 
     void step(List<Member> all, SplittableRandom random, Bug bug) {
-      hasRow |= random.nextInt(6) == 0;
-      if (stage == Stage.IDLE && !isRefused) {
+      if (isStopped || verdict.kind() == Kind.REFUSE) {
+        return;
+      }
+      changeRow(random);
+      if (stage == Stage.IDLE) {
         stage = Stage.CANDIDATE;
         answers.clear();
-        unasked.addAll(all);
-        unasked.remove(this);
+        all.stream().filter(other -> other != this && !other.isStopped).forEach(unasked::add);
+        asked = unasked.size();
       } else if (!unasked.isEmpty()) {
         Member other = unasked.remove(random.nextInt(unasked.size()));
-        if (random.nextInt(8) > 0) {
+        if (!other.isStopped && random.nextInt(8) > 0) {
           Listing read = other.hasRow ? Listing.FOUND : Listing.ABSENT;
-          Listing listing = random.nextInt(4) == 0 ? Listing.UNKNOWN : read;
+          Listing listing = random.nextInt(8) == 0 ? Listing.UNKNOWN : read;
           answers.put(other.id, other.standing(bug, listing));
         }
       } else if (stage == Stage.CANDIDATE) {
         Set<String> listed =
             all.stream().filter(one -> finds(one, random, bug)).map(one -> one.id).collect(toSet());
-        boolean isComplete = answers.size() == all.size() - 1 || bug == Bug.NO_ANSWER_IS_CONSENT;
-        Kind verdict = AgreementRule.decide(standing(bug), answers, isComplete, listed).kind();
-        stage = verdict == Kind.ADMIT ? Stage.ADMITTED : Stage.IDLE;
-        isRefused = verdict == Kind.REFUSE;
+        boolean isComplete = answers.size() == asked || bug == Bug.NO_ANSWER_IS_CONSENT;
+        verdict = AgreementRule.decide(standing(bug), answers, isComplete, listed, misses(bug));
+        stage = verdict.kind() == Kind.ADMIT ? Stage.ADMITTED : Stage.IDLE;
       }
+    }
+
+    private void changeRow(SplittableRandom random) {
+      if (random.nextBoolean()) {
+        return;
+      }
+      if (!hasRow) {
+        hasRow = true;
+      } else if (stage == Stage.ADMITTED) {
+        hasRow = false;
+        isStopped = hasExpired || random.nextInt(4) == 0;
+        hasExpired = true;
+      }
+    }
+
+    private Map<String, Integer> misses(Bug bug) {
+      Map<String, Integer> counted = new HashMap<>(verdict.misses());
+      if (bug == Bug.REFUSES_AT_THE_FIRST_MISS) {
+        answers.keySet().forEach(member -> counted.put(member, AgreementRule.MISSES_OF_A_CLONE));
+      } else if (bug == Bug.REFUSES_AT_THE_SECOND_MISS) {
+        counted.replaceAll((member, count) -> AgreementRule.MISSES_OF_A_CLONE);
+      }
+      return counted;
+    }
+
+    boolean wronglyRefuses(Member other) {
+      return other.verdict.member().equals(id) && (other.store == store || stage != Stage.ADMITTED);
+    }
+
+    boolean rivals(Member other) {
+      return serves() && other.serves() && other.store != store;
+    }
+
+    private boolean serves() {
+      return stage == Stage.ADMITTED && !isStopped;
     }
   }
 
@@ -113,16 +156,13 @@ class AgreementSearchTest {
             .mapToObj(i -> new Member("n" + i, random.nextInt(3)))
             .toList();
     for (int i = 0; i < STEPS; i++) {
-      all.get(random.nextInt(all.size())).step(all, random, bug);
+      Member next = all.get(random.nextInt(all.size()));
+      next.step(all, random, bug);
+      if (all.stream().anyMatch(other -> other.rivals(next) || other.wronglyRefuses(next))) {
+        return false;
+      }
     }
-    Set<Integer> used =
-        all.stream()
-            .filter(one -> one.stage == Stage.ADMITTED)
-            .map(one -> one.store)
-            .collect(toSet());
-    return used.size() <= 1
-        && all.stream()
-            .noneMatch(one -> one.isRefused && (used.isEmpty() || used.contains(one.store)));
+    return true;
   }
 
   private static boolean search(long seed, Bug bug) {
@@ -142,29 +182,21 @@ class AgreementSearchTest {
     assertThat(search(1, bug)).isFalse();
   }
 
-  @Test
-  void waitsUntilItsStoreListsAMemberOfAnEarlierRelease() {
-    Standing own = new Member("new", 0).standing(Bug.NONE);
-    Map<String, Standing> old = Map.of("a", Standing.FORMER, "b", Standing.FORMER);
-    assertThat(AgreementRule.decide(own, old, true, Set.of()).kind()).isEqualTo(Kind.SUSPEND);
-    assertThat(AgreementRule.decide(own, old, true, Set.of("a")).kind()).isEqualTo(Kind.ADMIT);
+  private static Kind firstVerdict(
+      Standing own, Map<String, Standing> answers, Set<String> listed) {
+    return AgreementRule.decide(own, answers, true, listed, Map.of()).kind();
   }
 
   @Test
-  void staysSuspendedWhenTheMemberOfAnEarlierReleaseLeaves() {
-    Member peer = new Member("peer", 0);
-    Standing own = peer.standing(Bug.NONE);
-    var earlier =
-        Optional.of(AgreementRule.decide(own, Map.of("old", Standing.FORMER), true, Set.of()));
-    assertThat(AgreementRule.decide(own, Map.of(), true, Set.of(), earlier).kind())
-        .isEqualTo(Kind.SUSPEND);
-    assertThat(AgreementRule.decide(own, Map.of(), true, Set.of("old"), earlier).kind())
-        .isEqualTo(Kind.ADMIT);
-    for (Stage stage : Stage.values()) {
-      peer.stage = stage;
-      Map<String, Standing> answers = Map.of(peer.id, peer.standing(Bug.NONE));
-      assertThat(AgreementRule.decide(own, answers, true, Set.of(peer.id), earlier).kind())
-          .isEqualTo(stage == Stage.ADMITTED ? Kind.ADMIT : Kind.SUSPEND);
+  void refusesACloneInTheThirdRound() {
+    Member original = new Member("original", 0);
+    original.stage = Stage.ADMITTED;
+    var answers = Map.of(original.id, original.standing(Bug.NONE));
+    Standing own = new Member("clone", 1).standing(Bug.NONE);
+    Verdict verdict = Verdict.RETRY;
+    for (Kind expected : List.of(Kind.RETRY, Kind.RETRY, Kind.REFUSE)) {
+      verdict = AgreementRule.decide(own, answers, true, Set.of(), verdict.misses());
+      assertThat(verdict.kind()).isEqualTo(expected);
     }
   }
 
@@ -174,10 +206,10 @@ class AgreementSearchTest {
     Standing own = peer.standing(Bug.NONE);
     peer.stage = Stage.ADMITTED;
     var slow = Map.of(peer.id, peer.standing(Bug.NONE, Listing.UNKNOWN));
-    assertThat(AgreementRule.decide(own, slow, true, Set.of(peer.id)).kind()).isEqualTo(Kind.ADMIT);
-    assertThat(AgreementRule.decide(own, slow, true, Set.of()).kind()).isEqualTo(Kind.RETRY);
+    assertThat(firstVerdict(own, slow, Set.of(peer.id))).isEqualTo(Kind.ADMIT);
+    assertThat(firstVerdict(own, slow, Set.of())).isEqualTo(Kind.RETRY);
     var full = Map.of(peer.id, peer.standing(Bug.NONE, Listing.ABSENT));
-    assertThat(AgreementRule.decide(own, full, true, Set.of()).kind()).isEqualTo(Kind.RETRY);
+    assertThat(firstVerdict(own, full, Set.of())).isEqualTo(Kind.RETRY);
   }
 
   @Test
@@ -189,7 +221,6 @@ class AgreementSearchTest {
             Map.of(Agreement.STORE_ID, "other"),
             Map.of(Agreement.ENTITY_TYPE, "bills"),
             Listing.FOUND);
-    assertThat(AgreementRule.decide(own, Map.of("a", other), true, Set.of()).kind())
-        .isEqualTo(Kind.ADMIT);
+    assertThat(firstVerdict(own, Map.of("a", other), Set.of())).isEqualTo(Kind.ADMIT);
   }
 }

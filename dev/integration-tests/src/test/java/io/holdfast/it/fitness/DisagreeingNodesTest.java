@@ -13,6 +13,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.StreamActors;
@@ -22,6 +23,7 @@ import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;
 import io.holdfast.it.fixtures.TestCluster;
@@ -29,6 +31,7 @@ import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.journal.HoldfastHealthCheck;
 import io.holdfast.test.Patience;
 import io.holdfast.testkit.CassandraExtension;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +86,59 @@ class DisagreeingNodesTest {
       assertUnfit(wrong, other);
       assertNoAlarm(next);
     }
+  }
+
+  /** The old node finds its row, and has deleted it when the new node's read arrives. */
+  @Test
+  void aCorrectNodeIsAdmittedWhileTheOldOneStops() throws IOException {
+    try (CqlGate gate = CqlGate.start(CASSANDRA.contactPoint());
+        TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      Node old = cluster.node(0);
+      get(old.store().ready());
+      // As with a member of release 37a8bd50, only the row can show that both have one Cassandra.
+      gate.refuse(request -> request.cql().contains("broadcast_address, gossip_generation"));
+      gate.holdRequests(request -> request.cql().startsWith("SELECT node_id, address, writetime"));
+      Node joining = cluster.addNode(gate.contactPoint());
+      CompletionStage<?> ready = joining.store().ready();
+      await().until(() -> gate.heldAnswers() >= 2); // The search for other clusters reads it, too.
+
+      cluster.leave(old);
+      gate.releaseAnswers();
+      get(ready);
+      appendToAll(joining, 1);
+      assertNoAlarm(joining);
+    }
+  }
+
+  @Test
+  void aRefusedNodeGivesUpTheShardsOfTheApplicationAndServesTheOtherTenant() {
+    String tenant = "tenant = ${holdfast} { cassandra.keyspace = %s }".formatted(KEYSPACES.empty());
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, tenant)) {
+      Node healthy = cluster.node(0);
+      get(withStoreOfTenant(healthy).store().ready());
+      Node wrong =
+          cluster.addNode("tenant.event-store.number-of-shards = 7, pekko.cluster.roles = [alone]");
+      ShardedActors carts = new ShardedActors("Cart", "tenant").startOn(healthy).startOn(wrong);
+      ShardedActors bills = new ShardedActors("Bill", "tenant").startOn(healthy);
+      ShardedActors notes = new ShardedActors("Note", "holdfast", "alone").startOn(wrong);
+      await().until(() -> carts.regions(healthy) == 2);
+      carts.persistInAll(healthy, 1);
+
+      assertUnfit(withStoreOfTenant(wrong), "number-of-shards is '7' here");
+      bills.startOn(wrong).awaitEndOn(wrong);
+      carts.awaitEndOn(wrong);
+      carts.persistInAll(healthy, 2);
+      bills.persistInAll(healthy, 1);
+
+      notes.persistInAll(wrong, 1); // No other node could take these.
+      appendToAll(wrong, 1);
+      assertThat(hosted(wrong)).isNotEmpty();
+      assertNoAlarm(healthy);
+    }
+  }
+
+  private static Node withStoreOfTenant(Node node) {
+    return new Node(node.system(), EventStore.builder(node.system()).config("tenant").start());
   }
 
   @Test
