@@ -77,7 +77,7 @@ class StoredFormTest {
     assertThat(await(store.readLastEvent("Ring.process|1")).orElseThrow().tags())
         .containsExactly("holdfast-command:input-6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250");
     StreamDomainEvent<?> offers = await(store.readLastEvent("Ring.progress|log")).orElseThrow();
-    assertThat(offers.type()).isEqualTo("holdfast:InputsOffered");
+    assertThat(offers.payload()).isEqualTo(new WorkflowEvent.ProcessInputIgnored());
     assertThat(offers.metadata().entries())
         .hasToString("{offers=[[Bell|1, 1, 6a61e4b8-1cc6-3bbf-ac5e-a727d1dbb250, 1, 0]]}");
     assertThat(json(new ProcessCommandAnswered("c", true)))
@@ -130,8 +130,8 @@ class StoredFormTest {
                 (it.type() + new TreeMap<>(it.metadata().entries()))
                     .replaceAll("[-0-9a-f]{36}", "ID"))
         .containsExactly(
-            "holdfast:InputsParked{position=ID, unhandled=[[Bell|1, 2, 3]]}",
-            "holdfast:PositionReached{bookmark=here, passedMillis=5, position=ID, slices=[0, 511], start=1}");
+            "ProcessInputIgnored{position=ID, unhandled=[[Bell|1, 2, 3]]}",
+            "ProcessInputIgnored{bookmark=here, passedMillis=5, position=ID, slices=[0, 511], start=1}");
   }
 
   @Test

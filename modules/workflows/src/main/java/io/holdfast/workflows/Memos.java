@@ -17,9 +17,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A <em>memo</em> is a bookkeeping event whose content is its metadata. Those that release a2bd545d
- * must read have the empty payload {@link ProcessInputIgnored}. {@link WorkflowEvent} cannot get
- * further records, because programs may rely on its cases.
+ * A <em>memo</em> is a bookkeeping event whose content is its metadata. It has the empty payload
+ * {@link ProcessInputIgnored}. Programs rely on getting no other payloads from a manager than their
+ * own and the present cases of {@link WorkflowEvent}.
  */
 final class Memos {
   private Memos() {}

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -68,7 +68,6 @@ final class ProgressLog {
 
   private final EventStore store;
   private final String streamId;
-  private final Map<String, Boolean> isStorable = new ConcurrentHashMap<>();
 
   ProgressLog(String name, EventStore store) {
     this.store = store;
@@ -87,7 +86,7 @@ final class ProgressLog {
                         it.processId(),
                         it.afterVersion()))
             .toList();
-    return append(records("holdfast:InputsOffered", rows, some -> Map.of(OFFERS, some)));
+    return append(records(rows, some -> Map.of(OFFERS, some)));
   }
 
   /** Completes with the time of the record. */
@@ -101,13 +100,9 @@ final class ProgressLog {
         new HashMap<>(Map.of(POSITION, id, BOOKMARK, position.bookmark(), START, start));
     entries.put(SLICES, List.of(position.slices().min(), position.slices().max()));
     entries.put(PASSED, passedMillis);
-    return append(
-            records("holdfast:InputsParked", rows, some -> Map.of(POSITION, id, UNHANDLED, some)))
+    return append(records(rows, some -> Map.of(POSITION, id, UNHANDLED, some)))
         .thenCompose(
-            done ->
-                store.appendBatch(
-                    AppendBatchInput.of(
-                        streamId, List.of(record("holdfast:PositionReached", entries)))))
+            done -> store.appendBatch(AppendBatchInput.of(streamId, List.of(Memos.of(entries)))))
         .thenApply(stored -> stored.events().get(0).timestamp());
   }
 
@@ -115,34 +110,15 @@ final class ProgressLog {
     return Appends.inBatches(store, streamId, records, () -> {});
   }
 
-  private List<NewEvent<?>> records(
-      String type, List<List<?>> rows, Function<List<List<?>>, Map<String, ?>> entries) {
+  private static List<NewEvent<?>> records(
+      List<List<?>> rows, Function<List<List<?>>, Map<String, ?>> entries) {
     List<NewEvent<?>> records = new ArrayList<>();
     for (int from = 0; from < rows.size(); from += ROWS_PER_RECORD) {
       records.add(
-          record(
-              type,
+          Memos.of(
               entries.apply(rows.subList(from, Math.min(rows.size(), from + ROWS_PER_RECORD)))));
     }
     return records;
-  }
-
-  /** A serializer that takes only registered classes gets a memo, so it needs no new class. */
-  private NewEvent<?> record(String type, Map<String, ?> entries) {
-    return isStorable.computeIfAbsent(type, this::readsBack)
-        ? NewEvent.of(type, Map.of()).withMetadata(Memos.metadata(entries))
-        : Memos.of(entries);
-  }
-
-  private boolean readsBack(String type) {
-    try {
-      return store
-          .serializer()
-          .filter(it -> it.deserialize(type, it.serialize(type, Map.of())).size() == 1)
-          .isPresent();
-    } catch (RuntimeException unregistered) {
-      return false;
-    }
   }
 
   static List<Offer> offersIn(StreamDomainEvent<?> record) {
@@ -166,6 +142,24 @@ final class ProgressLog {
         : rows(record, UNHANDLED)
             .map(row -> new UnhandledEvents((String) row.get(0), number(row, 1), number(row, 2)))
             .toList();
+  }
+
+  /** Whether a position that is still stored has an event among its unhandled ones. */
+  CompletionStage<Boolean> listsAsUnhandled(String stream, long version) {
+    AtomicBoolean isListed = new AtomicBoolean();
+    return read(
+            ReadStreamOptions.all().reversed(),
+            record -> {
+              isListed.set(
+                  unhandledIn(record, any -> true).stream()
+                      .anyMatch(
+                          it ->
+                              it.streamId().equals(stream)
+                                  && it.fromVersion() <= version
+                                  && version <= it.toVersion()));
+              return completedFuture(!isListed.get());
+            })
+        .thenApply(done -> isListed.get());
   }
 
   private static Optional<Saved> positionIn(StreamDomainEvent<?> record) {

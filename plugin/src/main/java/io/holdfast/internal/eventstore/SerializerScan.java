@@ -157,7 +157,7 @@ public final class SerializerScan {
   private boolean lacksClass(StreamDomainEvent<?> event) {
     Object payload = event.payload();
     return !knownTypes.contains(event.type())
-        && !event.type().startsWith("holdfast:") // The modules' own records need no class.
+        && !event.type().startsWith("holdfast:") // Progress records of 37a8bd50 need no class.
         && (payload instanceof JsonNode
             || (Jackson.THREE.isPresent() && Jackson3Trees.isTree(payload)));
   }
