@@ -774,7 +774,7 @@ paths:
       tags: [subscriptions]
       operationId: replayParkedEvents
       summary: Hand some parked events to the subscription's handler again
-      requestBody: &parked
+      requestBody:
         required: true
         content:
           application/json:
@@ -782,7 +782,7 @@ paths:
               type: object
               required: [events]
               properties:
-                events:
+                events: &parked
                   type: array
                   minItems: 1
                   maxItems: 1000
@@ -808,8 +808,17 @@ paths:
       tags: [subscriptions]
       operationId: discardParkedEvents
       summary: Remove some parked events, which the subscription then never handles
-      description: The events stay in their streams.
-      requestBody: *parked
+      description: The events stay in their streams. A command of a process manager counts as refused, so the manager compensates for it.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [events]
+              properties:
+                events: *parked
+                neverMind: { type: boolean, default: false, description: A process manager does not compensate }
       responses:
         "200":
           description: Done.

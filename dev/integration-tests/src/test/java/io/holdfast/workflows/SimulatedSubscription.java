@@ -5,6 +5,7 @@ import static io.holdfast.eventstore.Blocking.await;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.PositionLog;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
@@ -148,6 +149,11 @@ final class SimulatedSubscription implements Host {
     Waiter waiter = new Waiter(feed.size(), new CompletableFuture<>());
     waiters.add(waiter);
     return waiter.result();
+  }
+
+  @Override
+  public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
+    return completedFuture(Optional.empty());
   }
 
   @Override

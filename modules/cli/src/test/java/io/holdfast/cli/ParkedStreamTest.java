@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.holdfast.cli.common.ExitCode;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.ParkEventException;
@@ -31,7 +32,7 @@ class ParkedStreamTest {
     try (Application node = Application.start(CASSANDRA.config(), tool.keyspace())) {
       node.append("Trip|1", 3);
       DurableSubscription trips =
-          DurableSubscription.named("trips")
+          DurableSubscription.named("Trips.process")
               .onFailure(FailurePolicy.parkStream())
               .start(
                   node.store(),
@@ -45,16 +46,22 @@ class ParkedStreamTest {
                   });
       get(called);
 
-      assertThat(tool.run("subscriptions", "interrupt", "trips", "--yes").code())
+      assertThat(tool.run("subscriptions", "interrupt", "Trips.process", "--yes").code())
           .isEqualTo(ExitCode.FINE);
       await().until(() -> get(trips.parked()).size() == 3);
-      assertThat(tool.run("parked", "list", "trips").out()).contains("waits behind event 1");
+      assertThat(tool.run("parked", "list", "Trips.process").out())
+          .contains("waits behind event 1");
 
-      tool.run("parked", "drop", "trips", "--stream", "Trip|1", "--event", "1", "--yes");
+      assertThat(tool.answering("no\n", "parked", "drop", "Trips.process", "--all").err())
+          .as("the name is that of a manager's subscription")
+          .contains("will run onRefused", "--never-mind");
+      tool.run(
+          "parked", "drop", "Trips.process", "--stream=Trip|1", "--event=1", "--never-mind", "-y");
+      assertThat(get(trips.discardMeaningOf("Trip|1", 1))).contains(DiscardMeaning.NEVER_MIND);
       await().until(() -> get(trips.parked()).isEmpty());
       assertThat(handled).containsExactly(2L, 3L);
 
-      assertThat(tool.run("subscriptions", "accept-rollback", "trips", "--yes").err())
+      assertThat(tool.run("subscriptions", "accept-rollback", "Trips.process", "--yes").err())
           .contains("no rollback to accept");
     }
   }

@@ -45,11 +45,12 @@ final class Engine {
     this.processes = new ProcessStreams(manager, routing.processes(), targets);
     this.refusals = new Refusals(manager, processes, store, targets);
     CommandDelivery delivery = new CommandDelivery(processes, targets, refusals, clock);
-    this.outbox = new Outbox(processes, delivery, start, host, worked);
+    this.log = new ProgressLog(manager.storedName(), store);
+    this.outbox =
+        new Outbox(processes, delivery, start, new Discards(host, start, log), host, worked);
     this.queues =
         new ProcessQueues(
             manager.isStrict(), processes.messages, outbox, start, clock, host.executor());
-    this.log = new ProgressLog(manager.storedName(), store);
     this.inputs = new Inputs(manager, routing, processes, log, host.executor());
     this.retention =
         manager

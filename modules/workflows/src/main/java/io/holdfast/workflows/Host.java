@@ -2,6 +2,7 @@
 package io.holdfast.workflows;
 
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
@@ -36,6 +37,9 @@ interface Host {
 
   /** Whether an event is handled or discarded. False also if that is not known. */
   CompletionStage<Boolean> isHandled(String streamId, long version);
+
+  /** See {@link DurableSubscription#discardMeaningOf}. */
+  CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version);
 
   /** Whether this node is the one that fires the manager's deadlines. */
   boolean firesDeadlines();

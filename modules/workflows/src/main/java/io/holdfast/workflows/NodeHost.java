@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.UnreadableEventException;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
@@ -111,6 +112,11 @@ final class NodeHost implements Host {
     return subscription
         .thenCompose(started -> started.awaitHandled(streamId, version, HANDLED_TIMEOUT))
         .handle((handled, failure) -> failure == null);
+  }
+
+  @Override
+  public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
+    return subscription.thenCompose(started -> started.discardMeaningOf(streamId, version));
   }
 
   @Override

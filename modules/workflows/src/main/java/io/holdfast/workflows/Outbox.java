@@ -37,6 +37,7 @@ final class Outbox {
   private final ProcessStreams processes;
   private final CommandDelivery delivery;
   private final FormerMarks start;
+  private final Discards discards;
   private final Host host;
   private final Runnable worked;
   private final Lanes calls;
@@ -52,11 +53,13 @@ final class Outbox {
       ProcessStreams processes,
       CommandDelivery delivery,
       FormerMarks start,
+      Discards discards,
       Host host,
       Runnable worked) {
     this.processes = processes;
     this.delivery = delivery;
     this.start = start;
+    this.discards = discards;
     this.host = host;
     this.worked = worked;
     this.calls = new Lanes(MAX_CALLS, host.executor());
@@ -99,7 +102,7 @@ final class Outbox {
                         .toList(),
                     open ->
                         open.memo() > 0 && open.memo() < memo
-                            ? answerDiscarded(open.command())
+                            ? answerDiscarded(open)
                             : deliver(open.command(), () -> true)));
   }
 
@@ -130,25 +133,24 @@ final class Outbox {
   CompletionStage<Boolean> send(List<Open> commands, BooleanSupplier goesOn) {
     return Loop.allPass(
         commands,
-        it -> it.memo() == 0 ? sendOrRecordFailure(it.command(), goesOn) : refuseIfPassed(it));
+        it -> it.memo() == 0 ? sendOrRecordFailure(it.command(), goesOn) : answerIfPassed(it));
   }
 
-  private CompletionStage<Boolean> refuseIfPassed(Open open) {
+  private CompletionStage<Boolean> answerIfPassed(Open open) {
     return host.isHandled(open.command().envelope().streamId(), open.memo())
         .thenCompose(
-            isPassed ->
-                isPassed ? counted(answerDiscarded(open.command())) : completedFuture(false));
+            isPassed -> isPassed ? counted(answerDiscarded(open)) : completedFuture(false));
   }
 
-  /** Release 186bd455 stored no discards. An operator may have compensated its command long ago. */
-  private CompletionStage<Boolean> answerDiscarded(StoredMessage command) {
-    return start
-        .marks()
+  private CompletionStage<Boolean> answerDiscarded(Open open) {
+    return discards
+        .meaningOf(open.command(), open.memo())
         .thenCompose(
-            marks ->
-                marks.predate(command.envelope())
-                    ? processes.drop(command)
-                    : delivery.refuseDiscarded(command));
+            meaning ->
+                switch (meaning) {
+                  case REFUSED -> delivery.refuseDiscarded(open.command());
+                  case NEVER_MIND -> processes.drop(open.command());
+                });
   }
 
   private CompletionStage<Boolean> sendOrRecordFailure(

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.eventstore.decider.StateSnapshots;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.feed.FeedOffset;
 import java.time.Duration;
 import java.time.Instant;
@@ -253,9 +254,9 @@ public final class ProcessManager<S, E> {
   /**
    * Reacts if a decider throws a {@link CommandRefusedException} for a command that a process has
    * {@linkplain Step#send sent}, if the command's stream is closed, if an operator discards the
-   * command, or if it is {@linkplain Input.Refusal#isErased erased}. Use it to compensate: a
-   * command is either accepted or refused, and never both. Without this method, a refusal is only
-   * stored and logged.
+   * command (unless as {@link DiscardMeaning#NEVER_MIND}), or if it is {@linkplain
+   * Input.Refusal#isErased erased}. Use it to compensate: a command is either accepted or refused,
+   * and never both. Without this method, a refusal is only stored and logged.
    */
   @SuppressWarnings("unchecked") // The rule fits only refusals of this type.
   public <C> ProcessManager<S, E> onRefused(

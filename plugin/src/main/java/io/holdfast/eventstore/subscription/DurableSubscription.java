@@ -393,8 +393,26 @@ public final class DurableSubscription {
   /**
    * Removes a parked event that should not be handled any more. Events that wait behind it are then
    * handled.
+   *
+   * <p><b>If the event stands for a command of a process manager, the command counts as refused,
+   * and {@code onRefused} compensates for it.</b> To prevent that, call {@link #discardParkedAs}
+   * with {@link DiscardMeaning#NEVER_MIND}.
    */
   public CompletionStage<Void> discardParked(ParkedEvent event) {
-    return control.discardParked(requireNonNull(event, "event"));
+    return discardParkedAs(event, DiscardMeaning.REFUSED);
+  }
+
+  /** Like {@link #discardParked}, but says whether a process manager compensates. */
+  public CompletionStage<Void> discardParkedAs(ParkedEvent event, DiscardMeaning meaning) {
+    return control.discardParked(
+        requireNonNull(event, "event"), requireNonNull(meaning, "meaning"));
+  }
+
+  /**
+   * The meaning with which an event was last discarded. Empty if it was not discarded, or if a
+   * release that stores no meanings has discarded it.
+   */
+  public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
+    return control.discardMeaningOf(requireNonNull(streamId, "streamId"), version);
   }
 }

@@ -12,11 +12,17 @@ public final class ParkedEventsKeys {
   /** The {@code version} of a page, whose id is the {@code stream_id}. Events begin at 1. */
   public static final long PAGE_VERSION = 0;
 
-  /** The {@code attempts} in the resolution of an event that an operator has discarded. */
+  /** The {@code attempts} in the resolution of an event that was discarded without a meaning. */
   public static final int DISCARDED = 0;
 
   /** The {@code attempts} in the resolution of an event that was replayed without an offset. */
   public static final int REPLAYED = 1;
+
+  /** The {@code attempts} in the resolution of an event that was discarded as refused. */
+  public static final int REFUSED = 2;
+
+  /** The {@code attempts} in the resolution of an event that was discarded without compensation. */
+  public static final int NEVER_MIND = 3;
 
   private ParkedEventsKeys() {}
 }

@@ -48,8 +48,13 @@ class ReservedKeysTest {
   void resolutionsAndPagesKeepTheirValuesBelowThoseOfParkedEvents() {
     assertThat(ParkedEventsKeys.PARTITION).as("just below the first instance").isEqualTo(-1);
     assertThat(ParkedEventsKeys.PAGE_VERSION).as("below the first version").isZero();
-    assertThat(List.of(ParkedEventsKeys.DISCARDED, ParkedEventsKeys.REPLAYED))
-        .containsExactly(0, 1);
+    assertThat(
+            List.of(
+                ParkedEventsKeys.DISCARDED,
+                ParkedEventsKeys.REPLAYED,
+                ParkedEventsKeys.REFUSED,
+                ParkedEventsKeys.NEVER_MIND))
+        .containsExactly(0, 1, 2, 3);
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.feed.FeedFilter;
@@ -389,7 +390,8 @@ class ConsoleTest {
 
     String two =
         """
-        {"events": [{"streamId": "Bad|1", "version": 1002}, {"streamId": "Bad|1", "version": 7}]}""";
+        {"events": [{"streamId": "Bad|1", "version": 1002}, {"streamId": "Bad|1", "version": 7}],
+         "neverMind": true}""";
     try (ToolConsole tool = new ToolConsole(CASSANDRA.contactPoint(), keyspace, "--actions")) {
       HttpRequest.Builder drop =
           request(tool.link(), "/subscriptions/many/parked/discard")
@@ -397,6 +399,7 @@ class ConsoleTest {
               .POST(HttpRequest.BodyPublishers.ofString(two));
       assertThat(send(drop).body()).contains("\"discarded\":2");
     }
+    assertThat(get(many.discardMeaningOf("Bad|1", 7))).contains(DiscardMeaning.NEVER_MIND);
     assertThat(read(console, "/subscriptions/many/parked"))
         .contains("\"total\":1000")
         .doesNotContain("atLeast");

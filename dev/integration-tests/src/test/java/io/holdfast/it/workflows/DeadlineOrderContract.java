@@ -107,6 +107,7 @@ abstract class DeadlineOrderContract extends WorkflowsFixture {
 
   @Test
   @Tag("slow")
+  @Tag("feed")
   void soDoesAnInputThatIsStillRetried() {
     AtomicBoolean isFixed = new AtomicBoolean();
     Workflows workflows =

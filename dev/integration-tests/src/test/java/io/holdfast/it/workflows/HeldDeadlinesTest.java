@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An event of an unknown process holds back all deadlines, and the node says which one it is. */
 @Tag("slow")
+@Tag("feed")
 class HeldDeadlinesTest extends WorkflowsFixture {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

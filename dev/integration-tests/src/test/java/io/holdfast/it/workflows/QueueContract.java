@@ -13,6 +13,8 @@ import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StreamDecider;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
+import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.workflows.Input;
@@ -198,6 +200,17 @@ abstract class QueueContract extends AnswersContract {
     discardFirst(workflows);
 
     assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("debit", "no credit");
+  }
+
+  @Test
+  void aCommandThatIsDiscardedAsNeverMindIsNotCompensated() {
+    Workflows workflows = withParkedCredit((step, no) -> step.send(name, new Visit("refund")));
+    DurableSubscription subscription = workflows.subscription(name);
+
+    get(subscription.discardParkedAs(get(subscription.parked()).get(0), DiscardMeaning.NEVER_MIND));
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("debit");
+    assertThat(get(workflows.process(name, "1")).orElseThrow().ended()).isTrue();
   }
 
   @Test

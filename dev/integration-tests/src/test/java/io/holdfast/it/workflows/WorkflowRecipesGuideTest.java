@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The transfer and the recipes of the guides to workflows and unique keys. */
+@Tag("feed")
 class WorkflowRecipesGuideTest {
   record Requested(String from, String to, long cents) {}
 

@@ -4,9 +4,6 @@ package io.holdfast.it.workflows;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigRenderOptions;
 import io.holdfast.eventstore.Blocking;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.decider.StateSnapshots;
@@ -18,7 +15,6 @@ import io.holdfast.it.workflows.Doors.Lock;
 import io.holdfast.it.workflows.Doors.Visit;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
-import io.holdfast.test.ChildJvm;
 import io.holdfast.test.Patience;
 import io.holdfast.test.Release;
 import io.holdfast.testkit.CassandraExtension;
@@ -27,26 +23,12 @@ import io.holdfast.workflows.DeadlineStatus;
 import io.holdfast.workflows.ProcessManager;
 import io.holdfast.workflows.WorkflowEvent;
 import io.holdfast.workflows.Workflows;
-import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -100,23 +82,18 @@ class WorkflowRollbackTest {
     }
 
     public static void main(String[] arguments) throws IOException {
-      String config =
-          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-      ActorSystem<Void> system =
-          ActorSystem.create(
-              Behaviors.empty(), "loans", ConfigFactory.load(ConfigFactory.parseString(config)));
-      Cluster.get(system).manager().tell(Join.create(system.address()));
-      InstantSource clock = InstantSource.fixed(Instant.parse(arguments[0]));
-      EventStore store = EventStore.builder(system).serializer(SERIALIZER).clock(clock).start();
-      Blocking.await(store.ready());
-      Workflows workflows = run(store, clock, LOAN, command -> {});
-      catchUpAndReset(workflows);
-      String status =
-          workflows.deadlines("Loan")
-              + " "
-              + Blocking.await(workflows.subscription("Loan").parked());
-      Blocking.await(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
-      System.out.println("> " + status);
+      ReleasedProgram.asNode(
+          system -> {
+            InstantSource clock = InstantSource.fixed(Instant.parse(arguments[0]));
+            EventStore store =
+                EventStore.builder(system).serializer(SERIALIZER).clock(clock).start();
+            Blocking.await(store.ready());
+            Workflows workflows = run(store, clock, LOAN, command -> {});
+            catchUpAndReset(workflows);
+            return workflows.deadlines("Loan")
+                + " "
+                + Blocking.await(workflows.subscription("Loan").parked());
+          });
     }
   }
 
@@ -159,7 +136,13 @@ class WorkflowRollbackTest {
     }
 
     clock.advance(Duration.ofHours(3));
-    assertThat(statusOfTheRelease()).isEqualTo("> " + new DeadlineStatus(0, 0, 0) + " []");
+    String status =
+        ReleasedProgram.run(
+            Release.latest(),
+            TestConfig.node(CASSANDRA, keyspace, ""),
+            Service.class,
+            clock.instant().toString());
+    assertThat(status).isEqualTo(new DeadlineStatus(0, 0, 0) + " []");
 
     try (TestCluster cluster = start()) {
       EventStore store = cluster.store(0);
@@ -171,43 +154,6 @@ class WorkflowRollbackTest {
           .containsExactly("open plain", "lend", "collect", "close");
       assertThat(Doors.visitors(store, "refused")).containsExactly("collect", "close");
       assertThat(Doors.visitors(store, "parked")).hasSize(4).endsWith("close");
-    }
-  }
-
-  private String statusOfTheRelease() throws Exception {
-    List<String> classPath = new ArrayList<>(List.of(Release.latest().classPathWith("workflows")));
-    for (Class<?> type : List.of(Service.class, Patience.class)) {
-      classPath.add(
-          Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
-    }
-    Config config =
-        ConfigFactory.parseString(TestConfig.ORDERLY_END)
-            .withFallback(TestConfig.node(CASSANDRA, keyspace, ""));
-    // The release lacks some classes that this build's defaults name.
-    Config own = config;
-    Config defaults = ConfigFactory.defaultReference();
-    for (var entry : defaults.entrySet()) {
-      if (config.hasPath(entry.getKey())
-          && config.getValue(entry.getKey()).equals(entry.getValue())) {
-        own = own.withoutPath(entry.getKey());
-      }
-    }
-    BlockingQueue<String> answers = new LinkedBlockingQueue<>();
-    ChildJvm child =
-        ChildJvm.startSmall(
-            "release",
-            String.join(File.pathSeparator, classPath),
-            ProcessBuilder.Redirect.PIPE,
-            List.of(Service.class.getName(), clock.instant().toString()));
-    try {
-      child.readErrors(System.err::println);
-      child.readAnswers(
-          line -> Stream.of(line).filter(it -> it.startsWith("> ")).forEach(answers::add),
-          () -> answers.add("ended"));
-      child.send(own.root().render(ConfigRenderOptions.concise()));
-      return Patience.take(answers);
-    } finally {
-      child.kill();
     }
   }
 }

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two builds of a service in one cluster. The new one schedules a further class of messages. */
 @Tag("slow")
+@Tag("feed")
 class WorkflowRolloutTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -314,6 +314,7 @@ abstract class WorkflowsContract extends QueueContract {
 
   @Test
   @Tag("slow")
+  @Tag("feed")
   void anIdleRunnerThatLosesTheStoreStepsBack() {
     AtomicBoolean isCutOff = new AtomicBoolean();
     EventStore view =

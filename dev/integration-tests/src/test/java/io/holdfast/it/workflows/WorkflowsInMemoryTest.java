@@ -30,6 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("feed")
 class WorkflowsInMemoryTest extends WorkflowsContract {
   @Override
   TestCluster.Node start(UnaryOperator<EventStoreBuilder> builder) {

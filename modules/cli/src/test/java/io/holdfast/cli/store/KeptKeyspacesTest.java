@@ -177,6 +177,7 @@ class KeptKeyspacesTest {
 
   /** One run of the tool also adds the tables and columns. */
   @Tag("slow")
+  @Tag("cli")
   @ParameterizedTest
   @ValueSource(strings = {"2-7e87b16.cql", "9-00a1a07d.cql"})
   void opensWholeAfterOneMigration(String file) throws Exception {

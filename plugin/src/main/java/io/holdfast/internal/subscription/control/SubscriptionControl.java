@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.eventstore.subscription.SubscriptionStatus;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
@@ -16,6 +17,7 @@ import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionStart.Started;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.node.LocalSubscription;
+import io.holdfast.internal.subscription.node.Resolutions;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscription.operations.SubscriptionChanges;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
@@ -185,13 +187,24 @@ public final class SubscriptionControl {
     return afterStart(local -> new ParkedEvents(local).replay(events), WRITES);
   }
 
-  public CompletionStage<Void> discardParked(ParkedEvent event) {
+  public CompletionStage<Void> discardParked(ParkedEvent event, DiscardMeaning meaning) {
     return afterStart(
         local ->
             local
                 .read()
-                .thenCompose(row -> SubscriptionChanges.discard(local.parked(row), List.of(event))),
+                .thenCompose(
+                    row -> SubscriptionChanges.discard(local.parked(row), List.of(event), meaning)),
         WRITES);
+  }
+
+  public CompletionStage<Optional<DiscardMeaning>> discardMeaningOf(String streamId, long version) {
+    return afterStart(
+        local ->
+            local
+                .read()
+                .thenCompose(
+                    row -> new Resolutions(local.parked(row)).meaningOf(streamId, version)),
+        ONLY_READS);
   }
 
   public CompletionStage<Void> awaitHandled(

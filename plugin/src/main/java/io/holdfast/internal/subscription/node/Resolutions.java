@@ -3,6 +3,7 @@ package io.holdfast.internal.subscription.node;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
@@ -10,8 +11,11 @@ import io.holdfast.internal.reserved.ParkedEventsKeys;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Discards parked events, and records why an event has lost its rows in Cassandra. Thread-safe.
@@ -24,14 +28,39 @@ import java.util.concurrent.CompletionStage;
  */
 public record Resolutions(ParkedRows rows) {
   /** Removes an event, if it is parked. */
-  public CompletionStage<Void> discard(ParkedEvent event) {
+  public CompletionStage<Void> discard(ParkedEvent event, DiscardMeaning meaning) {
     return rows.rowsOf(event)
         .thenCompose(
             found ->
                 found.isEmpty()
                     ? completedFuture(null)
-                    : store(event, ParkedEventsKeys.DISCARDED, "discarded")
+                    : store(event, attemptsOf(meaning), "discarded")
                         .thenCompose(done -> rows.removeRows(found)));
+  }
+
+  private static int attemptsOf(DiscardMeaning meaning) {
+    return switch (meaning) {
+      case REFUSED -> ParkedEventsKeys.REFUSED;
+      case NEVER_MIND -> ParkedEventsKeys.NEVER_MIND;
+    };
+  }
+
+  /**
+   * The latest discard counts, because an operator may repeat a failed one with another meaning.
+   */
+  public CompletionStage<Optional<DiscardMeaning>> meaningOf(String stream, long version) {
+    return ofStream(stream, version, version)
+        .thenApply(
+            found ->
+                found.stream()
+                    .max(Comparator.comparing(ParkedEvent::parkedAt))
+                    .flatMap(Resolutions::meaningIn));
+  }
+
+  private static Optional<DiscardMeaning> meaningIn(ParkedEvent resolution) {
+    return Stream.of(DiscardMeaning.values())
+        .filter(meaning -> attemptsOf(meaning) == resolution.attempts())
+        .findAny();
   }
 
   /** Resolves an event whose replay could not change the list, until the instance has done that. */

@@ -2,6 +2,7 @@
 package io.holdfast.internal.subscription.operations;
 
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -141,12 +142,13 @@ public record SubscriptionChanges(SubscriptionStore store, Clocks clocks, String
   }
 
   /** Goes backwards through a listing, because nodes replay the events behind a discarded one. */
-  public static CompletionStage<Void> discard(ParkedRows rows, List<ParkedEvent> events) {
+  public static CompletionStage<Void> discard(
+      ParkedRows rows, List<ParkedEvent> events, DiscardMeaning meaning) {
     List<ParkedEvent> backwards = new ArrayList<>(events);
     backwards.sort(
         Comparator.comparing(ParkedEvent::version)
             .thenComparing(event -> event.part().orElse(-1))
             .reversed());
-    return Stages.oneByOne(backwards, new Resolutions(rows)::discard);
+    return Stages.oneByOne(backwards, event -> new Resolutions(rows).discard(event, meaning));
   }
 }

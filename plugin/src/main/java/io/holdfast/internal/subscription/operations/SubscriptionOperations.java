@@ -2,6 +2,7 @@
 package io.holdfast.internal.subscription.operations;
 
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
@@ -191,13 +192,14 @@ public final class SubscriptionOperations {
   }
 
   /** Discards events of {@link #parked}, and completes with their number. */
-  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
+  public CompletionStage<Integer> discard(
+      String name, List<ParkedEvent> events, DiscardMeaning meaning) {
     return with(
         name,
         /* isChange= */ true,
         row ->
             SubscriptionChanges.discard(
-                    new ParkedRows(store, name, row, () -> store.read(name)), events)
+                    new ParkedRows(store, name, row, () -> store.read(name)), events, meaning)
                 .thenApply(done -> events.size()));
   }
 

@@ -4,6 +4,7 @@ package io.holdfast.internal.subscription.control;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.FailurePolicy;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
@@ -334,7 +335,8 @@ final class SubscriptionHistory {
         if (!parked.isEmpty()) {
           ParkedEvent row = world.any(parked);
           log.event(row.streamId(), row.version()).isDiscarded = true;
-          new Resolutions(new ParkedRows(tool, name, rows.definition())).discard(row);
+          new Resolutions(new ParkedRows(tool, name, rows.definition()))
+              .discard(row, DiscardMeaning.REFUSED);
         }
       }
       default -> {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.InstanceStatus;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
@@ -112,10 +113,12 @@ final class StartedSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
+  public CompletionStage<Integer> discard(
+      String name, List<ParkedEvent> events, DiscardMeaning meaning) {
     return Source.from(events)
         .mapAsync(
-            PARALLEL_DISCARDS, event -> find(name).discardParked(event).thenApply(done -> event))
+            PARALLEL_DISCARDS,
+            event -> find(name).discardParkedAs(event, meaning).thenApply(done -> event))
         .runWith(Sink.ignore(), system)
         .thenApply(done -> events.size());
   }

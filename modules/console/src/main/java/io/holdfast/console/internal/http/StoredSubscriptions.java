@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.Stages;
@@ -121,8 +122,9 @@ final class StoredSubscriptions implements Subscriptions {
   }
 
   @Override
-  public CompletionStage<Integer> discard(String name, List<ParkedEvent> events) {
-    return explained(operations.discard(name, events));
+  public CompletionStage<Integer> discard(
+      String name, List<ParkedEvent> events, DiscardMeaning meaning) {
+    return explained(operations.discard(name, events, meaning));
   }
 
   @Override

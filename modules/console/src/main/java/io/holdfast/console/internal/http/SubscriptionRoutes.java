@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
@@ -64,7 +65,11 @@ final class SubscriptionRoutes extends Responder {
                     concat(
                         pathEnd(() -> get(() -> answer(request -> parked(name)))),
                         action("replay", name, List.of("events"), body -> replay(name, body)),
-                        action("discard", name, List.of("events"), body -> discard(name, body)))));
+                        action(
+                            "discard",
+                            name,
+                            List.of("events", "neverMind"),
+                            body -> discard(name, body)))));
     for (Subscriptions.Change change : subscriptions.changes()) {
       route =
           route.orElse(
@@ -202,8 +207,14 @@ final class SubscriptionRoutes extends Responder {
   }
 
   private CompletionStage<ObjectNode> discard(String name, JsonNode body) {
+    JsonNode neverMind = body.path("neverMind");
+    if (!neverMind.isMissingNode() && !neverMind.isBoolean()) {
+      throw Problem.badRequest("neverMind is neither true nor false").with("value", neverMind);
+    }
+    DiscardMeaning meaning =
+        neverMind.booleanValue() ? DiscardMeaning.NEVER_MIND : DiscardMeaning.REFUSED;
     return chosen(name, body)
-        .thenCompose(events -> subscriptions.discard(name, events))
+        .thenCompose(events -> subscriptions.discard(name, events, meaning))
         .thenApply(count -> object().put("discarded", count));
   }
 }

@@ -4,6 +4,7 @@ package io.holdfast.console.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.subscription.operations.ParkedChoice;
@@ -29,7 +30,7 @@ interface Subscriptions {
   CompletionStage<ReplayedEvents> replay(String name, List<ParkedEvent> events);
 
   /** Returns how many were discarded. */
-  CompletionStage<Integer> discard(String name, List<ParkedEvent> events);
+  CompletionStage<Integer> discard(String name, List<ParkedEvent> events, DiscardMeaning meaning);
 
   /** The changes of a whole subscription. */
   List<Change> changes();

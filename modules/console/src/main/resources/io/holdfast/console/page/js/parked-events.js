@@ -128,13 +128,20 @@ export function parkedEvents(name, { signal, onChange }) {
 
   function askToDrop() {
     const events = chosen();
+    const neverMind = h("input", { type: "checkbox" });
     dialog({
       title: `Drop ${plural(events.length, "parked event")}`,
       className: "danger",
       action: "Drop",
-      content: h("p", {}, `The subscription ${name} will never handle ${events.length === 1 ? "it" : "them"}, unless it is reset. In ${events.length === 1 ? "its stream, the event stays" : "their streams, the events stay"}.`),
+      content: [
+        h("p", {}, `The subscription ${name} will never handle ${events.length === 1 ? "it" : "them"}, unless it is reset. In ${events.length === 1 ? "its stream, the event stays" : "their streams, the events stay"}.`),
+        name.endsWith(".process") && [
+          h("p", { class: "note warn" }, "A dropped command counts as refused, so the manager's onRefused will compensate for it."),
+          h("label", { class: "check" }, neverMind, "Never mind: do not compensate"),
+        ],
+      ],
       submit: async () => {
-        const { discarded } = await post(`${path}/discard`, JSON.stringify({ events }));
+        const { discarded } = await post(`${path}/discard`, JSON.stringify(neverMind.checked ? { events, neverMind: true } : { events }));
         toast(`${plural(discarded, "event")} dropped.`);
         changed();
       },

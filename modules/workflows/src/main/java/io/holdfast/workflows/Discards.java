@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.workflows;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.holdfast.eventstore.subscription.DiscardMeaning;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Finds out what an operator has meant by discarding a parked command. Thread-safe.
+ *
+ * <p>A discard stores its meaning. Earlier releases stored none, and differed: up to a2bd545d a
+ * discard meant <em>never mind</em>, and in 37a8bd50 <em>refused</em>. Only the latter wrote the
+ * {@link ProgressLog}, whose positions list the parked events. So a command that no position lists
+ * was discarded before that release ran.
+ */
+record Discards(Host host, FormerMarks start, ProgressLog log) {
+  /**
+   * @param memo the version of the parked event, in the stream of the command's process
+   */
+  CompletionStage<DiscardMeaning> meaningOf(StoredMessage command, long memo) {
+    return host.discardMeaningOf(command.envelope().streamId(), memo)
+        .thenCompose(
+            stored ->
+                stored.isPresent()
+                    ? completedFuture(stored.get())
+                    : wasMeantAsRefusal(command, memo)
+                        .thenApply(
+                            was -> was ? DiscardMeaning.REFUSED : DiscardMeaning.NEVER_MIND));
+  }
+
+  private CompletionStage<Boolean> wasMeantAsRefusal(StoredMessage command, long memo) {
+    return start
+        .marks()
+        .thenCompose(
+            marks -> {
+              if (marks.predate(command.envelope())) { // 37a8bd50 did not compensate these, either.
+                return completedFuture(false);
+              }
+              return marks.builds().isEmpty() // Then a2bd545d has never run this manager.
+                  ? completedFuture(true)
+                  : log.listsAsUnhandled(command.envelope().streamId(), memo);
+            });
+  }
+}
