@@ -9,12 +9,8 @@ import static java.util.stream.Collectors.joining;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.eventstore.protocol.StreamActors;
-import io.holdfast.eventstore.protocol.StreamCommand;
-import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
@@ -97,14 +93,6 @@ public final class NodeProgram {
               .getStats()
               .size();
       case "append" -> done(store.appendBatch(event(words[1], words[2], UUID.randomUUID())));
-      case "message" ->
-          get(
-              StreamActors.start(system)
-                  .entityRef(words[1])
-                  .<StreamReply.ToGetVersion>ask(
-                      replyTo ->
-                          new StreamCommand.GetVersion(ReadConsistency.LINEARIZABLE, replyTo),
-                      Duration.ofMinutes(2)));
       case "problems" -> new HoldfastHealthCheck(system.classicSystem()).recentProblems().keySet();
       case "read" ->
           get(store.readStream(words[1])).events().stream()
