@@ -807,8 +807,13 @@
       </modules>
     </profile>
     <profile>
-      <!-- What CI checks beyond a plain build: Error Prone on test sources, and the format of unchanged files. -->
+      <!-- What CI checks beyond a plain build: Error Prone on test sources, the format of unchanged files, and the
+           chaos runs and the benchmarks with their fast tests. -->
       <id>checks</id>
+      <modules>
+        <module>dev/chaos-testing</module>
+        <module>dev/benchmarks</module>
+      </modules>
       <properties>
         <error-prone.test>${error-prone} -Xep:NullAway:OFF</error-prone.test>
       </properties>

@@ -1,4 +1,4 @@
-# All groups of .ci/run, as parallel jobs: see CONTRIBUTING.md.
+# All groups of .ci/run, as parallel jobs, so no job needs a slice: see CONTRIBUTING.md.
 name: CI
 on:
   push:

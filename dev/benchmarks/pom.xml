@@ -184,24 +184,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>slow</id>
-      <properties>
-        <error-prone.test>${error-prone} -Xep:NullAway:OFF</error-prone.test>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- The fast tier does not build this module, so the slow tier also has its fast tests and its checks. -->
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <groups>slow | none()</groups>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -107,20 +107,6 @@
       <!-- This dependency only lets ChaosRunTest run after the integration tests. Its processes lower their priority,
            so beside those tests they would hardly get any work done. -->
       <id>slow</id>
-      <properties>
-        <error-prone.test>${error-prone} -Xep:NullAway:OFF</error-prone.test>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- The fast tier does not build this module, so the slow tier also has its fast tests and its checks. -->
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <groups>slow | none()</groups>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
       <dependencies>
         <dependency>
           <groupId>io.holdfast</groupId>
