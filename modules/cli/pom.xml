@@ -254,4 +254,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- One JVM of these tests uses one core, and the integration tests wait for them. -->
+      <id>slow</id>
+      <properties>
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
+  </profiles>
 </project>
