@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("tooling")
 class InvariantTest {
   /** Swallows a failed assertion, as a retried operation would. */
   public static void main(String[] arguments) {

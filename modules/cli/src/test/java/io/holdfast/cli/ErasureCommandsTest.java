@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator erases a subject with the tool, and asks whether all subscriptions have finished. */
 @Tag("slow")
+@Tag("cli")
 class ErasureCommandsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

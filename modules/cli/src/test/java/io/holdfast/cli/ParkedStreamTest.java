@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator frees a subscription with the tool alone. */
 @Tag("slow")
+@Tag("cli")
 class ParkedStreamTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("tooling")
 class ActorSystemConfigTest {
   private static final String PORT = "pekko.remote.artery.canonical.port";
 

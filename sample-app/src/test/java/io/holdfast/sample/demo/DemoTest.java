@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whole runs, as the command line starts them, against a real Cassandra. */
 @Tag("slow")
+@Tag("sample")
 class DemoTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -24,6 +25,7 @@ class DemoTest {
   private final String keyspace = CASSANDRA.newKeyspaceName();
 
   @Test
+  @Tag("essential")
   void storesAGeneratedLogAndFindsItAgainInTheNextRun() {
     TestConsole.Ended first = run("--events=200", "--nodes=3");
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
+@Tag("sample")
 class OrderTableTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -80,6 +80,7 @@ import org.slf4j.LoggerFactory;
  * Each test causes failures that quote a subject's payload. After each, the subject is erased, and
  * a marker from the payload must be in no table, log line, span or exception of the store.
  */
+@Tag("store")
 class ErasedTextsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -69,6 +69,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  * The examples of docs/guide/erasure.md, with default settings. Another store erases, so the one
  * under test still has the key.
  */
+@Tag("feed")
 class ErasureGuideTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two nodes that remember keys for a short time, and the table with the keys. */
 @Tag("slow")
+@Tag("store")
 class ErasureTest extends ErasureContract {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -91,6 +92,7 @@ class ErasureTest extends ErasureContract {
   }
 
   @Test
+  @Tag("essential")
   void storesNothingThatCanBeReadWithoutTheKey() {
     String stream = newStream();
     append(stream, new Told(ann, "a secret"));
@@ -167,6 +169,7 @@ class ErasureTest extends ErasureContract {
 
   /** An append that succeeds on a node that does not know of the erasure is erased, too. */
   @Test
+  @Tag("essential")
   void leavesNothingReadableOfAppendsDuringAnErasure() {
     String stream = newStream();
     append(stream, new Told(ann, "0"));
@@ -303,6 +306,7 @@ class ErasureTest extends ErasureContract {
 
   /** Keys are replaced in a keyspace of their own, since all its nodes must know the new one. */
   @Test
+  @Tag("essential")
   void replacesTheMasterKey() {
     try (TestCluster own =
         TestCluster.start(

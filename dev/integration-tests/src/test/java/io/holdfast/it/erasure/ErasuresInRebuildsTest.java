@@ -33,6 +33,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** A read model with default settings, in which only {@code onErased} marks a guest as erased. */
 @Tag("slow")
+@Tag("feed")
 class ErasuresInRebuildsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

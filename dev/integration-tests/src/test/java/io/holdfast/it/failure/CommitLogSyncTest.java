@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * The shared Cassandra has {@code commitlog_sync: periodic}. {@link NodeOutageTest} tries a durable
  * node, and {@link ThreeReplicasTest} several nodes.
  */
+@Tag("store")
 class CommitLogSyncTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

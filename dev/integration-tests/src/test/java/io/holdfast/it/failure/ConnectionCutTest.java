@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Batches while the connection to Cassandra is cut, again and again, at random bytes. */
 @Tag("slow")
+@Tag("store")
 class ConnectionCutTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

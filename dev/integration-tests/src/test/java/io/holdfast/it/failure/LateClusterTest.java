@@ -29,6 +29,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** The application is there before its cluster. */
 @Tag("slow")
+@Tag("store")
 class LateClusterTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A node loses all its connections. It has two contact points, and a relay to Cassandra listens at
  * one of them. The driver forgets the other one.
  */
+@Tag("store")
 class ReconnectionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

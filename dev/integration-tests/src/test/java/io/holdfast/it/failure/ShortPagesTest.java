@@ -42,6 +42,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** One node has written streams. The next one gets only pages with one row, and empty pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class ShortPagesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

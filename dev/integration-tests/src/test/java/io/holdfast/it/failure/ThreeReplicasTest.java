@@ -364,6 +364,7 @@ class ThreeReplicasTest {
   }
 
   @Test
+  @Tag("replicas")
   void asksEveryNodeForItsCommitLogSync() {
     String[] modes =
         cassandra.contactPoints().stream()
@@ -640,6 +641,7 @@ class ThreeReplicasTest {
 
   /** Requests have no timeout here, so one that waits for the frozen node never ends. */
   @ParameterizedTest
+  @Tag("replicas")
   @ValueSource(booleans = {false, true})
   void noRequestWaitsForAFrozenCoordinator(boolean isSessionOfApplication) throws Exception {
     owner.store("before the freeze " + isSessionOfApplication, 1, "1");
@@ -684,6 +686,7 @@ class ThreeReplicasTest {
   }
 
   @Test
+  @Tag("replicas")
   void thirtyWritersRegisterAndRetireAtOnce() throws Exception {
     owner.store("before the writers", 1, "1");
     CassandraStorage storage = new CassandraStorage(owner.cluster.node(0).system());

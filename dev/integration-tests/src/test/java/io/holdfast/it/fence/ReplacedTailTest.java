@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * not show this, because a late birth in the stream's row has the same one as the claim.
  */
 @Tag("slow")
+@Tag("store")
 class ReplacedTailTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   private static final String KEYSPACE = CASSANDRA.newKeyspaceName();

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * attempt times out.
  */
 @Tag("slow")
+@Tag("store")
 class StandInsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -72,6 +73,7 @@ class StandInsTest {
 
   /** A is the oldest node, and has the shard coordinator. */
   @Test
+  @Tag("essential")
   void streamsGoOnWhileTheirNodeIsCutOffAndWhenItReturnsOrIsRemoved() {
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 3, SETTINGS)) {
       Node a = cluster.node(0);

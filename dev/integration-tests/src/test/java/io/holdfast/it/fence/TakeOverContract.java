@@ -144,6 +144,7 @@ abstract class TakeOverContract {
   @ParameterizedTest
   @MethodSource("claims")
   @Tag("slow")
+  @Tag("store")
   void goesOnAfterAClaimThatWasHeldUp(ClaimStep step, Side side, boolean rivalOwnsTheStream)
       throws Exception {
     StreamHistory history = new StreamHistory();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node dies between the record of a deletion and the deletion of the rows. */
 @Tag("slow")
+@Tag("store")
 class UnfinishedDeletionTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

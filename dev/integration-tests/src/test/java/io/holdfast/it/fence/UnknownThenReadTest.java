@@ -68,6 +68,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the call has taken effect. All streams are in one shard, on the other node of the cluster.
  */
 @Tag("slow")
+@Tag("store")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class UnknownThenReadTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
@@ -162,6 +163,7 @@ class UnknownThenReadTest {
   }
 
   @ParameterizedTest
+  @Tag("essential")
   @EnumSource
   void anAppendThatStillWaitsIsNotStoredAfterAnAnswerWithoutIt(Question question)
       throws IOException {

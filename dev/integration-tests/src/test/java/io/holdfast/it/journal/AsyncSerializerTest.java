@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Events and snapshots whose serializer takes its time. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class AsyncSerializerTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Actors that save snapshots and delete events, in a store whose feed keeps deleted events. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class DeletingActorsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

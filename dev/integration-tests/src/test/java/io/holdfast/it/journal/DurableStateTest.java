@@ -70,6 +70,7 @@ import scala.Option;
  * docs/guide/durable-state.md}. The requests of the other system can be held back.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class DurableStateTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /** Writes of different streams at the same time share requests, and nothing else. */
 @Tag("slow")
+@Tag("store")
 class GroupedWritesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -50,6 +51,7 @@ class GroupedWritesTest {
   private final String idPrefix = "test%s-".formatted(TESTS.incrementAndGet());
 
   @Test
+  @Tag("essential")
   void shareRequestsBelowTheSizesThatCassandraWarnsOf() {
     ListAppender<ILoggingEvent> warnings = new ListAppender<>();
     Logger driver = (Logger) LoggerFactory.getLogger("com.datastax.oss.driver");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * pages of a few events.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class JournalProtocolTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Ids of any content and length: kept as they are, or refused with nothing stored. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class PersistenceIdsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dholdfast.test.seeds=100} tries as many seeds.
  */
 @Tag("slow")
+@Tag("store")
 class RandomHistoriesTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A writer that has lost streams so often that reading its inbox is slow is replaced. */
 @Tag("slow")
+@Tag("store")
 class WornWriterTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -81,6 +82,7 @@ class WornWriterTest {
   }
 
   @Test
+  @Tag("essential")
   void withoutAFailureOfTheActorsAtWork() {
     journal.store("busy", 1, "b-1");
     journal.store("idle", 1, "i-1", "i-2");

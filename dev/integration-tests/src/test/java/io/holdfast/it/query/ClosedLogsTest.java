@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Other nodes close the log of a writer that is only silent. */
+@Tag("feed")
 class ClosedLogsTest {
 
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Queries that end, over partitions of four sequence numbers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("store")
 class CurrentEventsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

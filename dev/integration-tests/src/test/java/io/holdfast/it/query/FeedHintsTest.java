@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** How the readers of a node learn of events that other nodes of the cluster have written. */
 @Tag("slow")
+@Tag("feed")
 class FeedHintsTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -69,6 +70,7 @@ class FeedHintsTest {
   }
 
   @Test
+  @Tag("essential")
   void eventsOfOtherNodesComeWithoutPolling() {
     try (TestCluster cluster = start("holdfast.feed.poll-interval = 10 h")) {
       follow(cluster.node(0));

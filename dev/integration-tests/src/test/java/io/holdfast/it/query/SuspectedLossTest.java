@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A claim has found the event "first" as the tail. Then half a row of the owner's event "late"
  * appears, whose early entry is open. It looks like lost data, but the claim will clear it.
  */
+@Tag("feed")
 class SuspectedLossTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();

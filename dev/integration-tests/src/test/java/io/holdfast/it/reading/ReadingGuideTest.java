@@ -52,6 +52,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The examples of {@code docs/guide/event-store.md}, and what the page says beside them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("feed")
 class ReadingGuideTest {
   static class Pages {
     static CompletionStage<ReadStreamResult> second(EventStore store) {

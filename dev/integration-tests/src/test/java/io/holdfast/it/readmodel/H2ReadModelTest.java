@@ -26,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
+@Tag("sql")
 class H2ReadModelTest extends InMemoryStoreContract {
   @Test
   @Tag("slow")

@@ -35,6 +35,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Read models are renamed and deleted with their rows in SQL. */
+@Tag("sql")
 class ReadModelNamesTest {
   /** It is stored as a hash. */
   private static final String NAME = "Order list";

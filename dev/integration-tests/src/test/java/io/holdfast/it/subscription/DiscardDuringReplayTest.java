@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * again.
  */
 @Tag("slow")
+@Tag("feed")
 class DiscardDuringReplayTest {
   record Paid() {}
 

@@ -459,6 +459,7 @@ class DurableSubscriptionTest
   }
 
   @Test
+  @Tag("feed")
   void saysHowItDoesAfterMoreParkedEventsWereRemovedThanCassandraPasses() {
     String category = unique();
     DurableSubscription subscription =

@@ -65,6 +65,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /** Durable subscriptions to the store in memory, for the tests of applications. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("feed")
 class InMemorySubscriptionTest
     implements AwaitHandledContract, RescaleContract, FailureContract, ProgressContract {
   interface Mail {

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An event at which the handler fails holds up only its stream, and takes effect once. */
+@Tag("feed")
 class PoisonEventTest {
   enum Kind {
     PLAIN,

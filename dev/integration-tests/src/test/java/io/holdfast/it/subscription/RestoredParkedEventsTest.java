@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A handler's database falls back to a time when events were parked or set aside. */
+@Tag("feed")
 class RestoredParkedEventsTest {
   private static final String SETS_ASIDE =
       "max-attempts = 1000, min-backoff = 1001 ms, max-backoff = 1001 ms";

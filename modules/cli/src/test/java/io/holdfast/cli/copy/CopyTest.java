@@ -99,6 +99,7 @@ class CopyTest {
   }
 
   @Test
+  @Tag("cli")
   void copiesKeysAndLogsWhatAnEarlierCopyHasOnlyStoredButCopiesNothingChanged() throws Exception {
     try (Application original = Application.start(CASSANDRA.config(), source.keyspace());
         Application copy = Application.start(CASSANDRA.config(), target.keyspace())) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sample")
 class CloudEventReaderTest {
   private static final EventLimits LIMITS = new EventLimits(100, 100_000, 100, 100_000);
   private static final String A = event("a", "shop", "1");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The API of a cluster of processes, after Cassandra has lost one event of one stream. */
 @Tag("slow")
+@Tag("sample")
 class DamageApiTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Orders that must be paid in time, through the HTTP API of two nodes. */
 @Tag("slow")
+@Tag("sample")
 class OrderExpiryApiTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
 
@@ -59,6 +60,7 @@ class OrderExpiryApiTest {
   }
 
   @Test
+  @Tag("essential")
   void cancelsAnUnpaidOrderAtTheTimeThatItHasNamed() {
     Instant payBy = Instant.parse(created(place(order, 1)).path("payBy").asText());
 
