@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
-import io.holdfast.internal.StreamStage;
 import io.holdfast.internal.WaitingWork;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +21,9 @@ import java.util.concurrent.ExecutionException;
  * await(orders.append("17", order.version(), new OrderShipped("bike")));
  * }</pre>
  *
- * <p>Do not wait in callbacks, or on other threads of the actor system: the stages complete there.
+ * <p>Do not wait on threads of the actor system: the stages complete there. A wait in a callback
+ * returns, but holds such a thread, and lets later replies of the stream overtake the callback. Use
+ * {@code thenCompose} there.
  */
 public final class Blocking {
   private Blocking() {}
@@ -33,13 +34,10 @@ public final class Blocking {
    *
    * @throws RuntimeException if the call fails. This is the exception of the call itself, such as a
    *     {@link ConcurrencyException}
-   * @throws IllegalStateException if the callback of an append, a change or a query of the version
-   *     calls the same stream, and waits for it. Use {@code thenCompose}. That call continues
    * @throws CancellationException if the thread is interrupted while it waits, and remains
    *     interrupted. The call continues, so an append may still be stored
    */
   public static <T> T await(CompletionStage<T> call) {
-    StreamStage.checkWait(call);
     CompletableFuture<T> result = call.toCompletableFuture();
     WaitingWork.handOverFor(result);
     try {

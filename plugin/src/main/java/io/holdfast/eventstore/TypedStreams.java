@@ -33,6 +33,10 @@ import java.util.function.Function;
  * <p>The id of an entity is rejected if it is empty or contains a {@code |}. This prevents a stream
  * id from being mistaken for an entity id.
  *
+ * <p>The appends take single events or a list. If an argument's type is only inferred, as that of
+ * {@code <T extends OrderEvent> T fixture()}, the compiler takes it for a list, and the call throws
+ * a {@link ClassCastException}. Assign it to a variable of the event type first.
+ *
  * @param store the store that has the streams. Its serializer must know the classes of the events
  * @param entityType the prefix of the stream ids, up to the {@code |}
  * @param eventType a type that all events of these streams have

@@ -54,15 +54,10 @@ public final class Stages {
   /** The stage's result, but its failure is {@linkplain #unwrap unwrapped} and then translated. */
   public static <T> CompletableFuture<T> translated(
       CompletionStage<T> stage, UnaryOperator<Throwable> translation) {
-    CompletableFuture<T> result = StreamStage.after(stage);
+    CompletableFuture<T> result = new ReplyFuture<>();
     stage.whenComplete(
         (value, failure) ->
-            StreamStage.apart(
-                () ->
-                    complete(
-                        result,
-                        value,
-                        failure == null ? null : translation.apply(unwrap(failure)))));
+            complete(result, value, failure == null ? null : translation.apply(unwrap(failure))));
     return result;
   }
 

@@ -32,7 +32,7 @@ public final class WaitingWork {
     WaitingWork work = new WaitingWork(handOver);
     CURRENT.set(work);
     try {
-      StreamStage.apart(callbacks);
+      callbacks.run();
     } finally {
       CURRENT.set(work.outer);
     }

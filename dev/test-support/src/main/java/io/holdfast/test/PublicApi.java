@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,9 @@ import java.util.stream.Stream;
 public final class PublicApi {
   private static final String MUST_IMPLEMENT = " can be extended; must implement: ";
   private static final String SEPARATOR = "; ";
+  private static final Pattern METHOD =
+      Pattern.compile(
+          "(?<type>\\S+) # (?:[a-z]+ )*(?<signature>(?!new\\b)(?<name>\\w+)[<(][^)]*\\)).*");
   private static final Set<String> OF_EVERY_OBJECT =
       Set.of("equals(Object)", "hashCode()", "toString()");
 
@@ -100,11 +105,36 @@ public final class PublicApi {
     }
   }
 
-  /** See {@link Released#check}. */
+  /** See {@link Released#check}. Also fails if a new method overloads a released one. */
   public void check(Released baseline) {
+    Set<String> released = baseline.lines();
     Set<String> offered = new HashSet<>(lines);
-    baseline.lines().stream().filter(this::isImplied).forEach(offered::add);
+    released.stream().filter(this::isImplied).forEach(offered::add);
+    if (offered.containsAll(released)) {
+      requireNewNames(released);
+    }
     baseline.check(offered);
+  }
+
+  /** An overload can make a call ambiguous, or capture it when the program is compiled again. */
+  private void requireNewNames(Set<String> released) {
+    Set<String> names = new HashSet<>();
+    Set<String> known = new HashSet<>(); // Of any type, because an override is no overload.
+    for (Matcher method : methodsIn(released)) {
+      names.add(method.group("type") + "#" + method.group("name"));
+      known.add(method.group("signature"));
+    }
+    for (Matcher method : methodsIn(lines)) {
+      if (names.contains(method.group("type") + "#" + method.group("name"))
+          && !known.contains(method.group("signature"))) {
+        throw new AssertionError(
+            "This method overloads a released one. Give it a new name:\n" + method.group());
+      }
+    }
+  }
+
+  private static List<Matcher> methodsIn(Set<String> lines) {
+    return lines.stream().map(METHOD::matcher).filter(Matcher::matches).toList();
   }
 
   private boolean isImplied(String line) {

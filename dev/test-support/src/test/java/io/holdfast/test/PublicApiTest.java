@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -119,8 +121,14 @@ class PublicApiTest {
               "public record A(int i) {}", "public record A(int i) { public A() { this(0); } }"),
           new Change("public @interface A {}", "public @interface A { int i() default 0; }"));
 
+  private static final Change OVERLOAD =
+      new Change(
+          "public class A<E> { public final void m(E[] e) {} }",
+          "public class A<E> { public final void m(E[] e) {} public <T> void m(Iterable<T> e) {} }");
+
   private static final List<String> SOURCES =
-      Stream.concat(BREAKS.stream(), COMPATIBLE.stream())
+      Stream.of(BREAKS, COMPATIBLE, List.of(OVERLOAD))
+          .flatMap(List::stream)
           .flatMap(change -> Stream.of(change.before(), change.after()))
           .distinct()
           .toList();
@@ -162,6 +170,17 @@ class PublicApiTest {
 
     assertThatThrownBy(() -> check(change.after(), baseline, true))
         .hasMessageContaining("Restore them");
+  }
+
+  @Test
+  @Tag("released")
+  void anOverloadOfAReleasedMethodCannotBeRecorded(@TempDir Path folder) throws Exception {
+    Path baseline = folder.resolve("api.txt");
+    check(OVERLOAD.before(), baseline, true);
+
+    assertThatThrownBy(() -> check(OVERLOAD.after(), baseline, true))
+        .hasMessageContainingAll("new name", "Iterable<T>");
+    check(OVERLOAD.before(), baseline, false);
   }
 
   @ParameterizedTest

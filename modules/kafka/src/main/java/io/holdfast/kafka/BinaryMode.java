@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,6 +32,8 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts events to CloudEvents in Kafka's binary mode: the attributes are headers, and the
@@ -45,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class BinaryMode {
+  private static final Logger LOG = LoggerFactory.getLogger(BinaryMode.class);
+
   static final String CONTENT_TYPE = "datacontenttype";
   private static final String DATA = "data";
   private static final Set<String> NOT_COPIED_TO_HEADERS =
@@ -58,6 +63,11 @@ final class BinaryMode {
       Stream.of("ce_specversion", "ce_id", "ce_source", "ce_type")
           .<Header>map(name -> new RecordHeader(name, "1.0".getBytes(UTF_8)))
           .toList();
+
+  /** The names of unreadable headers. They may come from events, so their number is limited. */
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
+  private static final int MAX_WARNINGS = 100;
 
   /** The W3C trace context. Tracing libraries look for it in headers without a prefix. */
   static final List<String> TRACE = List.of("traceparent", "tracestate");
@@ -165,16 +175,23 @@ final class BinaryMode {
     }
   }
 
-  /** Reads a record with the header as a consumer would, which fails on the whole record. */
-  static void requireReadable(String name, String value) {
+  /**
+   * Reads a record with the header as a consumer of CloudEvents would, which fails on the whole
+   * record. Other consumers can read it, so this is only a warning.
+   */
+  static void warnIfUnreadable(String name, String value) {
+    if (WARNED.contains(name) || WARNED.size() >= MAX_WARNINGS) {
+      return;
+    }
     Headers headers = new RecordHeaders(REQUIRED).add(name, value.getBytes(UTF_8));
     try {
       KafkaMessageFactory.createReader(headers, new byte[0]).toEvent();
-    } catch (CloudEventRWException e) {
-      throw new IllegalArgumentException(
-          "consumers of CloudEvents would reject header '%s' with the value '%s'. After 'ce_', a name may have only ASCII letters and digits; ce_time needs a time in RFC 3339, and ce_dataschema a URI. Correct it, or leave out the prefix 'ce_'"
-              .formatted(name, value),
-          e);
+    } catch (CloudEventRWException unreadable) {
+      if (WARNED.add(name)) { // The value may be personal data, so it is not logged.
+        LOG.warn(
+            "Consumers that use the CloudEvents SDK will reject records with the header '{}'. After 'ce_', a name may have only ASCII letters and digits; ce_time needs a time in RFC 3339, and ce_dataschema a URI. If you have such consumers, correct it, or leave out the prefix 'ce_'. This is logged once",
+            name);
+      }
     }
   }
 

@@ -108,19 +108,19 @@ public final class KafkaRecord {
 
   /**
    * Returns a copy with a header added or replaced. A name such as {@code ce_region} makes it an
-   * attribute of the CloudEvent.
+   * attribute of the CloudEvent. If the CloudEvents SDK could not read it, as with {@code
+   * ce_tenant_id}, a warning is logged once: only consumers of plain headers can read the record.
    *
    * @param value is written in UTF-8
    * @throws IllegalArgumentException for {@code content-type}, {@code ce_specversion}, {@code
-   *     ce_id}, {@code ce_source}, {@code ce_type}, and names that begin with {@code ce_holdfast};
-   *     and for an attribute that the CloudEvents SDK could not read
+   *     ce_id}, {@code ce_source}, {@code ce_type}, and names that begin with {@code ce_holdfast}
    */
   public KafkaRecord withHeader(String name, String value) {
     if (RESERVED.matcher(requireNonNull(name, "name")).matches()) {
       throw new IllegalArgumentException(
           "header '%s' is set by the publisher; choose another name".formatted(name));
     }
-    BinaryMode.requireReadable(name, requireNonNull(value, "value"));
+    BinaryMode.warnIfUnreadable(name, requireNonNull(value, "value"));
     Map<String, String> more = new LinkedHashMap<>(headers);
     more.put(name, value);
     return new KafkaRecord(

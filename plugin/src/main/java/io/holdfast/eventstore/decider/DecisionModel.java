@@ -43,7 +43,8 @@ public abstract class DecisionModel<S> {
    * A model of the events that match a query.
    *
    * @param payloadType a type that the payloads of all these events have. A command is rejected if
-   *     the query names a type that the serializer never reads as this one
+   *     the query names a type of another class, or only types without a class. It is also rejected
+   *     if the query names a type without a class, but misses the type of the command's own event
    * @param initialState the state without such events
    * @param evolve the state after an event. It must accept every event that matches, because an
    *     event that is stored can no longer be refused. A pure function

@@ -18,6 +18,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.HeldSubjects;
+import io.holdfast.internal.eventstore.ModelTypes;
 import io.holdfast.internal.eventstore.SnapshotSubjects;
 import io.holdfast.internal.eventstore.StreamPages;
 import io.holdfast.internal.eventstore.states.HeldState;
@@ -144,11 +145,15 @@ final class Folding<S, E> {
   /**
    * An answer without an append, such as "paid already", acknowledges the events of the state. So
    * they must be in the feed, even if their node has died before it logged them.
+   *
+   * <p>A hidden store may be an application's own, or a mock, and would see the empty append. So it
+   * gets one only if the answer returns the events of an earlier call.
    */
   CompletionStage<?> acknowledge() {
     long version = version();
     if (service.decider instanceof CommandService.Loading<?, ?>
-        || service.states.isLogged(streamId, version)) {
+        || service.states.isLogged(streamId, version)
+        || (earlierCalls.values().stream().allMatch(List::isEmpty) && destination.isHidden())) {
       return CompletableFuture.completedFuture(true);
     }
     return destination
@@ -365,6 +370,7 @@ final class Folding<S, E> {
    *
    * @return the events as they are appended
    * @throws ClassCastException if an event is none of this stream
+   * @throws RejectedException if the model may name an event's type wrongly
    */
   @SuppressWarnings("unchecked") // The model checks them, unless their decider has this type.
   List<NewEvent<?>> decided(List<?> events, EventMetadata metadata, Set<String> commandTags) {
@@ -379,6 +385,13 @@ final class Folding<S, E> {
     }
     if (service.decider instanceof WholeStream<?, ?, ?>) {
       afterDecisions = model().afterNew(events); // An event that cannot be folded is not stored.
+    } else {
+      EventQuery whole = folded.model().query();
+      folded
+          .model()
+          .forEachQuery(
+              (own, eventClass) ->
+                  new ModelTypes(store, streamId, eventClass).requireSeen(batch, own, whole));
     }
     decidedEvents += batch.size();
     return batch;

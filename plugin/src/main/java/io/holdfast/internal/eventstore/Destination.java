@@ -148,7 +148,8 @@ public final class Destination {
     return !(store instanceof StreamEventStore);
   }
 
-  boolean isHidden() {
+  /** Whether no store is found, as behind a mock. */
+  public boolean isHidden() {
     return reached().isEmpty();
   }
 
@@ -211,11 +212,7 @@ public final class Destination {
                       ? CompletableFuture.failedFuture(failure)
                       : CompletableFuture.completedFuture(false));
     }
-    return Stages.all(
-        reached(),
-        one ->
-            one.store()
-                .appendBatch(AppendBatchInput.of(one.streamId().orElse(streamId), List.of())));
+    return Stages.all(reached(), one -> one.store().claim(one.streamId().orElse(streamId)));
   }
 
   /** Whether the two are known to be different stores, each with its serializer and its keys. */

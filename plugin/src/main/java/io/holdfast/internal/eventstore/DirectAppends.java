@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
+import static java.util.Objects.requireNonNull;
+
 import io.holdfast.eventstore.AppendAllOutcome;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendBatchResult;
@@ -11,14 +13,13 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandRefusedException;
 import io.holdfast.internal.Stages;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Applies the rule of {@link SentAppends} to a call that is no command's, if a wrapper sends its
@@ -27,6 +28,9 @@ import java.util.concurrent.CompletionStage;
  */
 public final class DirectAppends {
   private static final ByCondition<Call> IN_FLIGHT = new ByCondition<>();
+
+  /** Stands for the null with which a test's stub completes, and which its caller gets. */
+  private static final AppendOutcome NO_RESULT = new AppendOutcome.Appended(List.of(), 0);
 
   private record Call(EventStore store, AppendToStreams input, SentAppends sent) {
     /** An audit stream may reuse the condition, and a mirror in another store the whole input. */
@@ -48,54 +52,46 @@ public final class DirectAppends {
   /** Appends for a caller of typed streams, whose store may be any wrapper. */
   public static CompletionStage<AppendBatchResult> appendBatch(
       EventStore store, AppendBatchInput input) {
-    if (store instanceof StreamEventStore) {
-      return store.appendBatch(input);
-    }
-    Append wrapper =
-        own ->
-            store
-                .appendBatch(own.batches().get(0))
-                .thenApply(
-                    result ->
-                        AppendOutcomes.stored(Map.of(streamOf(result.events(), input), result)));
-    return Stages.unwrapped(
-        sendOne(store, input, wrapper)
-            .thenApply(AppendOutcome::orThrow)
-            .thenApply(stored -> new AppendBatchResult(stored.events(), stored.currentVersion())));
+    return sendOne(
+        store,
+        input,
+        store::appendBatch,
+        result -> new AppendOutcome.Appended(result.events(), result.currentVersion()),
+        done -> new AppendBatchResult(done.orThrow().events(), done.orThrow().currentVersion()));
   }
 
   /** Like {@link #appendBatch}, with a refusal as a value. */
   public static CompletionStage<AppendOutcome> tryAppend(EventStore store, AppendBatchInput input) {
+    return sendOne(store, input, store::tryAppend, done -> done, done -> done);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An empty append has an outcome that equals NO_RESULT.
+  private static <R> CompletionStage<R> sendOne(
+      EventStore store,
+      AppendBatchInput input,
+      Function<AppendBatchInput, CompletionStage<R>> call,
+      Function<R, AppendOutcome> asOutcome,
+      Function<AppendOutcome, R> asResult) {
     if (store instanceof StreamEventStore) {
-      return store.tryAppend(input);
+      return call.apply(input);
     }
-    return sendOne(
-        store,
-        input,
+    Append wrapper =
         own ->
-            store
-                .tryAppend(own.batches().get(0))
-                .thenApply(
-                    done ->
-                        AppendOutcomes.of(
-                            streamOf(
-                                done instanceof AppendOutcome.Stored stored
-                                    ? stored.events()
-                                    : List.of(),
-                                input),
-                            done)));
+            CompletableFuture.completedFuture(call.apply(own.batches().get(0)))
+                .thenCompose(stage -> requireNonNull(stage, "the store has returned no stage"))
+                .thenApply(result -> result == null ? NO_RESULT : asOutcome.apply(result))
+                .thenApply(done -> AppendOutcomes.of(streamOf(done, input), done));
+    return Stages.unwrapped(
+        send(store, TypedStreams.class, AppendToStreams.of(input), wrapper)
+            .thenApply(AppendOutcomes::ofOnlyStream)
+            .thenApply(done -> done == NO_RESULT ? null : asResult.apply(done)));
   }
 
   /** A wrapper may return the result of its own, second append by mistake. */
-  private static String streamOf(List<StreamDomainEvent<?>> answered, AppendBatchInput input) {
-    return answered.isEmpty() ? input.streamId() : answered.get(0).streamId();
-  }
-
-  private static CompletionStage<AppendOutcome> sendOne(
-      EventStore store, AppendBatchInput input, Append wrapper) {
-    return Stages.unwrapped(
-        send(store, TypedStreams.class, AppendToStreams.of(input), wrapper)
-            .thenApply(AppendOutcomes::ofOnlyStream));
+  private static String streamOf(AppendOutcome answer, AppendBatchInput input) {
+    return answer instanceof AppendOutcome.Stored stored && !stored.events().isEmpty()
+        ? stored.events().get(0).streamId()
+        : input.streamId();
   }
 
   /**

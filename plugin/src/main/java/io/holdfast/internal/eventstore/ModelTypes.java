@@ -3,6 +3,7 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.internal.ClassTypes;
 import io.holdfast.serialization.EventSerializer;
@@ -18,10 +19,55 @@ public record ModelTypes(EventStore store, String streamId, Class<?> eventClass)
   /**
    * The query with the present names of its classes and former types.
    *
-   * @throws RejectedException if one of its types is never read as the model's class
+   * @throws RejectedException if one of its types has another class, or none has a class at all
    */
   public EventQuery checked(EventQuery query) {
-    return QueryTypes.withTypes(query, this::checkedTypes);
+    EventQuery named = QueryTypes.withTypes(query, this::checkedTypes);
+    List<EventQuery.Item> items = named.items();
+    if (items.stream()
+        .allMatch(item -> !item.types().isEmpty() && withoutClass(item).equals(item.types()))) {
+      throw unreadable(items.get(0).types().iterator().next(), store.serializer().orElseThrow());
+    }
+    return named;
+  }
+
+  /**
+   * A type without a class does no harm beside its successor. But it may be the only name by which
+   * the model looks for the events of its own command, so that a rule would never see them.
+   *
+   * @param own the checked query of this model
+   * @param whole that of all models of the command
+   * @throws RejectedException if an event would be selected only under such a name
+   */
+  public void requireSeen(List<NewEvent<?>> decided, EventQuery own, EventQuery whole) {
+    for (EventQuery.Item item : own.items()) {
+      for (String former : withoutClass(item)) {
+        EventSerializer serializer = store.serializer().orElseThrow();
+        for (NewEvent<?> event : decided) {
+          if (eventClass.isInstance(event.payload())
+              && event.tags().containsAll(item.tags())
+              && serializer
+                  .typeOf(event.payload())
+                  .filter(type -> !whole.matches(type, item.tags()))
+                  .isPresent()) {
+            throw unreadable(former, serializer);
+          }
+        }
+      }
+    }
+  }
+
+  private Set<String> withoutClass(EventQuery.Item item) {
+    Set<String> types = new TreeSet<>(item.types());
+    EventSerializer serializer = types.isEmpty() ? null : store.serializer().orElse(null);
+    types.removeIf(type -> serializer == null || !isUnreadable(type, serializer));
+    return types;
+  }
+
+  private boolean isUnreadable(String type, EventSerializer serializer) {
+    return !serializer.mayReadAs(type, eventClass)
+        && !QueryTypes.hasUpcaster(type, serializer)
+        && !mayBeConverted(serializer);
   }
 
   private Set<String> checkedTypes(Set<String> given) {
@@ -34,13 +80,12 @@ public record ModelTypes(EventStore store, String streamId, Class<?> eventClass)
     }
     Set<String> all = new HashSet<>(types);
     for (String type : types) {
-      if (!serializer.payloadClasses().containsKey(type)
-          && QueryTypes.hasUpcaster(type, serializer)) {
+      if (serializer.payloadClasses().containsKey(type)) {
+        if (isUnreadable(type, serializer)) {
+          throw unreadable(type, serializer);
+        }
+      } else if (QueryTypes.hasUpcaster(type, serializer)) {
         all.addAll(missingSuccessors(type, types, serializer));
-      } else if (!serializer.mayReadAs(type, eventClass)
-          && !QueryTypes.hasUpcaster(type, serializer)
-          && !mayBeConverted(serializer)) {
-        throw unreadable(type, serializer);
       }
     }
     return all;

@@ -32,7 +32,6 @@ import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
-import io.holdfast.internal.StreamStage;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.entity.Streams;
@@ -255,8 +254,12 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<AppendOutcome> tryAppend(AppendBatchInput input) {
     requireNonNull(input, "input");
-    return StreamStage.ofReply(
-        streams, input.streamId(), WatchedAppends.arrived(streams, input, this::send));
+    return Stages.unwrapped(WatchedAppends.arrived(streams, input, this::send));
+  }
+
+  /** An empty append that passes no method of {@link EventStore}, which tests may spy on. */
+  CompletionStage<?> claim(String streamId) {
+    return resultOrThrow(send(AppendBatchInput.of(streamId, List.of())), stored -> stored);
   }
 
   private CompletionStage<AppendOutcome> send(AppendBatchInput input) {
@@ -302,13 +305,13 @@ final class StreamEventStore implements EventStore {
   @Override
   public CompletionStage<ReadStreamResult> readStream(
       String streamId, ReadStreamOptions options, long pageBytes) {
-    return StreamStage.ofRead(streams, streamId, reads.readStream(streamId, options, pageBytes));
+    return Stages.unwrapped(reads.readStream(streamId, options, pageBytes));
   }
 
   @Override
   public CompletionStage<Optional<StreamDomainEvent<?>>> readLastEvent(
       String streamId, ReadConsistency consistency) {
-    return StreamStage.ofRead(streams, streamId, reads.readLastEvent(streamId, consistency));
+    return Stages.unwrapped(reads.readLastEvent(streamId, consistency));
   }
 
   @Override
@@ -468,7 +471,7 @@ final class StreamEventStore implements EventStore {
                         throw Refusals.of(streamId, reply);
                       });
             });
-    return StreamStage.ofReply(streams, streamId, changed);
+    return Stages.unwrapped(changed);
   }
 
   private <T> CompletionStage<T> checkedInfo(
@@ -482,7 +485,7 @@ final class StreamEventStore implements EventStore {
               reject(streamId, limits.checkStreamId(streamId));
               return infos.info(streamId, consistency).thenApply(answer);
             });
-    return StreamStage.ofReply(streams, streamId, answered);
+    return Stages.unwrapped(answered);
   }
 
   Optional<String> subjectOf(StreamDomainEvent<?> event) {

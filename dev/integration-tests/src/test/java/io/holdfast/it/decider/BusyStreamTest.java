@@ -36,6 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Clients on three nodes send commands to one stream without a pause, with default settings. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("store")
 class BusyStreamTest {
   @RegisterExtension static final CassandraExtension CASSANDRA = CassandraExtension.shared();
   @RegisterExtension static final Keyspaces KEYSPACES = new Keyspaces();
@@ -88,6 +89,7 @@ class BusyStreamTest {
   }
 
   @Test
+  @Tag("essential")
   void failsNoCommandAndStarvesNoNode() {
     String account = UUID.randomUUID().toString();
     List<AtomicLong> handled = List.of(new AtomicLong(), new AtomicLong(), new AtomicLong());

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many events a command reads from streams of different lengths. */
 @Tag("slow")
+@Tag("store")
 class DeciderReadsTest {
   private static final int BATCH = 1_000;
   private static final int INTERVAL = 100;
@@ -111,6 +112,7 @@ class DeciderReadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {INTERVAL, 100_000})
+  @Tag("essential")
   void areTheSameHoweverLongTheStreamIs(int events) {
     fill(events);
     CommandService<Integer, Long, Integer> service = newService();

@@ -22,6 +22,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.decider.CommandRefusedException;
+import io.holdfast.eventstore.decider.CommandResult;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedFilter;
@@ -45,7 +46,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +94,45 @@ class QueriedTypesTest extends OnBothStores {
     failure(
         seats.command(stream, "ann").and(seats.command(stream + "b", "ann")).commit(),
         RejectedException.class);
+    assertThat(get(store.streamExists(stream))).isFalse();
+  }
+
+  @Tag("released")
+  @ParameterizedTest
+  @ValueSource(classes = {StudentEnrolled.class, SchoolEvent.class})
+  void aQueryMayAlsoNameATypeWithoutAClass(Class<?> eventClass) {
+    EventStore store = storeWith(JSON);
+    EventQuery present = EventQuery.types("StudentEnrolled");
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      for (EventQuery query :
+          List.of(
+              EventQuery.types("StudentEnrolled", unique).withTags("course:c1"),
+              present.or(EventQuery.types(unique).withTags("course:c1")))) {
+        String course = stream + UUID.randomUUID();
+        var calls =
+            Stream.of("ann", "bob", "cy")
+                .map(
+                    student ->
+                        CommandService.of(store, new Seat(query, eventClass))
+                            .tryHandle(course, student))
+                .toList();
+        assertThat(calls.stream().map(call -> get(call) instanceof CommandResult.Accepted<?>))
+            .containsExactlyInAnyOrder(true, false, false);
+        assertThat(get(store.getStreamVersion(course))).isOne();
+      }
+      assertThat(log.containing("'" + unique + "'")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aDecisionFailsIfATypeWithoutAClassMayStandForItsOwnEvent() {
+    EventStore store = storeWith(JSON);
+    EventQuery outdated = EventQuery.types("CourseOpened", "Enrolled").withTags("course:c1");
+    for (EventQuery query :
+        List.of(outdated, outdated.or(EventQuery.types("StudentEnrolled").withTags("student:s")))) {
+      assertThat(failure(enrol(store, new Seat(query, SchoolEvent.class)), RejectedException.class))
+          .hasMessageContainingAll("'Enrolled'", "StudentEnrolled");
+    }
     assertThat(get(store.streamExists(stream))).isFalse();
   }
 

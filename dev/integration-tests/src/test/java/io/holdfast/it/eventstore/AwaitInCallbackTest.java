@@ -4,10 +4,9 @@ package io.holdfast.it.eventstore;
 import static io.holdfast.eventstore.Blocking.await;
 import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.StatePolicy;
@@ -16,12 +15,12 @@ import io.holdfast.it.fixtures.OnBothStores;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An {@code await} in a callback returns or fails at once, on both stores alike. */
+/** An {@code await} in a callback returns, on both stores alike. */
 class AwaitInCallbackTest extends OnBothStores {
   record Noted(String text) {}
 
@@ -35,28 +34,33 @@ class AwaitInCallbackTest extends OnBothStores {
     notes = storeWith(JsonEventSerializer.of(Noted.class)).streams("Note", Noted.class);
   }
 
-  private void assertRefused(CompletionStage<?> stage) {
-    assertThat(failure(stage, IllegalStateException.class))
-        .hasMessageContainingAll("'Note|" + id + "'", "thenCompose");
+  @Test
+  @Tag("released")
+  void returnsInTheCallbackOfACompleteOrRejectedStage() {
+    var complete = notes.append(id, NOTED);
+    get(complete);
+    assertThat(get(complete.thenApply(done -> await(notes.read(id)))).version()).isOne();
+
+    var rejected = notes.append(id, -1, NOTED);
+    assertThat(get(rejected.handle((done, failure) -> await(notes.read(id)))).version()).isOne();
+    failure(rejected, RejectedException.class);
   }
 
   @Test
-  void failsForACallToTheCallbacksOwnStream() {
-    assertRefused(notes.append(id, NOTED).thenApply(done -> await(notes.read(id))));
-    assertRefused(notes.append(id, 0, NOTED).handle((done, conflict) -> await(notes.read(id))));
-    assertRefused(
-        notes
-            .tryAppend(id, NOTED)
-            .thenApply(AppendOutcome::orThrow)
-            .thenRun(() -> await(notes.read(id))));
-    assertRefused(
+  void returnsForACallToTheCallbacksOwnStream() {
+    var read = notes.append(id, NOTED).thenApply(done -> await(notes.read(id)));
+    assertThat(get(read).version()).isOne();
+
+    var retried =
+        notes.append(id, 0, NOTED).handle((done, conflict) -> await(notes.append(id, 1, NOTED)));
+    assertThat(get(retried).currentVersion()).isEqualTo(2);
+
+    var appended =
         notes
             .store()
             .getStreamVersion("Note|" + id)
-            .thenAccept(at -> await(notes.append(id, 0, NOTED))));
-
-    assertThat(await(notes.append(id, NOTED).thenCompose(done -> notes.read(id))).version())
-        .isEqualTo(3);
+            .thenApply(at -> await(notes.tryAppend(id, at, NOTED)).orThrow());
+    assertThat(get(appended).currentVersion()).isEqualTo(3);
   }
 
   @Test
@@ -79,15 +83,6 @@ class AwaitInCallbackTest extends OnBothStores {
           notes.read(id).thenApply(read -> await(notes.append(id, read.version(), NOTED)));
       assertThat(get(appended).currentVersion()).isEqualTo(version);
     }
-  }
-
-  @Test
-  void returnsIfAnotherStageHidesTheCall() {
-    var read =
-        notes
-            .append(id, NOTED)
-            .thenApply(done -> await(completedFuture(id).thenCompose(notes::read)));
-    assertThat(get(read).version()).isOne();
   }
 
   private static final class Counter implements StreamDecider<Noted, Integer, Noted> {
