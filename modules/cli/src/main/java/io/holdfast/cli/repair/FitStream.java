@@ -94,7 +94,7 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
   private OptionalLong findDeletedTo(Reads reads) {
     long deletedTo = found.map(StreamOwnership::deletedTo).orElseGet(this::beforeFirstEvent);
     for (Finding gap : findings.stream().filter(FitStream::isGap).toList()) {
-      boolean isAtBeginning = gap.first() <= deletedTo + 1;
+      boolean isAtBeginning = gap.first() <= deletedTo + 1 && !lacksWholeStream(reads, gap);
       if (isAtBeginning) {
         // Missing first events count as deleted, even if lost. Their numbers are not used again.
         deletedTo = Math.max(deletedTo, gap.last());
@@ -103,6 +103,18 @@ record FitStream(List<Finding> findings, Optional<StreamOwnership> found) implem
       }
     }
     return OptionalLong.of(deletedTo);
+  }
+
+  /**
+   * Whether no event is left, and nothing shows a deletion. The stream is then younger than the
+   * backup's events. If it counted as deleted, a manager would never redo its process.
+   */
+  private boolean lacksWholeStream(Reads reads, Finding gap) {
+    long next = reads.keyspace().partitions().after(gap.last());
+    return gap.first() == 1
+        && isAtEnd(reads, gap)
+        && reads.get(keyspace -> keyspace.readLastEvent(persistenceId(), next)).isEmpty()
+        && reads.get(keyspace -> keyspace.readLatestSnapshot(persistenceId())).isEmpty();
   }
 
   private static boolean isGap(Finding finding) {

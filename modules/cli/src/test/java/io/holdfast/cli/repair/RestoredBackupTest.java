@@ -40,7 +40,7 @@ class RestoredBackupTest {
           Map.ofEntries(
               entry("Untouched", 6L),
               entry("LostLast", 5L),
-              entry("LostAll", 6L),
+              entry("LostAll", 1L),
               entry("RowLost", 6L),
               entry("DeletionLost", 6L),
               entry("HalfDeletionLost", 6L),
