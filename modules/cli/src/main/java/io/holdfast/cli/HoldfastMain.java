@@ -9,6 +9,7 @@ import io.holdfast.cli.copy.CopyCommand;
 import io.holdfast.cli.importing.ImportCommands;
 import io.holdfast.cli.redact.RedactCommand;
 import io.holdfast.cli.repair.RepairCommand;
+import io.holdfast.cli.restore.ReturnToServiceCommand;
 import io.holdfast.cli.store.PrepareRestoreCommand;
 import io.holdfast.cli.store.SchemaCommands;
 import io.holdfast.cli.store.SettingsCommands;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Mixin;
       CopyCommand.class,
       ImportCommands.class,
       PrepareRestoreCommand.class,
+      ReturnToServiceCommand.class,
       SwitchDatacenterCommand.class,
       UnlockCommand.class,
       StreamCommands.class,

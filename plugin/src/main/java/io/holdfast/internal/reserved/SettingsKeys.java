@@ -9,6 +9,12 @@ public final class SettingsKeys {
   /** The id of a committed transaction, which each start looks up. */
   public static final String KNOWN_COMMIT = "known-commit";
 
+  /** The time to which the tool has brought a loaded backup, and how far that has got. */
+  public static final String RETURN_TO_SERVICE = "return-to-service";
+
+  /** Followed by a store's id: when a return to service replaced it. */
+  public static final String FORMER_ID = "former-id-";
+
   /** Followed by a store's id: the keyspace as the first node with that id has found it. */
   public static final String ORIGIN = "origin-";
 

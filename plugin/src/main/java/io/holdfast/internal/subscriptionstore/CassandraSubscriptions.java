@@ -17,6 +17,7 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
+import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -61,6 +62,20 @@ public final class CassandraSubscriptions implements SubscriptionStore {
   @Override
   public CompletionStage<Optional<FeedOffset>> resolve(String bookmark) {
     return bookmarks.resolve(bookmark);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isFromBeforeReturn(FeedOffset offset) {
+    Optional<String> named =
+        InstanceSlices.offsets(offset).stream()
+            .flatMap(part -> part.storeId().stream())
+            .findFirst();
+    return feed.storeId()
+        .thenCompose(
+            own ->
+                named.isEmpty() || named.get().equals(own)
+                    ? completedFuture(false)
+                    : storage.with(tables -> tables.settings().isFormerId(named.get())));
   }
 
   private <T> CompletionStage<T> definitions(

@@ -297,6 +297,11 @@ public interface SubscriptionStore {
     return completedFuture(Optional.of(FeedOffset.parse(bookmark)));
   }
 
+  /** Whether an offset is of this very store, but from before it was returned to service. */
+  default CompletionStage<Boolean> isFromBeforeReturn(FeedOffset offset) {
+    return completedFuture(false);
+  }
+
   /** The progress of an instance; empty if it has no checkpoint. */
   CompletionStage<Optional<Progress>> progress(String name, int instance);
 

@@ -99,12 +99,20 @@ class ReservedKeysTest {
             List.of(
                 SettingsKeys.EXPIRY_SCAN,
                 SettingsKeys.KNOWN_COMMIT,
+                SettingsKeys.RETURN_TO_SERVICE,
+                SettingsKeys.FORMER_ID,
                 SettingsKeys.ORIGIN,
                 SettingsKeys.LOST_WRITES,
                 SettingsKeys.LOST_DATACENTER));
     assertThat(names)
         .containsExactly(
-            "expiry-scan", "known-commit", "origin-", "lost-writes-", "lost-datacenter-");
+            "expiry-scan",
+            "known-commit",
+            "return-to-service",
+            "former-id-",
+            "origin-",
+            "lost-writes-",
+            "lost-datacenter-");
 
     names.addAll(Schema.CONFIGURED.keySet());
     names.addAll(

@@ -62,7 +62,7 @@ public record StoredEvent(
     boolean isFiller,
     @Nullable UUID transaction,
     boolean isReadable) {
-  static StoredEvent of(Row row) {
+  public static StoredEvent of(Row row) {
     if (!HeaderColumns.isIn(row)) {
       return withoutHeader(row, /* epoch= */ 0, Set.of("header"), /* change= */ null);
     }

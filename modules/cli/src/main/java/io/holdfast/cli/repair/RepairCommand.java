@@ -11,20 +11,13 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.common.StoppedNodes;
 import io.holdfast.cli.keyspace.ExclusiveUse;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.cli.keyspace.StoredEvent;
 import io.holdfast.cli.repair.Planner.Plan;
-import io.holdfast.cli.verify.FindingKind;
 import io.holdfast.cli.verify.Report;
-import io.holdfast.cli.verify.UncommittedPart;
 import io.holdfast.cli.verify.VerifyOptions;
-import io.holdfast.internal.cassandra.table.TokenRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -120,7 +113,7 @@ public final class RepairCommand extends KeyspaceCommand {
       tell(
           "No node starts until this command has ended. If you interrupt it, run it again, or run `holdfast unlock`.");
       if (restored) {
-        requireTransactions(keyspace);
+        safeguards(new Reads(keyspace)).requireTransactions();
       }
       // A failure between beginChanges and finish leaves the half-changed store locked.
       int exitCode = verifyAndMend(keyspace, consent, locked::beginChanges);
@@ -129,16 +122,6 @@ public final class RepairCommand extends KeyspaceCommand {
       }
       locked.finish();
       return exitCode;
-    }
-  }
-
-  /** Stops only the run that discovers the loss, so that the table can still be loaded. */
-  private void requireTransactions(KeyspaceReader keyspace) {
-    // This join cannot hang, because the requests have a timeout.
-    Optional<String> lost =
-        keyspace.knownCommit().deriveAfterRestore().toCompletableFuture().join();
-    if (lost.isPresent() && !force) {
-      throw new IllegalArgumentException("Nothing was repaired, since " + lost.get());
     }
   }
 
@@ -152,7 +135,16 @@ public final class RepairCommand extends KeyspaceCommand {
     LostDecisions decisions =
         LostDecisions.find(
             reads, verified, restored, new PassRunner(reads, options.scan().threads(), this::tell));
-    requireNoneOpen(keyspace, decisions, beforeChanges);
+    Safeguards safeguards = safeguards(reads);
+    safeguards.requireNoneOpen(
+        decisions,
+        () -> {
+          // A locked store stays locked, because a node's takeover would abort these transactions.
+          if (apply) {
+            beforeChanges.run();
+            decisions.recordLoss();
+          }
+        });
     Report found = decisions.complete(verified);
     Plan plan = new Planner(reads, found, needsStoppedNodes(), restored, consent).plan();
     Report unmendable = found.with(plan.left());
@@ -162,41 +154,24 @@ public final class RepairCommand extends KeyspaceCommand {
       if (!apply || places == 0) {
         return printReport(repair, unmendable);
       }
-      confirm(reads, new RepairReport(repair.results(), unmendable));
-      repair.results().forEach(planned -> saveIntactEvents(reads, planned));
+      confirm(safeguards, new RepairReport(repair.results(), unmendable));
+      repair.results().forEach(safeguards::saveIntactEvents);
       beforeChanges.run();
       // After Ctrl-C, the changes that have begun get time to complete, and no others begin.
       return GracefulEnd.run(reads::stop, () -> applyAndPrint(repair, unmendable));
     }
   }
 
-  /** A locked store stays locked, because a node's takeover would abort these transactions, too. */
-  private void requireNoneOpen(
-      KeyspaceReader keyspace, LostDecisions decisions, Runnable keepLock) {
-    Map<UUID, List<UncommittedPart>> open = decisions.open();
-    if (open.isEmpty()) {
-      return;
-    }
-    if (apply) {
-      keepLock.run();
-      decisions.recordLoss();
-    }
-    open.values().forEach(parts -> parts.forEach(part -> tell(part.finding().toString())));
-    throw new IllegalArgumentException(
-        ("Nothing was repaired, since the table transactions has lost decisions, and no other row shows the outcome of the %s listed above."
-                + " Load the table from the backup. If it is lost for good, keep the events of each (true) or give them up (false) with:"
-                + " INSERT INTO %s.transactions (transaction_id, committed) VALUES (ID, true) IF NOT EXISTS. Then repeat this command.")
-            .formatted(Plural.of(open.size(), "transaction"), keyspace.keyspace()));
+  private Safeguards safeguards(Reads reads) {
+    return new Safeguards(reads, force, saveTo, this::tell);
   }
 
-  private void confirm(Reads reads, RepairReport plan) {
+  private void confirm(Safeguards safeguards, RepairReport plan) {
     for (Result planned : plan.results()) {
       tell(planned.mend().findings().get(0) + ": " + planned.announcement());
     }
-    if (!force) {
-      requireNoLoss(reads, plan);
-    }
-    if (givesUpUnasked(plan)) {
+    safeguards.requireNoLoss(plan);
+    if (Safeguards.givesUpUnasked(plan)) {
       tell(
           "This gives up missing events for good, and new events may get their versions. Read models can skip those unless you take all steps of"
               + " docs/operations/recovery.md, \"Returning to service\". If nodes have used this keyspace since the loss, try \"Damaged streams\" first.");
@@ -205,47 +180,6 @@ public final class RepairCommand extends KeyspaceCommand {
         "The keyspace is changed in %s, which deletes %s."
             .formatted(Plural.of(plan.results().size(), "place"), plan.planned()),
         this::tell);
-  }
-
-  /**
-   * The operator has already agreed to lose the last batches that {@code --give-up-events} names.
-   */
-  private static void requireNoLoss(Reads reads, RepairReport plan) {
-    List<Result> unasked =
-        plan.results().stream().filter(one -> !(one.mend() instanceof GiveUpEvents)).toList();
-    List<StoredEvent> intact =
-        Deletion.sum(unasked.stream().map(Result::deletion).toList()).intact();
-    if (!intact.isEmpty()) {
-      throw new IllegalArgumentException(
-          ("Nothing was changed, since the repair would delete %s, such as event %s of '%s'. Check that all tables are from"
-                  + " one backup, with their write times. To save these events to files and then delete them, add --force.")
-              .formatted(
-                  Plural.of(intact.size(), "intact event"),
-                  intact.get(0).sequenceNr(),
-                  intact.get(0).persistenceId()));
-    }
-    if (givesUpUnasked(plan)
-        && reads.get(keyspace -> keyspace.scanEvents(TokenRange.part(0, 1)).next()).isEmpty()) {
-      throw new IllegalArgumentException(
-          "Nothing was changed, since the table events is empty. Load it first: after this repair, its events would count as deleted. To give them all up, add --force.");
-    }
-  }
-
-  private static boolean givesUpUnasked(RepairReport plan) {
-    return plan.results().stream()
-        .filter(one -> !(one.mend() instanceof GiveUpEvents))
-        .flatMap(one -> one.mend().findings().stream())
-        .anyMatch(one -> one.kind() == FindingKind.MISSING_EVENTS);
-  }
-
-  private void saveIntactEvents(Reads reads, Result planned) {
-    List<StoredEvent> intact = planned.deletion().intact();
-    if (!intact.isEmpty()) {
-      Path file = SavedEvents.save(reads, intact, saveTo);
-      tell(
-          "Saved %s of '%s' in %s"
-              .formatted(Plural.of(intact.size(), "event"), planned.mend().subject(), file));
-    }
   }
 
   /** Prints the result even if the repair has ended early. */

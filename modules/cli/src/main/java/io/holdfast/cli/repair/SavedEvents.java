@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.repair;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.EventLines;
 import io.holdfast.cli.common.Json;
 import io.holdfast.cli.common.Reads;
@@ -10,6 +11,7 @@ import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.EventRows;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -18,37 +20,47 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Saves events before a repair deletes them, in the format of {@code stream export}. */
-final class SavedEvents {
+/** Saves events before a command deletes them, in the format of {@code stream export}. */
+public final class SavedEvents {
   private SavedEvents() {}
 
+  static Path save(Reads reads, List<StoredEvent> events, Path folder) {
+    return save(folder, file -> events.forEach(event -> file.accept(read(reads, event))));
+  }
+
   /**
-   * Writes the events of one stream to a new file that only its owner can read, and syncs it.
+   * Writes events to a new file that only its owner can read, and syncs it.
    *
+   * @param events passes each event to its argument
    * @throws IllegalArgumentException if the file cannot be written
    */
-  static Path save(Reads reads, List<StoredEvent> events, Path folder) {
+  public static Path save(Path folder, Consumer<Consumer<EventRow>> events) {
     EventLines lines = new EventLines();
     try {
       Path file =
           Files.createTempFile(Files.createDirectories(folder), "deleted-events-", ".jsonl");
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
           Writer out = Channels.newWriter(channel, StandardCharsets.UTF_8)) {
-        for (StoredEvent event : events) {
-          EventRow row = read(reads, event);
-          out.write(
-              Json.MAPPER.writeValueAsString(EventLines.forImport(lines.write(row), row)) + "\n");
-        }
+        events.accept(row -> write(EventLines.forImport(lines.write(row), row), out));
         out.flush();
         channel.force(/* metaData= */ true);
       }
       return file;
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw new IllegalArgumentException(
           "Nothing was changed, since the events cannot be saved in %s (%s). Name another folder with --save-to."
               .formatted(folder.toAbsolutePath(), e),
           e);
+    }
+  }
+
+  private static void write(ObjectNode line, Writer out) {
+    try {
+      out.write(Json.MAPPER.writeValueAsString(line) + "\n");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -58,7 +58,7 @@ public final class SwitchDatacenterCommand extends HoldfastCommand {
                   replicas.keyspace(),
                   change.from().equals(change.to()) ? "already " : "",
                   change.to(),
-                  lost ? " Run `holdfast repair --restored --apply` before a node starts." : ""));
+                  lost ? " Run `holdfast return-to-service` before a node starts." : ""));
       return ExitCode.FINE;
     }
   }

@@ -269,7 +269,7 @@ public enum FindingKind {
     static final String OR_REPAIR_NOW = " `holdfast repair` does it at once.";
     static final String IF_RESTORED =
         " If the keyspace was restored from a backup that was made while nodes ran, run `holdfast"
-            + " repair --restored`.";
+            + " return-to-service`, or only `holdfast repair --restored`.";
 
     /** Ends in the middle of a sentence, which the caller completes with the next thing to try. */
     static String nodetoolOrElse(String table) {

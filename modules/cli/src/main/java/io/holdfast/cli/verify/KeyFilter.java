@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
  * A Bloom filter: a set of keys that takes a fixed amount of memory, and may take a key for one of
  * its own that was never added. Thread-safe.
  */
-final class KeyFilter {
+public final class KeyFilter {
   private static final int HASHES = 7;
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
@@ -21,7 +21,7 @@ final class KeyFilter {
   /**
    * @param bytes a multiple of 8
    */
-  KeyFilter(int bytes) {
+  public KeyFilter(int bytes) {
     this.words = new AtomicLongArray(bytes / Long.BYTES);
   }
 
@@ -31,7 +31,7 @@ final class KeyFilter {
   }
 
   /** The key of a batch. It is the same for its rows and for its entry in a log. */
-  static long batch(String persistenceId, long firstSequenceNr, long epoch) {
+  public static long batch(String persistenceId, long firstSequenceNr, long epoch) {
     return mix(mix(stream(persistenceId) + firstSequenceNr) + epoch);
   }
 
@@ -69,7 +69,7 @@ final class KeyFilter {
     return mixed ^ (mixed >>> 31);
   }
 
-  void add(long key) {
+  public void add(long key) {
     long hash = key;
     for (int i = 0; i < HASHES; i++) {
       long bit = 1L << hash;
@@ -81,7 +81,7 @@ final class KeyFilter {
   }
 
   /** Whether the key was added. May be wrong if it was not, and never if it was. */
-  boolean mayHave(long key) {
+  public boolean mayHave(long key) {
     long hash = key;
     for (int i = 0; i < HASHES; i++) {
       if ((words.get(word(hash)) & (1L << hash)) == 0) {

@@ -28,15 +28,15 @@ import java.util.UUID;
  *   <li>Reading begins anew at 5. Row 7 is read only to decide row 6.
  * </ol>
  */
-final class LogReader {
+public final class LogReader {
   /**
    * A part of a log, within one partition.
    *
    * @param to exclusive; all rows before it must exist
    */
-  record Part(UUID writer, long from, long to) {
+  public record Part(UUID writer, long from, long to) {
     /** The parts of a log between two positions. */
-    static List<Part> of(UUID writer, long from, long to) {
+    public static List<Part> of(UUID writer, long from, long to) {
       List<Part> parts = new ArrayList<>();
       long next;
       for (long begin = from; begin < to; begin = next) {
@@ -48,7 +48,7 @@ final class LogReader {
     }
   }
 
-  interface Batches {
+  public interface Batches {
     /**
      * Gets the batches of one row.
      *
@@ -59,7 +59,7 @@ final class LogReader {
   }
 
   /** Gets positions without rows. */
-  interface Gaps {
+  public interface Gaps {
     /** Both positions are inclusive. */
     void accept(long first, long last);
   }
@@ -70,6 +70,10 @@ final class LogReader {
   private final Reads reads;
   private final LogBegins begins;
 
+  public LogReader(Reads reads) {
+    this(reads, new LogBegins(reads));
+  }
+
   LogReader(Reads reads, LogBegins begins) {
     this.reads = reads;
     this.begins = begins;
@@ -79,7 +83,7 @@ final class LogReader {
    * Reads a part, and as many later rows as say what became of its entries. Rows that were deleted
    * because of {@code feed.retention} are passed over.
    */
-  void read(Part part, Batches batches, Gaps gaps) {
+  public void read(Part part, Batches batches, Gaps gaps) {
     UUID writer = part.writer();
     long nextToPass = firstKept(part, part.from());
     MergedLogs log = openAt(writer, nextToPass);

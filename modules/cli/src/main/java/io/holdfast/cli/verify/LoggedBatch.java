@@ -20,7 +20,7 @@ public record LoggedBatch(
     long firstSequenceNr,
     long lastSequenceNr,
     long epoch) {
-  static LoggedBatch of(Taken row, int index, LogEntry entry) {
+  public static LoggedBatch of(Taken row, int index, LogEntry entry) {
     return new LoggedBatch(
         row.writer(),
         row.row().position(),

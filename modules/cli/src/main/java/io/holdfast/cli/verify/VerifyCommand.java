@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.ExitCode;
 import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.restore.LoadedTables;
 import io.holdfast.internal.cassandra.startup.CommitLogSyncModes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +24,10 @@ import picocli.CommandLine.Mixin;
         "Looks for lost, corrupted and leftover data while nodes keep using the keyspace."
             + " Changes nothing.")
 public final class VerifyCommand extends KeyspaceCommand {
+  private static final String UNCUT_BACKUP =
+      "the keyspace was loaded from a backup, and no row shows whether each transaction is whole. If nodes ran"
+          + " during the backup, run `holdfast return-to-service --as-of TIME` before any of them starts";
+
   @Mixin private VerifyOptions options = new VerifyOptions();
 
   @Override
@@ -37,11 +43,18 @@ public final class VerifyCommand extends KeyspaceCommand {
     sync.byNode().forEach(json.putObject("commitLogSync")::put);
     ArrayNode warnings = json.putArray("warnings");
     sync.problem().ifPresent(warnings::add);
+    boolean isUncut = LoadedTables.of(new Reads(keyspace)).areUnused();
+    if (isUncut) {
+      warnings.add(UNCUT_BACKUP);
+    }
     print(
         json,
         out -> {
           out.println(
               sync.problem().map("Warning: %s."::formatted).orElse("commitlog_sync: " + sync));
+          if (isUncut) {
+            out.println("Warning: " + UNCUT_BACKUP + ".");
+          }
           report.print(out);
         });
     boolean nodesRefuseToStart = keyspace.requiresCommitLogSync() && sync.problem().isPresent();

@@ -44,6 +44,24 @@ public final class VerifyOptions {
     return scan;
   }
 
+  /** The size of a {@link KeyFilter} for a whole keyspace. */
+  public static int filterBytes() {
+    return (int) Math.min(MAX_FILTER_BYTES, Runtime.getRuntime().maxMemory() / FILTER_SHARE);
+  }
+
+  /** Checks a locked keyspace, in which no write is in flight. */
+  public static Report verifyStopped(
+      KeyspaceReader keyspace, ScanOptions scan, Consumer<String> progress) {
+    var settings =
+        new Verification.Settings(
+            scan.threads(),
+            scan.maxRowsPerSecond(),
+            Duration.ZERO,
+            filterBytes(),
+            Optional.empty());
+    return new Verification(keyspace, settings, progress).run();
+  }
+
   /** Checks a keyspace. If the process shuts down, the progress is stored first. */
   public Report verify(KeyspaceReader keyspace, Consumer<String> progress) {
     Verification verification =
@@ -53,7 +71,7 @@ public final class VerifyOptions {
                 scan.threads(),
                 scan.maxRowsPerSecond(),
                 Duration.ofMillis(pauseMillis),
-                (int) Math.min(MAX_FILTER_BYTES, Runtime.getRuntime().maxMemory() / FILTER_SHARE),
+                filterBytes(),
                 Optional.ofNullable(checkpoint)),
             progress);
     return GracefulEnd.run(verification::stop, verification::run);

@@ -212,6 +212,7 @@ class ProceduresTest {
       backedUp = shop.events();
       former = get(shop.node().store().findOffset(FeedOffset.now()));
       awaitStoredOffset();
+      operator.set("BEGAN", List.of(Instant.now().toString()));
       operator.follow(new Steps(RECOVERY, "## Backup").last());
 
       shop.node().append("Order|17", 2);
@@ -226,9 +227,10 @@ class ProceduresTest {
         .isBefore(beforeMistake);
     operator.follow("./holdfast erase ann --config node.conf");
 
-    operator.follow(new Steps(RECOVERY, "## Going back in time").last());
+    operator.follow(
+        "./holdfast stream export 'Order|17' --from 4 --to 5 --config node.conf > order-17.jsonl");
     restore();
-    returnToService();
+    Shop.emptyMailed(database);
 
     try (Shop shop = Shop.start(west, database)) {
       shop.rebuild();
@@ -268,20 +270,12 @@ class ProceduresTest {
     Steps steps = new Steps(RECOVERY, "## Restore");
     operator.follow(steps.next());
     operator.follow(steps.next());
-    operator.follow(steps.last());
+    operator.follow(steps.next());
+    operator.follow(steps.last() + " --save-to " + folder);
   }
 
   private void returnToService() throws Exception {
-    operator.set("SUBSCRIPTION", List.of(Shop.READ_MODEL, Shop.MAIL));
-    Steps steps = new Steps(RECOVERY, "## Returning to service");
-    operator.follow(steps.next());
-    String repair = steps.next();
-    Tool.Result first = operator.attempt(repair);
-    assertThat(first.out()).as(first.err()).contains("Changes done").doesNotContain("failed");
-    Tool.Result second = operator.attempt(repair);
-    assertThat(second.out()).contains("offset-beyond-log").doesNotContain("Changes");
-    assertThat(second.code()).isEqualTo(ExitCode.NEGATIVE);
-    operator.follow(steps.last());
+    operator.follow(new Steps(RECOVERY, "## Returning to service").last());
     Shop.emptyMailed(database);
   }
 

@@ -95,6 +95,13 @@ public final class SettingsTable {
                     .map(row -> Instant.ofEpochMilli(row.getLong(1) / 1_000)));
   }
 
+  /** Whether a return to service has replaced this id of the store. */
+  public CompletionStage<Boolean> isFormerId(String storeId) {
+    return requests
+        .send(statements.get(SELECT).bind(SettingsKeys.FORMER_ID + storeId), "read a setting")
+        .thenApply(read -> read.one() != null);
+  }
+
   /** Whether the caller is the one node that scans for expired deletions in this interval. */
   public CompletionStage<Boolean> takeExpiryScan(Instant now, Duration interval) {
     return requests

@@ -237,6 +237,11 @@ public final class FeedPosition extends FeedOffset {
         storeId, logPositions, since, isStreamsFirst, usedEventParts, lastEvent, merged);
   }
 
+  /** Empty if the position fits any store, or is merged. */
+  public Optional<String> storeId() {
+    return Optional.ofNullable(store);
+  }
+
   /** Returns this position, or throws if it belongs to another store's feed. */
   public FeedPosition checkedFor(String storeId) {
     if (merged != null) {

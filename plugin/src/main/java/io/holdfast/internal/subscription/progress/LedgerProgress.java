@@ -8,6 +8,7 @@ import io.holdfast.eventstore.subscription.FeedBatch;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
@@ -166,12 +167,34 @@ final class LedgerProgress implements ProgressStore {
       private CompletionStage<Optional<Position>> openLedger() {
         return chain // discreet() withholds personal data from a failure.
             .discreet(calls.<Contents>ask(Turn.NONE, () -> ledger.open(instance)))
+            .thenCompose(this::rebuildIfReturned)
             .thenCompose(
                 contents -> {
                   Optional<String> text = text(contents, instance);
                   chain.beginAt(text, definition.instances(), offsets.cursorIn(text, definition));
                   return positionIfValid(contents, definition, instance);
                 });
+      }
+
+      /**
+       * After a return to service, the tables may have events that the store has lost. One instance
+       * rebuilds, and the others notice. The offset of any other store stays an error.
+       */
+      private CompletionStage<Contents> rebuildIfReturned(Contents contents) {
+        if (instance != 0 || definition.paused()) {
+          return completedFuture(contents);
+        }
+        List<FeedOffset> stored =
+            contents.offsets().values().stream()
+                .flatMap(text -> OffsetText.parse(Optional.of(text)).offset().stream())
+                .toList();
+        return Stages.results(stored, local.store()::isFromBeforeReturn)
+            .thenCompose(
+                returned ->
+                    returned.contains(true)
+                        ? rebuild(Optional.empty(), List.of())
+                            .thenCompose(done -> chain.discreet(reads.get()))
+                        : completedFuture(contents));
       }
 
       @Override

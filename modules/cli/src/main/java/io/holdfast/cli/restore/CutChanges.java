@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import io.holdfast.cli.common.Pass;
+import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.WritingNode;
+import io.holdfast.cli.keyspace.StoredEvent;
+import io.holdfast.cli.repair.RestoredRepair;
+import io.holdfast.cli.repair.SavedEvents;
+import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.cassandra.events.EventRows;
+import io.holdfast.internal.cassandra.events.EventsTable;
+import io.holdfast.internal.cassandra.events.Partitions;
+import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
+import io.holdfast.internal.reserved.SettingsKeys;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/**
+ * Carries out a {@link CutPlan}, in a locked store. It can be planned and run again after an
+ * interruption: all streams get their new ends before any event goes, and {@link CutRule} accepts
+ * such an end as it is.
+ *
+ * <p>A stream's new row looks like the claim of a writer that has died at once. Its epoch is the
+ * time at which the tables were created, which is after all loaded rows, and before all new ones.
+ * So the next owner makes a full claim, and trusts no seal from after the cut.
+ */
+record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan plan) {
+  /** The entry of an unlisted writer is made this old, so that it does not seem to be running. */
+  private static final Duration WRITER_AGE = Duration.ofHours(1);
+
+  /** Saves the events that go in one file. Empty if there are none. */
+  Optional<Path> save(Path folder) {
+    if (plan.removedEvents() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        SavedEvents.save(folder, file -> plan.streams().forEach(cut -> save(cut, file))));
+  }
+
+  private void save(StreamCut cut, Consumer<EventRow> file) {
+    long from = cut.removed().stream().mapToLong(FoundStream.Batch::first).min().orElse(0);
+    for (long partition : partitionsToClear(cut)) {
+      reads.forEachPage(
+          new Cql(reads)
+              .scan(EventsTable.SCAN_PARTITION.cql(), cut.id(), partition, from, Long.MAX_VALUE),
+          page ->
+              page.stream()
+                  .filter(
+                      row ->
+                          cut.removes(EventRows.sequenceNr(row))
+                              && StoredEvent.of(row).isReadable())
+                  .forEach(row -> EventRows.read(cut.id(), row).ifPresent(file)));
+    }
+  }
+
+  private SortedSet<Long> partitionsToClear(StreamCut cut) {
+    Partitions partitions = reads.keyspace().partitions();
+    SortedSet<Long> numbers = new TreeSet<>();
+    for (FoundStream.Batch batch : cut.removed()) {
+      LongStream.rangeClosed(partitions.lowestOf(batch.first()), partitions.highestOf(batch.last()))
+          .forEach(numbers::add);
+    }
+    return numbers;
+  }
+
+  /** Blocks. */
+  void apply(Consumer<String> progress) {
+    forgetLaterCommit();
+    UUID owner = CassandraStorage.newWriterId();
+    progress.accept("Ending the streams");
+    forEachStream("Ends of streams", cut -> storeEnd(cut, owner));
+    try (WritingNode node = WritingNode.startForRepair(reads)) {
+      progress.accept("Taking the later events out of the feed");
+      RestoredRepair.voidEntries(node, plan.voids());
+      for (UUID writer : plan.unlisted()) {
+        node.change(() -> node.writers().register(writer, Instant.now().minus(WRITER_AGE)));
+      }
+      progress.accept("Removing the later events");
+      forEachStream("Later events", cut -> removeRest(cut, node));
+    }
+  }
+
+  private void forEachStream(String title, Consumer<StreamCut> change) {
+    runner.run(new Pass(title, plan.streams().size(), i -> change.accept(plan.streams().get(i))));
+  }
+
+  /** The backup may have the settings from after the store's first commit, but not that commit. */
+  private void forgetLaterCommit() {
+    if (plan.isKnownCommitLater()) {
+      new Cql(reads).write("DELETE FROM %s.settings WHERE name = ?", SettingsKeys.KNOWN_COMMIT);
+    }
+  }
+
+  /** A plain write is safe, because no conditional one has reached the new table yet. */
+  private void storeEnd(StreamCut cut, UUID owner) {
+    if (cut.found().row().filter(FoundStream.Row::isCut).isEmpty()) {
+      long epoch = tables.createdMicros();
+      new Cql(reads)
+          .write(
+              "UPDATE %s.streams USING TIMESTAMP ? SET owner = ?, epoch = ?, head = ?, deleted_to = ?, properties = ? WHERE persistence_id = ?",
+              epoch, owner, epoch, cut.head(), cut.deletedTo(), cut.properties(), cut.id());
+    }
+  }
+
+  private void removeRest(StreamCut cut, WritingNode node) {
+    if (cut.found().snapshots().stream().anyMatch(it -> it.sequenceNr() > cut.snapshotsTo())) {
+      var later = SnapshotCriteria.between(cut.snapshotsTo() + 1, Long.MAX_VALUE);
+      node.change(() -> node.snapshots().delete(cut.id(), later));
+    }
+    if (cut.deletedTo() > 0) {
+      // A claim would stop at the first empty partition, but a backup may have rows below that.
+      node.change(
+          () -> node.storage().deleteEvents(cut.id(), 0, cut.deletedTo(), tables.createdMicros()));
+    }
+    // Without a row, the stream's next epoch is by a node's clock alone, so hide no more than
+    // needed.
+    long writeTime =
+        cut.exists()
+            ? tables.createdMicros()
+            : cut.removed().stream().mapToLong(FoundStream.Batch::epoch).max().orElse(0);
+    Cql cql = new Cql(reads);
+    for (long partition : partitionsToClear(cut)) {
+      cql.write(
+          "DELETE FROM %s.events USING TIMESTAMP ? WHERE persistence_id = ? AND partition_nr = ? AND seq_nr > ?",
+          writeTime, cut.id(), partition, cut.head());
+    }
+    if (!cut.exists()) {
+      cql.write(
+          "DELETE FROM %s.streams USING TIMESTAMP ? WHERE persistence_id = ?",
+          tables.createdMicros(), cut.id());
+    }
+  }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.reserved.SettingsKeys;
+import java.time.Instant;
+
+/**
+ * Tells whether a keyspace has a backup that nobody has used yet. Loaded rows keep their write
+ * times, so all of them are older than their tables.
+ *
+ * @param createdMicros when the table {@code events} was created, by Cassandra's clock
+ */
+public record LoadedTables(Reads reads, long createdMicros) {
+  public static LoadedTables of(Reads reads) {
+    Row column =
+        new Cql(reads)
+            .one(
+                "SELECT writetime(type) FROM system_schema.columns WHERE keyspace_name = '%s' AND table_name = 'events' AND column_name = 'seq_nr'")
+            .orElseThrow();
+    return new LoadedTables(reads, column.getLong(0));
+  }
+
+  /** Whether a backup was loaded, and neither a cut nor a writer has followed. */
+  public boolean areUnused() {
+    return settingWrittenAt(Schema.SCHEMA_VERSION) < createdMicros
+        && settingWrittenAt(SettingsKeys.RETURN_TO_SERVICE) < createdMicros
+        && WriterClock.readAll(reads).stream().allMatch(it -> it.seenMicros() < createdMicros);
+  }
+
+  /** In microseconds; 0 if the row is missing. */
+  long settingWrittenAt(String name) {
+    return new Cql(reads)
+        .one("SELECT value, writetime(value) FROM %s.settings WHERE name = ?", name)
+        .map(row -> row.getLong(1))
+        .orElse(0L);
+  }
+
+  /** Throws unless something happened before the tables were created. */
+  void requireLoaded(long micros, String what) {
+    if (micros > createdMicros) {
+      throw new IllegalArgumentException(
+          ("Nothing was changed, since --as-of needs a backup that was loaded into new tables, and that no node or repair has used."
+                  + " But the tables were created at %s, and %s is from %s. Run `holdfast prepare-restore`, and load the backup again."
+                  + " To keep all events, leave out --as-of.")
+              .formatted(instant(createdMicros), what, instant(micros)));
+    }
+  }
+
+  private static Instant instant(long micros) {
+    return Instant.ofEpochMilli(micros / 1_000);
+  }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import io.holdfast.cli.common.Confirmation;
+import io.holdfast.cli.common.ExitCode;
+import io.holdfast.cli.common.KeyspaceCommand;
+import io.holdfast.cli.common.PassRunner;
+import io.holdfast.cli.common.Plural;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.common.ScanOptions;
+import io.holdfast.cli.common.StoppedNodes;
+import io.holdfast.cli.keyspace.ExclusiveUse;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.cli.repair.RestoredRepair;
+import io.holdfast.cli.restore.CutRecord.Stage;
+import io.holdfast.cli.verify.Report;
+import io.holdfast.internal.cassandra.schema.Schema;
+import io.holdfast.internal.reserved.SettingsKeys;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * Takes all steps between a load or a loss and the start of the nodes. The store is locked
+ * throughout, and stays locked if a step fails. Each step can be repeated.
+ */
+@Command(
+    name = ReturnToServiceCommand.NAME,
+    description =
+        "Makes a store usable after a restore, a lost data centre or lost writes: gives it a new id,"
+            + " repairs it, resets all subscriptions, and verifies it. Stop all nodes first.")
+public final class ReturnToServiceCommand extends KeyspaceCommand {
+  static final String NAME = "return-to-service";
+  private static final int MAX_SHOWN_DOUBTS = 10;
+
+  @Option(
+      names = "--as-of",
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "For a backup that was just loaded: removes all that was stored after this time, such as"
+              + " 2026-01-31T12:00:00Z. It must not be later than the beginning of the backup.")
+  private @Nullable Instant asOf;
+
+  @Option(
+      names = "--force",
+      description =
+          "Goes on despite wrong clocks or an incomplete backup, and lets the repair delete intact events.")
+  private boolean force;
+
+  @Option(
+      names = "--save-to",
+      paramLabel = "FOLDER",
+      description =
+          "Where events are saved before they are removed (default: the working directory).")
+  private Path saveTo = Path.of(".");
+
+  @Mixin private ScanOptions scan = new ScanOptions();
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  /** An age such as {@code 2h} would mean another time when the command is repeated. */
+  static final class TimeConverter implements ITypeConverter<Instant> {
+    @Override
+    public Instant convert(String text) {
+      try {
+        Instant time = OffsetDateTime.parse(text).toInstant().truncatedTo(ChronoUnit.MILLIS);
+        if (time.isAfter(Instant.EPOCH) && time.isBefore(Instant.parse("9999-01-01T00:00:00Z"))) {
+          return time;
+        }
+        throw new TypeConversionException("'%s' is not in the years 1970–9998".formatted(text));
+      } catch (DateTimeParseException e) {
+        throw new TypeConversionException(
+            "'%s' is not a time with a zone, such as 2026-01-31T12:00:00Z or 2026-01-31T13:00:00+01:00"
+                .formatted(text));
+      }
+    }
+  }
+
+  @Override
+  protected int run(KeyspaceReader keyspace) {
+    if (!keyspace.isInUse() || !keyspace.settings().containsKey(Schema.SCHEMA_VERSION)) {
+      throw new IllegalArgumentException(
+          "Nothing was changed, since the table settings of keyspace '%s' is empty or incomplete. Load all tables of the backup first."
+              .formatted(keyspace.keyspace()));
+    }
+    try (StoppedNodes locked = StoppedNodes.lock(ExclusiveUse.of(keyspace), NAME, "", this::tell)) {
+      keyspace.holdLock(locked.generation());
+      ReturnReport report = returnToService(readsOf(keyspace), locked);
+      locked.finish();
+      print(report.toJson(), report::print);
+      return report.isWhole() ? ExitCode.FINE : ExitCode.NEGATIVE;
+    }
+  }
+
+  /** No write is in flight, so nothing looks wrong for only a moment. */
+  private Reads readsOf(KeyspaceReader keyspace) {
+    return new Reads(keyspace, scan.maxRowsPerSecond(), Duration.ZERO);
+  }
+
+  private ReturnReport returnToService(Reads reads, StoppedNodes locked) {
+    LoadedTables tables = LoadedTables.of(reads);
+    PassRunner runner = new PassRunner(reads, scan.threads(), this::tell);
+    Optional<CutRecord> record = unfinishedCut(tables);
+    Optional<CutChanges> cut = Optional.empty();
+    if (asOf != null && record.filter(it -> it.stage() == Stage.REPAIRING).isEmpty()) {
+      tell("Reading the backup");
+      CutPlan plan = new BackupScan(reads, runner, tables, asOf).plan();
+      if (record.isEmpty()) {
+        requireNoDoubts(plan);
+        record = Optional.of(CutRecord.begin(asOf, plan.losses()));
+      }
+      cut = Optional.of(new CutChanges(reads, runner, tables, plan));
+    }
+    confirm(reads, cut.map(CutChanges::plan));
+
+    Optional<Path> savedTo = cut.flatMap(changes -> changes.save(saveTo));
+    savedTo.ifPresent(file -> tell("Saved the later events in " + file));
+    locked.beginChanges();
+    record.ifPresent(it -> it.store(reads));
+    String storeId = replaceStoreId(reads);
+    cut.ifPresent(changes -> changes.apply(this::tell));
+    record.ifPresent(it -> it.at(Stage.REPAIRING).store(reads));
+
+    // A reader keeps the settings that it has found, with the store's id.
+    try (KeyspaceReader renewed = connection().open()) {
+      renewed.holdLock(locked.generation());
+      Reads after = readsOf(renewed);
+      RestoredRepair repair = repairOf(after);
+      repair.runOnce();
+      tell("Resetting the subscriptions");
+      SortedMap<String, String> remaining = new SubscriptionResets(after).run();
+      Report verified = repair.runUntilDone();
+      record.ifPresent(it -> it.at(Stage.DONE).store(after));
+      long removed = cut.map(changes -> changes.plan().removedEvents()).orElse(0L);
+      return new ReturnReport(storeId, record, removed, savedTo, remaining, verified);
+    }
+  }
+
+  private RestoredRepair repairOf(Reads reads) {
+    return new RestoredRepair(reads, scan, force, saveTo, this::tell);
+  }
+
+  /** Also checks that the options fit the keyspace. */
+  private Optional<CutRecord> unfinishedCut(LoadedTables tables) {
+    Optional<CutRecord> found = CutRecord.findUnfinished(tables);
+    if (asOf == null && force) {
+      return found.map(it -> it.at(Stage.REPAIRING));
+    } else if (found.isPresent() && !found.get().time().equals(asOf)) {
+      throw new IllegalArgumentException(
+          "Nothing was changed, since a run with --as-of %s was interrupted. Repeat it with that time, or load the backup again."
+              .formatted(found.get().time()));
+    } else if (asOf == null && tables.areUnused()) {
+      throw new IllegalArgumentException(
+          "Nothing was changed, since the keyspace was loaded from a backup, which may have half a transaction. Add --as-of with the"
+              + " time at which the backup began. To keep all that the backup has instead, add --force.");
+    }
+    return found;
+  }
+
+  private void requireNoDoubts(CutPlan plan) {
+    List<String> doubts = plan.doubts();
+    doubts.stream().limit(MAX_SHOWN_DOUBTS).forEach(doubt -> tell("Doubt: " + doubt));
+    if (!doubts.isEmpty() && !force) {
+      throw new IllegalArgumentException(
+          ("Nothing was changed, since the backup does not show the store as it was at %s (%s). Check that all files are loaded,"
+                  + " and that the backup began after that time; an earlier time may help. To go on nevertheless, add --force.")
+              .formatted(asOf, Plural.of(doubts.size(), "doubt")));
+    }
+  }
+
+  private void confirm(Reads reads, Optional<CutPlan> cut) {
+    List<String> steps =
+        new ArrayList<>(
+            List.of("give the store a new id, so that all earlier offsets are refused"));
+    if (cut.isPresent()) {
+      CutPlan plan = cut.get();
+      plan.losses()
+          .forEach((id, loss) -> tell("Stream '%s' may not be as it was: %s".formatted(id, loss)));
+      steps.add(
+          "remove %s of %s from after %s, and save them in %s first"
+              .formatted(
+                  Plural.of(plan.removedEvents(), "event"),
+                  Plural.of(plan.shortenedStreams(), "stream"),
+                  asOf,
+                  saveTo.toAbsolutePath().normalize()));
+      steps.add("make the tables consistent with each other");
+    } else {
+      steps.add(
+          repairOf(reads).describe()
+              + ". Missing events are given up, and new events may get their versions");
+    }
+    List<String> names = new SubscriptionResets(reads).names();
+    if (!names.isEmpty()) {
+      steps.add(
+          "reset %s to the beginning. Read models in SQL then empty and refill their tables"
+              .formatted(String.join(", ", names)));
+    }
+    steps.add("verify the store");
+    tell("The plan for keyspace '%s':".formatted(reads.keyspace().keyspace()));
+    steps.forEach(step -> tell("  - " + step));
+    confirmation.require("No node starts until this is done.", this::tell);
+  }
+
+  /** The new id also ends the losses that nodes have recorded under the previous one. */
+  private static String replaceStoreId(Reads reads) {
+    String id = String.format(Locale.ROOT, "%016x", UUID.randomUUID().getMostSignificantBits());
+    Cql cql = new Cql(reads);
+    // Tells a read model in SQL that its offset is of this store, so that it may rebuild itself.
+    reads
+        .keyspace()
+        .storeId()
+        .ifPresent(former -> cql.set(SettingsKeys.FORMER_ID + former, Instant.now().toString()));
+    cql.set(Schema.STORE_ID, id);
+    return id;
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.cli.restore;
+
+import io.holdfast.cli.common.LocalNode;
+import io.holdfast.cli.common.Reads;
+import io.holdfast.cli.keyspace.KeyspaceReader;
+import io.holdfast.feed.FeedOffset;
+import io.holdfast.feed.ParkedEvent;
+import io.holdfast.internal.subscription.builds.Build;
+import io.holdfast.internal.subscriptionstore.Retirement;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore;
+import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
+import io.holdfast.internal.writerlog.LogRow;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Gives all subscriptions a place in the feed again, after the store has got a new id. No node may
+ * run. Methods block.
+ */
+record SubscriptionResets(Reads reads) {
+  private static final String OF_MANAGER = ".process";
+
+  List<String> names() {
+    return reads.get(KeyspaceReader::readSubscriptions).entrySet().stream()
+        .filter(
+            row ->
+                Retirement.in(row.getValue().build()).filter(Retirement::needsNoEvents).isEmpty())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns what remains for a person, by subscription. */
+  SortedMap<String, String> run() {
+    SortedMap<String, String> remaining = new TreeMap<>();
+    List<String> names = names();
+    if (names.isEmpty() || !reads.keyspace().hasFeed()) {
+      return remaining;
+    }
+    FeedOffset beginning = hasTrimmedLogs() ? FeedOffset.streamsFirst() : FeedOffset.beginning();
+    try (LocalNode node = LocalNode.start(reads.keyspace())) {
+      for (String name : names) {
+        reset(node.subscriptions(), name, beginning).ifPresent(task -> remaining.put(name, task));
+      }
+    }
+    return remaining;
+  }
+
+  private boolean hasTrimmedLogs() {
+    return reads.get(KeyspaceReader::readWriters).stream()
+        .anyMatch(
+            writer ->
+                reads.get(keyspace -> keyspace.readLogBegin(writer.id())).position()
+                    > LogRow.FIRST_POSITION);
+  }
+
+  private Optional<String> reset(SubscriptionStore store, String name, FeedOffset beginning) {
+    Subscription before = reads.get(keyspace -> store.find(name)).orElseThrow();
+    Optional<Retirement> retirement = Retirement.in(before.build());
+    if (retirement.isPresent()) {
+      return Optional.of(
+          "It was not reset, since %s. Then reset it.".formatted(retirement.get().explanation()));
+    }
+    Optional<Build.Stored> build = Build.Stored.in(before);
+    boolean isManager = name.endsWith(OF_MANAGER);
+    if (isManager && !hasDecisions(name.substring(0, name.length() - OF_MANAGER.length()))) {
+      return Optional.of(
+          "It was not reset, since the store has no record of what its manager has decided. Reset it to the time up to"
+              + " which the manager had worked, or at which it should begin: holdfast subscriptions reset %s --to TIME --force"
+                  .formatted(name));
+    }
+    if (before.isRescaling()) {
+      reads.get(keyspace -> store.setNextInstances(name, before, 0));
+    }
+    for (int partition = 0; partition < before.partitions(); partition++) {
+      forgetLostParkedEvents(store, name, partition);
+    }
+    reads.get(keyspace -> store.reset(name, beginning));
+    if (isManager && build.map(Build.Stored::refusesSkipping).orElse(true)) {
+      return Optional.empty();
+    } else if (build.filter(Build.Stored::hasLedger).isPresent()) {
+      return Optional.of(
+          "It rebuilds itself after the start if it has onRebuild. Otherwise run `holdfast subscriptions rebuild` then.");
+    }
+    return Optional.of(
+        build.map(Build.Stored::storesOffsets).orElse(false)
+            ? "Before the start, delete its handler's data and offsets in one transaction."
+            : "It gets all events again. Before the start, empty what it fills, or reset it to a later place.");
+  }
+
+  private boolean hasDecisions(String manager) {
+    return !reads.owners(List.of(manager + ".start|marks", manager + ".progress|log")).isEmpty();
+  }
+
+  /** Such a row would hold back the new event that gets its version. */
+  private void forgetLostParkedEvents(SubscriptionStore store, String name, int partition) {
+    Map<String, Long> versions = new HashMap<>();
+    for (ParkedEvent parked : reads.get(keyspace -> store.parked(name, partition))) {
+      if (parked.version() > versions.computeIfAbsent(parked.streamId(), this::versionOf)) {
+        reads.get(keyspace -> store.removeParked(name, parked));
+      }
+    }
+  }
+
+  private long versionOf(String streamId) {
+    return reads
+        .owner(streamId)
+        .map(owner -> reads.get(keyspace -> keyspace.readHighestSequenceNr(streamId, owner)))
+        .orElse(0L);
+  }
+}
