@@ -64,7 +64,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Node {{ $labels.instance }}: serves no requests, because its answers could be wrong"
+          summary: "Node {{ $labels.instance }}: refuses a store or a table, because its answers could be wrong"
       - alert: HoldfastSchemaUnsafe
         expr: sum by (instance) (increase(holdfast_problems_total{job="holdfast",problem="schema-unsafe"}[2m])) > 0
         for: 1m

@@ -6,6 +6,7 @@ import io.holdfast.internal.Clocks.Moment;
 import io.holdfast.internal.SharedThreads;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.journal.HealthCheckSettings;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
@@ -35,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>The node is ready if the tables of all stores that the actor system uses exist, and if each
  * store has answered a small read now or within {@code holdfast.health-check.tolerance}. This read
  * has the same consistency as all other reads. A node that is unfit, for example because it differs
- * from the other members, is not ready. The first check connects to Cassandra. Changes of the
- * result are logged, with the reason if the node is no longer ready. Thread-safe.
+ * from the other members, is not ready. Damage to a store, which is the same on all nodes, makes a
+ * node unready only if none of its stores takes appends. The first check connects to Cassandra.
+ * Changes of the result are logged, with the reason if the node is no longer ready. Thread-safe.
  */
 public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boolean>> {
   private static final Logger LOG = LoggerFactory.getLogger(HoldfastHealthCheck.class);
@@ -97,7 +99,7 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
       List<CassandraStorage> all =
           used.isEmpty() ? List.of(CassandraStorage.of(system, Section.DEFAULT_STORE)) : used;
       return Stages.all(
-          all,
+          all.stream().filter(storage -> stopOf(storage).isEmpty()).toList(),
           storage ->
               storage.probe(settings.timeout()).thenCompose(time -> storage.agreement().toSend()));
     } catch (RuntimeException e) {
@@ -108,12 +110,23 @@ public final class HoldfastHealthCheck implements Supplier<CompletionStage<Boole
   /** No tolerance applies, and the reason is logged already. */
   private Optional<String> unfitness() {
     try {
-      return CassandraStorage.inUse(system).stream()
+      List<CassandraStorage> all = CassandraStorage.inUse(system);
+      List<String> stops = all.stream().flatMap(storage -> stopOf(storage).stream()).toList();
+      return all.stream()
           .flatMap(storage -> storage.fitness().refusal().stream())
-          .findFirst();
+          .findFirst()
+          .or(() -> stops.size() == all.size() ? stops.stream().findFirst() : Optional.empty());
     } catch (RuntimeException wrongSetting) {
       return Optional.empty(); // The probe has failed with it.
     }
+  }
+
+  /** Why no stream of this store takes an append. */
+  private static Optional<String> stopOf(CassandraStorage storage) {
+    return storage
+        .fitness()
+        .refusal(Fitness.Access.STREAM_WRITE, Fitness.ANY_STREAM)
+        .map(Throwable::getMessage);
   }
 
   private Optional<String> noProblem() {

@@ -21,44 +21,27 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.events.WriteSignals;
 import io.holdfast.internal.cassandra.log.LogSignals;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
-import io.holdfast.internal.cassandra.requests.InLimits;
-import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.retries.Failures;
-import io.holdfast.internal.cassandra.retries.Reconnection;
-import io.holdfast.internal.cassandra.schema.KeyspaceWatch;
-import io.holdfast.internal.cassandra.schema.KnownCommit;
-import io.holdfast.internal.cassandra.schema.LossRecord;
-import io.holdfast.internal.cassandra.schema.NodesTable;
-import io.holdfast.internal.cassandra.schema.ReplicationWatch;
-import io.holdfast.internal.cassandra.schema.Schema;
-import io.holdfast.internal.cassandra.schema.SchemaSetup;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StorageDemands;
-import io.holdfast.internal.cassandra.schema.StoreIdentity;
-import io.holdfast.internal.cassandra.schema.StoredSettings;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.ContactPoints;
 import io.holdfast.internal.cassandra.session.DriverDefaults;
 import io.holdfast.internal.cassandra.session.DriverSessions;
-import io.holdfast.internal.cassandra.session.LocalRack;
 import io.holdfast.internal.cassandra.session.TlsFailures;
 import io.holdfast.internal.cassandra.startup.CommitLogSyncCheck;
-import io.holdfast.internal.cassandra.startup.SetupRequests;
-import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.fitness.Contact;
 import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.internal.fitness.Fitness.Access;
 import io.holdfast.internal.fitness.KnownWrites;
 import io.holdfast.internal.lock.NodeAdmission;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.metrics.Quantity;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +50,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.Dispatchers;
@@ -87,15 +69,14 @@ import org.slf4j.event.Level;
  * they wait for it. A wrong configuration fails all callers at once, and ends the retries. The next
  * call after a backoff starts them again.
  *
- * <p>{@link StoreShutdown} closes the session, if it was opened here.
+ * <p>{@link StoreStart} has the steps of an attempt. {@link StoreShutdown} closes the session, if
+ * it was opened here.
  */
 final class CassandraConnection {
   private static final Logger LOG = LoggerFactory.getLogger(CassandraConnection.class);
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   private final ActorSystem system;
   private final CassandraSettings settings;
-  private final StorageDemands demands;
   private final Config driver;
   private final ContactPoints contactPoints;
 
@@ -107,14 +88,9 @@ final class CassandraConnection {
 
   private final WriteSignals writeSignals = new WriteSignals();
   private final LogSignals logSignals = new LogSignals();
-  private final ReadBudget reads;
   private final StoreShutdown shutdown;
   private final Measurements measurements;
-  private final CommitLogSyncCheck commitLogSync;
-  private final Fitness fitness;
-  private final Agreement agreement;
-  private final KnownWrites knownWrites = new KnownWrites();
-  private final Contact contact = new Contact();
+  private final StoreParts parts;
 
   /** The result that callers get now or wait for; null before the first call. */
   private volatile @Nullable CompletableFuture<Tables> tables;
@@ -126,7 +102,7 @@ final class CassandraConnection {
   private boolean connecting;
 
   /** The setup of the attempt in progress; null unless that attempt has opened a session. */
-  private volatile @Nullable SchemaSetup runningSetup;
+  private volatile @Nullable StoreStart runningSetup;
 
   /** The failure of the last attempt of this series. */
   private volatile @Nullable StorageException lastFailure;
@@ -139,8 +115,8 @@ final class CassandraConnection {
   @GuardedBy("this")
   private long failedNanos;
 
-  /** Ends the use of the session; null until a session can be used. */
-  private volatile @Nullable Runnable release;
+  /** The attempt that has succeeded; null until then. */
+  private volatile @Nullable StoreStart running;
 
   private volatile boolean closed;
   private volatile boolean makesCopies;
@@ -148,32 +124,33 @@ final class CassandraConnection {
   /** Null until this node is connected. */
   private volatile @Nullable SettingsTable settingsTable;
 
-  /** Null until this node is connected. */
-  private volatile @Nullable Presence presence;
-
-  private record Checks(Reconnection reconnection, LossCheck losses, KnownCommit commit) {}
-
-  /** Null until this node is connected. */
-  private volatile @Nullable Checks checks;
-
   CassandraConnection(ActorSystem system, CassandraSettings settings, ReadBudget reads) {
     this.system = system;
     this.settings = settings;
-    this.reads = reads;
-    this.demands = StorageDemands.of(system.settings().config(), settings);
+    StorageDemands demands = StorageDemands.of(system.settings().config(), settings);
     this.driver =
         DriverDefaults.in(system.settings().config().getConfig("datastax-java-driver"), settings);
     this.shared =
         system.settings().setup().get(SessionSetup.class).map(SessionSetup::session).orElse(null);
     this.contactPoints = shared == null ? new ContactPoints(driver) : ContactPoints.of(shared);
     this.blocking = system.dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
-    this.shutdown = new StoreShutdown(system, settings.store(), () -> release != null, this::close);
+    this.shutdown = new StoreShutdown(system, settings.store(), () -> running != null, this::close);
     this.measurements = Measurements.get(system);
-    this.commitLogSync = new CommitLogSyncCheck(system, settings);
-    this.fitness = new Fitness(measurements);
-    this.agreement =
-        new Agreement(
-            (ExtendedActorSystem) system, settings.store(), fitness, knownWrites, this::tables);
+    Fitness fitness = new Fitness(measurements);
+    KnownWrites writes = new KnownWrites();
+    logSignals.listen((writer, row) -> writes.logged(writer, row.position()));
+    this.parts =
+        new StoreParts(
+            system,
+            settings,
+            demands,
+            reads,
+            new CommitLogSyncCheck(system, settings),
+            fitness,
+            new Agreement(
+                (ExtendedActorSystem) system, settings.store(), fitness, writes, this::tables),
+            writes,
+            new Contact());
   }
 
   /** The connection of the store whose sections have this path. */
@@ -206,42 +183,20 @@ final class CassandraConnection {
     return measurements;
   }
 
-  Fitness fitness() {
-    return fitness;
+  StoreParts parts() {
+    return parts;
   }
 
-  Agreement agreement() {
-    return agreement;
+  /** See {@link StoreWatch#admit(String, Access)}. */
+  CompletionStage<Long> admit(String stream, Access access) {
+    StoreStart store = running;
+    return store != null && !closed
+        ? store.watch().admit(stream, access)
+        : tables().thenCompose(ready -> admit(stream, access));
   }
 
-  KnownWrites knownWrites() {
-    return knownWrites;
-  }
-
-  /** Adds rows to a stream, see {@link LossCheck#guard}. */
-  CompletionStage<Void> extend(
-      String persistenceId, Function<Tables, CompletionStage<Void>> write) {
-    return tables()
-        .thenCompose(
-            ready -> {
-              Checks running = requireNonNull(checks);
-              return running
-                  .reconnection()
-                  .admission()
-                  .thenCompose(
-                      same -> running.losses().guard(persistenceId, () -> write.apply(ready)));
-            });
-  }
-
-  /** A repair, which holds the lock, must not replace the record of a commit that is still lost. */
   void committed(UUID transaction) {
-    if (heldLock() == null) {
-      requireNonNull(checks).commit().record(transaction);
-    }
-  }
-
-  Contact contact() {
-    return contact;
+    requireNonNull(running).committed(transaction);
   }
 
   WriteSignals writeSignals() {
@@ -253,7 +208,7 @@ final class CassandraConnection {
   }
 
   ReadBudget reads() {
-    return reads;
+    return parts.reads();
   }
 
   StoreShutdown shutdown() {
@@ -273,13 +228,15 @@ final class CassandraConnection {
 
   /** Completes when this node is connected; fails like {@link #tables}. */
   CompletionStage<NodeAdmission> admission() {
-    return tables()
-        .thenApply(ready -> requireNonNull(presence, "this actor system only reads").admission());
+    return tables().thenApply(ready -> requireNonNull(running).admission());
   }
 
   /** Makes a conditional write, see {@link NodeAdmission#guard}. */
   <T> CompletionStage<T> guarded(Function<Tables, CompletionStage<T>> write) {
-    return admission().thenCompose(node -> node.guard(() -> tables().thenCompose(write)));
+    return tables()
+        .thenCompose(ready -> requireNonNull(running).watch().beforeUse(/* isOfStream= */ false))
+        .thenCompose(reviewed -> admission())
+        .thenCompose(node -> node.guard(() -> tables().thenCompose(write)));
   }
 
   /**
@@ -506,7 +463,7 @@ final class CassandraConnection {
   private CompletionStage<Tables> open() {
     try {
       if (shared != null) {
-        return prepare(shared);
+        return start(shared);
       }
       contactPoints.check();
       Optional<Throwable> refusal =
@@ -517,227 +474,38 @@ final class CassandraConnection {
       return new DriverSessions(/* isOwn= */ true)
           .withConfigLoader(new DefaultDriverConfigLoader(() -> driver))
           .buildAsync()
-          .thenCompose(this::prepare);
+          .thenCompose(this::start);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  /** Checks Cassandra, completes the schema, prepares the statements and records this node. */
-  private CompletionStage<Tables> prepare(CqlSession opened) {
-    ReplicationWatch replication = new ReplicationWatch(settings, fitness);
-    Runnable stopListening = replication.listenTo(opened);
-    Cancellable syncWatch = commitLogSync.watch(opened);
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    Runnable end =
-        () -> {
-          if (!ended.complete(null)) {
-            return;
-          }
-          syncWatch.cancel();
-          stopListening.run();
-          if (opened != shared) {
-            // A closing session could not prepare the node's last statements again.
-            leave().thenRun(opened::closeAsync);
-          }
-        };
-    SchemaSetup setup = new SchemaSetup(opened, settings, demands, replication);
-    runningSetup = setup;
-    CompletionStage<Statements> prepared =
-        setup
-            .tablesComplete()
-            .thenCompose(done -> Statements.prepare(opened, settings, Schema.TABLES));
-    return commitLogSync
-        .atStart(opened)
-        .thenCompose(
-            allowed ->
-                ReadOnlyUse.isOf(system) ? setup.runReadOnly(heldLock()) : setup.run(heldLock()))
-        .thenCompose(found -> replication.verify(opened).thenApply(done -> found))
-        .thenCompose(
-            found ->
-                prepared
-                    .thenCombine(setup.recordUse(found), (statements, recorded) -> statements)
-                    .thenCompose(statements -> enter(opened, setup, statements, found, ended)))
+  private CompletionStage<Tables> start(CqlSession opened) {
+    StoreStart attempt = new StoreStart(parts, opened, /* isShared= */ opened == shared);
+    runningSetup = attempt;
+    return attempt
+        .run()
         .whenComplete(
             (ready, failure) -> {
               if (failure == null) {
-                release = end;
+                makesCopies = settings.copies() && ready.version().hasCopies();
+                settingsTable = ready.settings();
+                running = attempt;
               }
               if (failure != null || closed) {
-                end.run();
+                attempt.end();
               }
               if (failure != null) {
-                fitness.startAgain();
+                parts.fitness().startAgain();
               }
             });
-  }
-
-  private CompletionStage<Reconnection> reconnection(
-      CqlSession opened, LossCheck losses, CompletionStage<Void> ended) {
-    SetupRequests requests = new SetupRequests(opened, settings);
-    return StoreIdentity.read(requests, settings.keyspace())
-        .thenApply(
-            store -> {
-              Reconnection reconnection =
-                  new Reconnection(
-                      system,
-                      opened,
-                      settings,
-                      () ->
-                          store
-                              .verify(requests)
-                              .thenCompose(
-                                  same ->
-                                      !ReadOnlyUse.isOf(system)
-                                          ? agreement
-                                              .learnWrites()
-                                              .thenCompose(learned -> losses.verify())
-                                          : CompletableFuture.completedFuture(null)));
-              ended.thenRun(reconnection.watch());
-              return reconnection;
-            });
-  }
-
-  private @Nullable UUID heldLock() {
-    return system.settings().setup().get(LockHolder.class).map(LockHolder::generation).orElse(null);
-  }
-
-  /** Starts the checks of a running node, and records it. */
-  private CompletionStage<Tables> enter(
-      CqlSession opened,
-      SchemaSetup setup,
-      Statements statements,
-      SchemaSetup.Found found,
-      CompletionStage<Void> ended) {
-    Map<String, String> stored = found.stored();
-    Function<Requests, Tables> tablesOf =
-        requests -> Tables.of(requests, statements, settings, reads, stored, address());
-    // The checks' own requests must not wait for the checks.
-    Requests unchecked =
-        new Requests(
-            opened,
-            settings,
-            setup.inLimits(),
-            () -> {},
-            /* isShared= */ false,
-            measurements::report);
-    LossRecord record = LossRecord.of(new SetupRequests(opened, settings), settings, stored);
-    LossCheck losses =
-        new LossCheck(
-            tablesOf.apply(unchecked), knownWrites, record, found.lock(), fitness, this::isClosed);
-    Agreement.Store store =
-        new Agreement.Store(
-            comparedValues(stored),
-            () -> NodesTable.readAddresses(unchecked, statements),
-            new ServerProcesses(opened, settings.driverProfile()),
-            record.history(found.lock()),
-            losses::verify);
-    return reconnection(opened, losses, ended)
-        .thenCompose(
-            reconnection -> {
-              Requests requests = checkedRequests(opened, setup.inLimits(), reconnection);
-              makesCopies = settings.copies() && SchemaVersion.of(stored).hasCopies();
-              Tables ready = tablesOf.apply(requests);
-              checks = new Checks(reconnection, losses, setup.knownCommit());
-              settingsTable = ready.settings();
-              CompletionStage<Void> entered = CompletableFuture.completedFuture(null);
-              if (!ReadOnlyUse.isOf(system)) {
-                Presence entering =
-                    new Presence(
-                        system,
-                        opened,
-                        settings,
-                        requests,
-                        statements,
-                        found.lock(),
-                        fitness::shutOut);
-                presence = entering;
-                ended.thenRun(entering::leave);
-                RollingRestarts restarts =
-                    new RollingRestarts(opened, knownWrites, losses::lookFor);
-                ended.thenRun(restarts.watch());
-                HiddenAppends hidden = new HiddenAppends(knownWrites, restarts, record, fitness);
-                KeyspaceWatch keyspace =
-                    new KeyspaceWatch(
-                        opened,
-                        settings,
-                        setup,
-                        stored,
-                        fitness,
-                        knownWrites::count,
-                        heldLock() == null ? losses::poll : () -> {},
-                        heldLock() == null ? hidden::check : () -> {});
-                entered =
-                    keyspace
-                        .noteTables()
-                        .runAfterBoth(
-                            entering.enter(),
-                            () -> ended.thenRun(keyspace.watch(system, reconnection::admission)));
-              }
-              return entered.thenRun(() -> compareAndReport(store, ended)).thenApply(done -> ready);
-            });
-  }
-
-  private Requests checkedRequests(
-      CqlSession opened, InLimits inLimits, Reconnection reconnection) {
-    new LocalRack(opened, settings).warning().ifPresent(LOG::warn);
-    return new Requests(
-        opened,
-        settings,
-        inLimits,
-        fitness::check,
-        reconnection::admission,
-        commitLogSync::waitsForDisk,
-        shared != null,
-        ReadOnlyUse.isOf(system),
-        measurements::report,
-        () -> measurements.add(Quantity.HEDGES, 1),
-        contact::answered);
-  }
-
-  private Map<String, String> comparedValues(Map<String, String> stored) {
-    Map<String, String> values = new HashMap<>(stored);
-    values.keySet().retainAll(StoredSettings.CONFIGURED);
-    values.put(settings.store() + ".cassandra.keyspace", settings.keyspace());
-    values.put(Agreement.STORE_ID, String.valueOf(stored.get(Schema.STORE_ID)));
-    return values;
-  }
-
-  /**
-   * Compares the store with that of the other members, and keeps reporting this node's problems.
-   */
-  private void compareAndReport(Agreement.Store store, CompletionStage<Void> ended) {
-    agreement.connected(store);
-    Runnable report =
-        () -> {
-          fitness.report();
-          agreement.compareMembers();
-        };
-    Cancellable reports =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(Duration.ZERO, REPORT_INTERVAL, report, system.dispatcher());
-    ended.thenRun(reports::cancel);
-  }
-
-  private String address() {
-    return ((ExtendedActorSystem) system).provider().getDefaultAddress().toString();
   }
 
   /** Completes when no command takes this node for a running one any more. Never fails. */
   private CompletionStage<Void> close() {
     closed = true;
     publish(CompletableFuture.failedFuture(shutdownFailure()), /* willRetry= */ false);
-    CompletionStage<Void> left = leave();
-    Runnable end = release;
-    if (end != null) {
-      end.run();
-    }
-    return left;
-  }
-
-  private CompletionStage<Void> leave() {
-    Presence entered = presence;
-    return entered == null ? CompletableFuture.completedFuture(null) : entered.leave();
+    StoreStart store = running;
+    return store == null ? CompletableFuture.completedFuture(null) : store.end();
   }
 }

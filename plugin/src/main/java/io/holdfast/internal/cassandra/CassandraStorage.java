@@ -28,6 +28,7 @@ import io.holdfast.internal.fence.Tail;
 import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.fitness.Contact;
 import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.internal.fitness.Fitness.Access;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.writerlog.AdoptionPlace;
@@ -142,15 +143,15 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   }
 
   public Fitness fitness() {
-    return connection.fitness();
+    return connection.parts().fitness();
   }
 
   public Agreement agreement() {
-    return connection.agreement();
+    return connection.parts().agreement();
   }
 
   public Contact contact() {
-    return connection.contact();
+    return connection.parts().contact();
   }
 
   public String keyspace() {
@@ -342,7 +343,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
 
   @Override
   public void reportStored(String persistenceId, long epoch, long sequenceNr) {
-    connection.knownWrites().add(persistenceId, epoch, sequenceNr);
+    connection.parts().knownWrites().add(persistenceId, epoch, sequenceNr);
   }
 
   @Override
@@ -358,8 +359,7 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> insert(
       Batch<EventRow> batch, long batchFirst, long epoch, UUID writer, long logPosition) {
-    return connection
-        .extend(
+    return extend(
             batch.persistenceId(),
             tables -> tables.events().insert(batch, batchFirst, epoch, writer, logPosition))
         .thenAccept(stored -> connection.writeSignals().written(batch.persistenceId()));
@@ -368,9 +368,22 @@ public class CassandraStorage implements FenceStorage<EventRow> {
   @Override
   public CompletionStage<Void> fill(
       String persistenceId, long first, long last, long epoch, UUID writer, long logPosition) {
-    return connection.extend(
+    return extend(
         persistenceId,
         tables -> tables.events().fill(persistenceId, first, last, epoch, writer, logPosition));
+  }
+
+  /** The stream is admitted again, because the node may have reconnected and found a loss. */
+  private CompletionStage<Void> extend(String id, Function<Tables, CompletionStage<Void>> write) {
+    return with(write)
+        .thenCompose(
+            stored -> StorageException.ofUnknownEffect(admitStream(id, /* isWrite= */ true)))
+        .thenApply(era -> null);
+  }
+
+  @Override
+  public CompletionStage<Long> admitStream(String persistenceId, boolean isWrite) {
+    return connection.admit(persistenceId, isWrite ? Access.STREAM_WRITE : Access.STREAM_READ);
   }
 
   @Override

@@ -11,7 +11,6 @@ import com.datastax.oss.driver.internal.core.context.EventBus;
 import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
 import com.datastax.oss.driver.internal.core.metadata.NodeStateEvent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.fitness.KnownWrites;
 import io.holdfast.internal.fitness.KnownWrites.Latest;
 import io.holdfast.internal.fitness.KnownWrites.Written;
 import java.util.ArrayDeque;
@@ -21,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Starts a {@link LossCheck} when all Cassandra nodes have been away, one after the other. It looks
@@ -36,8 +36,8 @@ final class RollingRestarts {
   private record Outage(Node node, List<Latest> before, Set<Node> away) {}
 
   private final CqlSession session;
-  private final KnownWrites known;
-  private final Consumer<List<Written>> lookFor;
+  private final Supplier<List<Latest>> known;
+  private final Consumer<Latest> lookFor;
 
   /** The outages whose writes were not looked for yet, the earliest first. */
   @GuardedBy("this")
@@ -47,7 +47,7 @@ final class RollingRestarts {
   @GuardedBy("this")
   private final Deque<List<Written>> checked = new ArrayDeque<>();
 
-  RollingRestarts(CqlSession session, KnownWrites known, Consumer<List<Written>> lookFor) {
+  RollingRestarts(CqlSession session, Supplier<List<Latest>> known, Consumer<Latest> lookFor) {
     this.session = session;
     this.known = known;
     this.lookFor = lookFor;
@@ -66,7 +66,7 @@ final class RollingRestarts {
       if (ofNode.size() >= MAX_OUTAGES_PER_NODE) {
         outages.remove(ofNode.get(0));
       }
-      outages.add(new Outage(event.node, known.all(), new HashSet<>()));
+      outages.add(new Outage(event.node, known.get(), new HashSet<>()));
       outages.forEach(one -> one.away().add(event.node));
     } else if (event.newState == NodeState.UP) {
       List<Node> local =
@@ -78,9 +78,13 @@ final class RollingRestarts {
       outages.removeIf(one -> complete.contains(one) || !local.contains(one.node()));
       // Reconnection covers a single Cassandra node.
       if (local.size() > 1 && !complete.isEmpty()) {
-        lookFor.accept(unreadShare(writesBefore(complete), local.size()));
+        lookForUnreadShare(writesBefore(complete), local.size());
       }
     }
+  }
+
+  synchronized void forget() {
+    outages.clear();
   }
 
   /** The writes that a later check may look for, and that no other check should repair. */
@@ -99,7 +103,7 @@ final class RollingRestarts {
    * writes.
    */
   @GuardedBy("this")
-  private List<Written> unreadShare(List<Latest> sample, int nodes) {
+  private void lookForUnreadShare(List<Latest> sample, int nodes) {
     while (checked.size() >= nodes) {
       checked.removeFirst();
     }
@@ -107,10 +111,12 @@ final class RollingRestarts {
     List<Written> share = new ArrayList<>();
     for (Latest latest : sample) {
       List<Written> unread = latest.streams().stream().filter(one -> !read.contains(one)).toList();
-      int count = Math.max(1, latest.streams().size() / nodes);
-      share.addAll(unread.subList(Math.max(0, unread.size() - count), unread.size()));
+      int count = Math.max(2, latest.streams().size() / nodes);
+      List<Written> last = unread.subList(Math.max(0, unread.size() - count), unread.size());
+      // A reader may have repaired the log row between the outages, so it proves nothing.
+      lookFor.accept(new Latest(last, /* whole= */ false, /* logged= */ null));
+      share.addAll(last);
     }
     checked.addLast(share);
-    return share;
   }
 }

@@ -25,6 +25,8 @@ import io.holdfast.internal.failover.Route;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.fitness.Contact;
+import io.holdfast.internal.fitness.Fitness;
+import io.holdfast.internal.fitness.Fitness.Access;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.query.StreamReader;
 import io.holdfast.internal.serialization.SerializedSnapshot;
@@ -394,6 +396,13 @@ public final class ShardedStreams implements Streams {
     } else if (storage.fitness().isShutOut()) {
       return CompletableFuture.failedFuture(
           new IllegalStateException(storage.fitness().refusal().orElse(null)));
+    } else if (storage.fitness().refusal(Access.STREAM_WRITE, Fitness.ANY_STREAM).isPresent()) {
+      return fromStorage(admitAnyStream()) // The finding may just have ended.
+          .exceptionally(
+              refusal -> {
+                throw new IllegalStateException(Stages.unwrap(refusal).getMessage());
+              })
+          .thenCompose(ended -> ready());
     }
     return access
         .decided()
@@ -403,8 +412,13 @@ public final class ShardedStreams implements Streams {
                     ? fromStorage(
                         storage
                             .probe(readTimeout)
-                            .thenCompose(time -> storage.agreement().toHost()))
+                            .thenCompose(time -> storage.agreement().toHost())
+                            .thenCompose(agreed -> admitAnyStream()))
                     : CompletableFuture.failedFuture(new TimeoutException(access.reason())));
+  }
+
+  private CompletionStage<Void> admitAnyStream() {
+    return storage.admitStream(Fitness.ANY_STREAM, /* isWrite= */ true).thenApply(era -> null);
   }
 
   @Override

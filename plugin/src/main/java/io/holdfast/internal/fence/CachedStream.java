@@ -72,6 +72,9 @@ final class CachedStream {
   /** The epoch of the batch in flight. */
   private volatile long writingEpoch = NOT_WRITING;
 
+  /** The {@linkplain FenceStorage#admitStream era} of the last operation. */
+  long era;
+
   /** The operations that wait or run. Only {@link StreamCache} uses it, under its lock. */
   int operations;
 
@@ -205,11 +208,8 @@ final class CachedStream {
     return writingEpoch <= epoch;
   }
 
-  /**
-   * Records that another writer is taking the stream, or has taken it. Not to be called
-   * concurrently; see {@link RevocationInbox}.
-   */
-  void lose(long epoch) {
+  /** Records that another writer is taking the stream, or has taken it. */
+  synchronized void lose(long epoch) {
     lostEpoch = Math.max(lostEpoch, epoch);
   }
 

@@ -241,6 +241,15 @@ public interface FenceStorage<R> extends LogStorage, TailReads {
   default void reportUnsettled(String persistenceId, long epoch) {}
 
   /**
+   * Precedes each operation on a stream, and fails with effect {@code NONE} if the stream is
+   * refused. Completes with the <em>era</em>: a number that changes whenever rows may have been
+   * removed or replaced without a revocation.
+   */
+  default CompletionStage<Long> admitStream(String persistenceId, boolean isWrite) {
+    return CompletableFuture.completedFuture(0L);
+  }
+
+  /**
    * Tells of a successful write or takeover. The stream never has a lower epoch or sequence number
    * again.
    */

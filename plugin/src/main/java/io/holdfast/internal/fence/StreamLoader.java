@@ -75,6 +75,28 @@ final class StreamLoader {
     return test.test(writerId) || (former != null && test.test(former.writerId));
   }
 
+  /** Precedes each operation. In a new era, the stream is lost unless its row has its epoch. */
+  CompletionStage<?> admit(CachedStream stream, boolean isWrite) {
+    return storage
+        .admitStream(stream.persistenceId, isWrite)
+        .thenCompose(era -> era == stream.era ? completedFuture(null) : enter(stream, era));
+  }
+
+  private CompletionStage<Void> enter(CachedStream stream, long era) {
+    stream.foundColdEnd(null);
+    CompletionStage<Optional<StreamOwnership>> read =
+        stream.epoch() == 0
+            ? completedFuture(Optional.empty())
+            : StorageException.withoutEffect(storage.readOwnership(stream.persistenceId));
+    return read.thenAccept(
+        row -> {
+          if (row.filter(found -> found.hasEpoch(stream.epoch())).isEmpty()) {
+            stream.lose(stream.epoch());
+          }
+          stream.era = era;
+        });
+  }
+
   CompletionStage<CachedStream> own(CachedStream stream, Moment asked) {
     if (stream.coldEnd() instanceof ColdStreams.SealedEnd sealed && !stream.isInDoubt()) {
       // A query has read the row. If it has changed since, the bid loses, as any late bid does.

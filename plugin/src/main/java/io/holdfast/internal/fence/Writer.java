@@ -137,7 +137,9 @@ public final class Writer<R> {
    */
   public CompletionStage<FoundStream> read(String persistenceId, Preview preview) {
     Moment asked = fence.now();
-    return inOrder(persistenceId, stream -> loader.read(stream, asked, preview));
+    return cache.inOrder(
+        persistenceId,
+        stream -> admit(stream, /* isWrite= */ false, known -> loader.read(known, asked, preview)));
   }
 
   /**
@@ -163,7 +165,10 @@ public final class Writer<R> {
     // Not inOrder: later operations need not wait for the fence read.
     CachedStream stream = cache.acquire(persistenceId);
     return stream
-        .enqueue(() -> sealing.admit(stream, loader::reloaded).thenApply(known -> known.epoch()))
+        .enqueue(
+            () ->
+                admit(stream, /* isWrite= */ false, loader::reloaded)
+                    .thenApply(CachedStream::epoch))
         // Epoch 0 means that the stream does not exist, so there is no ownership to confirm.
         .thenCompose(epoch -> epoch == 0 ? completedFuture(null) : fence.pass(stream, epoch, asked))
         .whenComplete((result, failure) -> cache.release(stream));
@@ -475,9 +480,16 @@ public final class Writer<R> {
         cache.halfDeleted(), one -> inOrder(one, rowChange::purge).exceptionally(failure -> null));
   }
 
-  /** Runs an operation in the stream's queue. {@code admit} refuses it once sealing has begun. */
+  /** Runs an operation that may change the stream in its queue. */
   private <T> CompletionStage<T> inOrder(
       String persistenceId, Function<CachedStream, CompletionStage<T>> operation) {
-    return cache.inOrder(persistenceId, stream -> sealing.admit(stream, operation));
+    return cache.inOrder(persistenceId, stream -> admit(stream, /* isWrite= */ true, operation));
+  }
+
+  /** Refuses the operation if storage refuses the stream, or once sealing has begun. */
+  private <T> CompletionStage<T> admit(
+      CachedStream stream, boolean isWrite, Function<CachedStream, CompletionStage<T>> operation) {
+    return sealing.admit(
+        stream, same -> loader.admit(stream, isWrite).thenCompose(done -> operation.apply(stream)));
   }
 }

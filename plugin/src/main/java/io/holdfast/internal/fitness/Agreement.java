@@ -13,7 +13,6 @@ import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.fitness.AgreementRule.Verdict;
 import io.holdfast.internal.fitness.Standing.Listing;
 import io.holdfast.internal.fitness.Standing.Stage;
-import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.pekko.MessageCases;
 import io.holdfast.internal.pekko.PortableCalls;
 import java.net.URLEncoder;
@@ -56,7 +55,7 @@ public final class Agreement {
    *
    * @param listed reads the ids of the members in the table {@code nodes}
    * @param history is equal on the nodes that must find each other's writes
-   * @param findWrites fails if the store lacks one of the {@link KnownWrites}
+   * @param findWrites looks for the {@link KnownWrites}, and reports those that are gone
    */
   public record Store(
       Map<String, String> values,
@@ -191,6 +190,7 @@ public final class Agreement {
     stage = verdict.kind() == AgreementRule.Kind.ADMIT ? Stage.ADMITTED : Stage.IDLE;
     if (verdict.kind() == AgreementRule.Kind.REFUSE) {
       fitness.shutOut(
+          Check.OTHER_VALUES,
           "This node differs from member %s, which already uses the cluster's streams: %s. So this node serves no requests. Correct its configuration, and restart it. If the other members are wrong, or the change is intended, stop all nodes first"
               .formatted(verdict.member(), String.join("; ", verdict.differences())));
       refused.completeAsync(() -> null, SharedThreads.workers());
@@ -345,7 +345,7 @@ public final class Agreement {
       askMembers()
           .thenAccept(
               answers -> {
-                fitness.warn(Problem.STORES_DIFFER, otherStore(answers));
+                fitness.find(Check.OTHER_STORE, Set.of(), otherStore(answers));
                 recordListed(found, answers);
               });
     }

@@ -2,130 +2,137 @@
 package io.holdfast.internal.fitness;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.holdfast.internal.DamageException;
 import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.metrics.Measurements;
-import io.holdfast.internal.metrics.Problem;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Whether this node may work with a store. Every check of a running node reports here, so that all
- * have the same effect. An <em>unfit</em> node sends no request to Cassandra or to a stream, loses
- * its shards, and fails its health check. Thread-safe.
+ * The gate of a store on this node. Each {@link Check} reports its finding here, and each request
+ * to Cassandra and each operation on a stream must pass the findings' effects. Thread-safe.
  */
 public final class Fitness {
-  /** The checks that can suspend a node. The first one's reason is reported. */
-  public enum Check {
-    LOSS,
-    SCHEMA,
-    AGREEMENT,
-    /** A start waits for evidence. Nothing is known to be wrong, so this raises no alert. */
-    PROOF
+  /** The use of a stream or a table. */
+  public enum Access {
+    /** A linearizable answer. */
+    STREAM_READ,
+    /** An append, takeover, deletion or recovery. */
+    STREAM_WRITE,
+    TABLE_READ,
+    TABLE_WRITE;
+
+    boolean isOfStream() {
+      return this == STREAM_READ || this == STREAM_WRITE;
+    }
+
+    boolean isWrite() {
+      return this == STREAM_WRITE || this == TABLE_WRITE;
+    }
   }
+
+  /** Stands for a stream that no finding names. No stream has this id. */
+  public static final String ANY_STREAM = "";
+
+  private record Finding(Check check, Set<String> subjects, String reason) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Fitness.class);
 
   private final Measurements measurements;
 
   @GuardedBy("this")
-  private final Map<Check, String> suspensions = new EnumMap<>(Check.class);
+  private final Map<Check, Finding> findings = new EnumMap<>(Check.class);
 
-  @GuardedBy("this")
-  private final Map<Problem, String> warnings = new EnumMap<>(Problem.class);
-
-  @GuardedBy("this")
-  private Optional<String> finalReason = Optional.empty();
+  /** The findings that have an effect. */
+  private volatile List<Finding> stops = List.of();
 
   private volatile CompletableFuture<String> whenShutOut = new CompletableFuture<>();
-  private volatile Optional<String> refusal = Optional.empty();
+  private volatile @Nullable String exemptStream;
 
   public Fitness(Measurements measurements) {
     this.measurements = measurements;
   }
 
-  /** Makes this node unfit until it is restarted. The first reason stays. */
-  public void shutOut(String reason) {
+  /** Reports a finding that lasts until this node is restarted. The first reason stays. */
+  public void shutOut(Check check, String reason) {
     synchronized (this) {
-      if (finalReason.isPresent()) {
+      if (isShutOut()) {
         return;
       }
-      finalReason = Optional.of(reason);
-      update();
+      find(check, Set.of(), Optional.of(reason));
     }
     whenShutOut.complete(reason);
   }
 
+  /** Replaces the finding of a check. An empty reason withdraws it. */
+  public synchronized void find(Check check, Set<String> subjects, Optional<String> reason) {
+    Finding now = reason.map(text -> new Finding(check, Set.copyOf(subjects), text)).orElse(null);
+    Finding before = now == null ? findings.remove(check) : findings.put(check, now);
+    stops = findings.values().stream().filter(one -> one.check.effect != Effect.NONE).toList();
+    if (now != null && !now.equals(before)) {
+      LOG.atLevel(check.effect == Effect.NONE ? Level.WARN : Level.ERROR).log(now.reason);
+      measurements.report(check.problem, now.reason);
+    } else if (now == null && before != null && check.effect != Effect.NONE) {
+      LOG.info("This has ended: {}", before.reason);
+    }
+  }
+
   /** Forgets the findings of a failed start, which has not used the store. */
   public synchronized void startAgain() {
-    finalReason = Optional.empty();
-    refusal = Optional.empty();
+    findings.clear();
+    stops = List.of();
     whenShutOut = new CompletableFuture<>();
   }
 
-  /** Makes this node unfit, until the same check passes an empty reason. */
-  public synchronized void suspend(Check check, Optional<String> reason) {
-    suspensions.compute(check, (same, before) -> reason.orElse(null));
-    update();
-  }
-
-  /** Reports a problem that leaves this node fit, until an empty text withdraws it. */
-  public synchronized void warn(Problem problem, Optional<String> text) {
-    if (text.isEmpty()) {
-      warnings.remove(problem);
-    } else if (!text.get().equals(warnings.put(problem, text.get()))) {
-      LOG.warn(text.get());
-      measurements.report(problem, text.get());
-    }
-  }
-
-  @GuardedBy("this")
-  private void update() {
-    Optional<String> now =
-        finalReason.isPresent() ? finalReason : suspensions.values().stream().findFirst();
-    if (!now.equals(refusal)) {
-      refusal = now;
-      now.ifPresentOrElse(
-          isOnlyWaiting() ? LOG::info : LOG::error,
-          () -> LOG.info("This node can use its store again"));
-      report();
-    }
-  }
-
-  @GuardedBy("this")
-  private boolean isOnlyWaiting() {
-    return finalReason.isEmpty() && suspensions.keySet().equals(Set.of(Check.PROOF));
+  /** Lets the command that accepts a stream's loss use that stream. */
+  public void exempt(String stream) {
+    exemptStream = stream;
   }
 
   /** Repeats the present problems. Must be called at least once a minute. */
   public synchronized void report() {
-    if (!isOnlyWaiting()) {
-      refusal.ifPresent(reason -> measurements.report(Problem.NODE_UNFIT, reason));
-    }
-    warnings.forEach(measurements::report);
+    findings.values().forEach(one -> measurements.report(one.check.problem, one.reason));
   }
 
-  /** Why this node is unfit; empty if it is fit. */
+  /** Whether every operation passes. */
+  public boolean isOpen() {
+    return stops.isEmpty();
+  }
+
+  /** The failure, without effect, of an operation on this stream or table; empty if it passes. */
+  public Optional<StorageException> refusal(Access access, String name) {
+    for (Finding stop : stops) {
+      if (stop.check.effect.refuses(access, name, stop.subjects)) {
+        if (stop.check.effect != Effect.STREAMS) {
+          return Optional.of(new StorageException(stop.reason, StorageException.Effect.NONE));
+        } else if (!name.equals(exemptStream)) {
+          String reason = "stream '%s' is refused. %s".formatted(name, stop.reason);
+          return Optional.of(new DamageException(name, reason));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Why this node is {@linkplain #shutOut shut out}; empty if it is not. */
   public Optional<String> refusal() {
-    return refusal;
+    List<Finding> now = stops;
+    return now.isEmpty() || now.get(0).check.effect != Effect.NODE
+        ? Optional.empty()
+        : Optional.of(now.get(0).reason);
   }
 
-  /** Throws a {@link StorageException} without effect while this node is unfit. */
-  public void check() {
-    Optional<String> reason = refusal;
-    if (reason.isPresent()) {
-      throw new StorageException(reason.get(), Effect.NONE);
-    }
-  }
-
-  public synchronized boolean isShutOut() {
-    return finalReason.isPresent();
+  public boolean isShutOut() {
+    return refusal().isPresent();
   }
 
   /** Completes with the reason of {@link #shutOut}. */

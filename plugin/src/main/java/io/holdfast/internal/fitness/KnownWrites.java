@@ -6,6 +6,9 @@ import io.holdfast.internal.RecentEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest writes of this node and of the other members, which the store must still have. A
@@ -27,9 +30,14 @@ public final class KnownWrites {
   /**
    * The streams that one node wrote or took last. Its format may only grow.
    *
+   * @param streams the latest one last
    * @param whole whether the node has written no others
+   * @param logged null without a feed, and from an earlier release
    */
-  public record Latest(List<Written> streams, boolean whole) {}
+  public record Latest(List<Written> streams, boolean whole, @Nullable Logged logged) {}
+
+  /** The last log row that a node has stored. Its format may only grow. */
+  public record Logged(UUID writer, long position) {}
 
   @GuardedBy("this")
   private final Map<String, Written> own = new RecentEntries<>(OWN_STREAMS);
@@ -39,6 +47,15 @@ public final class KnownWrites {
 
   @GuardedBy("this")
   private long count;
+
+  @GuardedBy("this")
+  private List<Written> readBack = List.of();
+
+  private volatile @Nullable Logged logged;
+
+  public void logged(UUID writer, long position) {
+    logged = new Logged(writer, position);
+  }
 
   public synchronized void add(String persistenceId, long epoch, long sequenceNr) {
     own.put(persistenceId, new Written(persistenceId, epoch, sequenceNr));
@@ -50,9 +67,23 @@ public final class KnownWrites {
     return count;
   }
 
-  /** The latest writes of this node. */
-  public synchronized List<Written> own() {
-    return List.copyOf(own.values());
+  /**
+   * This node's latest writes that no earlier call has returned. They must be read back: the
+   * tombstone of a CQL {@code DELETE} also hides later appends, which Cassandra acknowledges.
+   */
+  public synchronized Latest takeUnread(Set<Written> except) {
+    List<Written> unread = new ArrayList<>(own.values());
+    unread.removeAll(except);
+    List<Written> before = readBack;
+    readBack = List.copyOf(unread);
+    unread.removeAll(before);
+    return new Latest(unread, /* whole= */ true, logged);
+  }
+
+  public synchronized void forget() {
+    own.clear();
+    ofMembers.clear();
+    logged = null;
   }
 
   synchronized Latest toShare() {
@@ -61,7 +92,7 @@ public final class KnownWrites {
             .skip(Math.max(0, own.size() - SHARED_STREAMS))
             .filter(one -> one.persistenceId().length() <= MAX_SHARED_ID_LENGTH)
             .toList();
-    return new Latest(last, last.size() == own.size());
+    return new Latest(last, last.size() == own.size(), logged);
   }
 
   synchronized void learn(String member, Latest latest) {
@@ -70,11 +101,17 @@ public final class KnownWrites {
     }
   }
 
-  /** One element for each node that has written. */
-  public synchronized List<Latest> all() {
+  /**
+   * One element for each node that has written.
+   *
+   * @param emptiedBefore the epoch before which all streams were removed. A member that still names
+   *     one of them has yet to notice that
+   */
+  public synchronized List<Latest> all(long emptiedBefore) {
     List<Latest> all = new ArrayList<>(ofMembers.values());
+    all.removeIf(told -> told.streams().stream().anyMatch(one -> one.epoch() < emptiedBefore));
     if (!own.isEmpty()) {
-      all.add(new Latest(List.copyOf(own.values()), own.size() < OWN_STREAMS));
+      all.add(new Latest(List.copyOf(own.values()), own.size() < OWN_STREAMS, logged));
     }
     return all;
   }

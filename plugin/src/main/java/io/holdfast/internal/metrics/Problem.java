@@ -34,13 +34,13 @@ public enum Problem {
   SNAPSHOT_UNREADABLE,
   /** This node's service also runs in another cluster on the same keyspace. */
   CLUSTER_SPLIT,
-  /** This node serves no requests, because its answers could be wrong. */
+  /** This node refuses a store or a table, because its answers could be wrong. */
   NODE_UNFIT,
-  /** The keyspace was changed in a way that the next start would refuse. */
+  /** The keyspace was changed in a risky way. */
   SCHEMA_UNSAFE,
   /** The journal of another member of the cluster uses another store. */
   STORES_DIFFER,
-  /** Cassandra lacks an event that this node has recently stored. */
+  /** Cassandra lacks an event that it has acknowledged. */
   EVENTS_MISSING;
 
   /** The name in metrics and health checks. */

@@ -18,8 +18,11 @@ public final class SettingsKeys {
   /** Followed by a store's id: the keyspace as the first node with that id has found it. */
   public static final String ORIGIN = "origin-";
 
-  /** Followed by a store's id: the acknowledged writes that are known to be gone. */
+  /** Followed by a store's id: the known writes that were lost when it went back in time. */
   public static final String LOST_WRITES = "lost-writes-";
+
+  /** Followed by a store's id: the streams that lack a write, and the tables that were removed. */
+  public static final String DAMAGE = "damage-";
 
   /** Followed by a data centre: the time at which it was given up. */
   public static final String LOST_DATACENTER = "lost-datacenter-";

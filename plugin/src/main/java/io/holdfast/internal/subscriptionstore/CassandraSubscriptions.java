@@ -18,6 +18,7 @@ import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.fitness.Fitness.Access;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.time.Duration;
@@ -99,7 +100,7 @@ public final class CassandraSubscriptions implements SubscriptionStore {
 
   @Override
   public boolean isFit() {
-    return storage.fitness().refusal().isEmpty();
+    return storage.fitness().refusal(Access.TABLE_WRITE, "subscription_instances").isEmpty();
   }
 
   @Override

@@ -103,6 +103,7 @@ class ReservedKeysTest {
                 SettingsKeys.FORMER_ID,
                 SettingsKeys.ORIGIN,
                 SettingsKeys.LOST_WRITES,
+                SettingsKeys.DAMAGE,
                 SettingsKeys.LOST_DATACENTER));
     assertThat(names)
         .containsExactly(
@@ -112,6 +113,7 @@ class ReservedKeysTest {
             "former-id-",
             "origin-",
             "lost-writes-",
+            "damage-",
             "lost-datacenter-");
 
     names.addAll(Schema.CONFIGURED.keySet());

@@ -56,12 +56,7 @@ final class LocalRacks {
   private static List<String> racksUsed(CqlSession session, CassandraSettings settings) {
     Requests requests =
         new Requests(
-            session,
-            settings,
-            InLimits.USUAL,
-            () -> {},
-            /* isShared= */ true,
-            (problem, text) -> {});
+            session, settings, InLimits.USUAL, /* isShared= */ true, (problem, text) -> {});
     SimpleStatement query =
         SimpleStatement.newInstance("SELECT rack FROM system.local")
             .setExecutionProfileName("holdfast");

@@ -6,18 +6,21 @@ import static io.holdfast.it.fitness.Nodes.append;
 import static io.holdfast.it.fitness.Nodes.appendToAll;
 import static io.holdfast.it.fitness.Nodes.assertUnfit;
 import static io.holdfast.it.fitness.Nodes.awaitProblem;
+import static io.holdfast.it.fitness.Nodes.batch;
 import static io.holdfast.it.fitness.Nodes.health;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.ResultSet;
+import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.TestCluster;
 import io.holdfast.it.fixtures.TestCluster.Node;
 import io.holdfast.testkit.CassandraExtension;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -73,6 +76,7 @@ class ChangedSchemaTest {
       execute("ALTER TABLE shop.events WITH read_repair = 'NONE'");
       awaitProblem(node, "node-unfit", "durable_writes = true", "read_repair = 'BLOCKING'");
       assertUnfit(node, "durable_writes = true");
+      assertThat(get(node.store().readStream(STREAMS.get(0))).events()).hasSize(1);
 
       execute("ALTER KEYSPACE shop WITH durable_writes = true");
       execute("ALTER TABLE shop.events WITH read_repair = 'BLOCKING'");
@@ -82,23 +86,114 @@ class ChangedSchemaTest {
   }
 
   @Test
-  void anExpendableTableWithoutReadRepairIsOnlyReported() {
+  void readRepairOnWhichNoAcknowledgementRestsIsOnlyReported() {
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
       Node node = cluster.node(0);
       get(node.store().ready());
       execute("ALTER TABLE shop.stream_snapshots WITH read_repair = 'NONE'");
-      awaitProblem(node, "schema-unsafe", "stream_snapshots WITH read_repair = 'BLOCKING'");
+      execute("ALTER TABLE shop.parked_events WITH read_repair = 'NONE'");
+      awaitProblem(
+          node,
+          "schema-unsafe",
+          "stream_snapshots WITH read_repair = 'BLOCKING'",
+          "parked_events WITH read_repair = 'BLOCKING'");
       appendToAll(node, 1);
+      get(cluster.addNode().store().ready());
+    }
+  }
+
+  @Test
+  void aNodeWaitsOnlyWhileTheReplicasDifferFromTheRecordedOnes() {
+    String replicate =
+        "ALTER KEYSPACE shop WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %s}";
+    String datacenter = CASSANDRA.localDatacenter();
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      Node node = cluster.node(0);
+      appendToAll(node, 1);
+      execute(replicate.formatted(datacenter, 1));
+      // This warning shows that the node has seen both changes.
+      execute("ALTER TABLE shop.snapshots WITH default_time_to_live = 1000");
+      awaitProblem(node, "schema-unsafe", "default_time_to_live");
+      appendToAll(node, 2);
+      execute("ALTER TABLE shop.snapshots WITH default_time_to_live = 0");
+
+      execute(replicate.formatted(datacenter, 3));
+      awaitProblem(node, "node-unfit", "nodetool repair -full");
+      assertUnfit(node, "nodetool repair -full");
+      execute(replicate.formatted(datacenter, 1));
+      await().until(() -> get(health(node).get()));
+      appendToAll(node, 3);
+
+      String record =
+          "ALTER TABLE shop.settings WITH comment = 'replication: class=NetworkTopologyStrategy, %s=%s'";
+      execute(record.formatted(datacenter, 3));
+      await().until(() -> !get(health(node).get()));
+      execute(record.formatted(datacenter, 1));
+      await().until(() -> get(health(node).get()));
+      appendToAll(node, 4);
+    }
+  }
+
+  @Test
+  void aCommentOnTheSettingsKeepsNoNodeFromStarting() {
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      appendToAll(cluster.node(0), 1);
+      execute("ALTER TABLE shop.settings WITH comment = 'Ask the payments team'");
+      Node next = cluster.addNode("holdfast.cassandra.schema.create = off");
+      get(next.store().ready());
+      appendToAll(next, 2);
+      Nodes.assertNoAlarm(cluster.node(0));
+    }
+  }
+
+  @Test
+  void aNewNodeRefusesTheStreamsOfATruncatedTable() {
+    try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      appendToAll(cluster.node(0), 1);
+      execute("TRUNCATE shop.events");
+      awaitProblem(cluster.node(0), "node-unfit", "events", "truncated");
+      Node added = cluster.addNode();
+      assertThat(STREAMS).allMatch(stream -> append(added, stream).failure().isPresent());
+      assertUnfit(added, "events", "truncated");
+    }
+    try (TestCluster restarted = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+      assertUnfit(restarted.node(0), "events", "truncated");
+    }
+  }
+
+  /** The node notices the truncations after any number of them, or only during the next test. */
+  @Test
+  void aSuiteMayEmptyTheStoreBetweenItsTests() {
+    List<String> tables = List.of("events", "streams", "transactions", "snapshots");
+    for (int run = 0; run < 2; run++) {
+      try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
+        Node node = cluster.node(0);
+        get(node.store().ready());
+        for (int test = 0; test < 6; test++) {
+          for (String table : tables) {
+            execute("TRUNCATE shop." + table);
+            if (run == 0 && test == 1) {
+              awaitProblem(node, "node-unfit", "truncated");
+            }
+          }
+          String id = "Order|%s-%s".formatted(run, test);
+          get(node.store().appendAll(AppendToStreams.of(batch(id), batch(id + "b"))));
+          if (run == 0
+              && test == 0) { // Otherwise it may take the next truncation for this round's.
+            awaitProblem(node, "events-missing", "emptied");
+          }
+          assertThat(append(node, id).orThrow().currentVersion()).isEqualTo(2);
+          assertThat(get(node.store().readStream(id)).events()).hasSize(2);
+        }
+        awaitProblem(node, "events-missing", "emptied");
+        assertThat(append(node, "Order|%s-0".formatted(run)).orThrow().currentVersion()).isOne();
+        assertThat(get(health(node).problem())).isEmpty();
+      }
     }
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "DROP TABLE shop.events",
-        "ALTER TABLE shop.events DROP json",
-        "TRUNCATE shop.events"
-      })
+  @ValueSource(strings = {"DROP TABLE shop.events", "ALTER TABLE shop.events DROP json"})
   void aNodeStopsWhenItsEventsAreRemoved(String mistake) {
     try (TestCluster cluster = TestCluster.start(CASSANDRA, keyspace, 1, "")) {
       Node node = cluster.node(0);
@@ -137,7 +232,7 @@ class ChangedSchemaTest {
                 var unused =
                     writer
                         .store()
-                        .appendBatch(Nodes.batch(STREAMS.get(0)))
+                        .appendBatch(batch(STREAMS.get(0)))
                         .thenRun(() -> acknowledged.set(System.nanoTime()));
                 return health(writer).recentProblems().containsKey("node-unfit");
               });

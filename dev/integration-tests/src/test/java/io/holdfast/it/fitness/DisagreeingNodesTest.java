@@ -22,6 +22,7 @@ import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.offset.InstanceSlices;
+import io.holdfast.internal.fitness.Check;
 import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -189,12 +191,12 @@ class DisagreeingNodesTest {
           };
       await().until(handlesEvents);
 
-      fitness.suspend(Fitness.Check.AGREEMENT, Optional.of("it may differ"));
+      fitness.find(Check.OTHER_VALUES, Set.of(), Optional.of("it may differ"));
       await().until(() -> !handlesEvents.call());
-      fitness.suspend(Fitness.Check.AGREEMENT, Optional.empty());
+      fitness.find(Check.OTHER_VALUES, Set.of(), Optional.empty());
       await().until(handlesEvents);
 
-      fitness.shutOut("it differs");
+      fitness.shutOut(Check.OTHER_VALUES, "it differs");
       await().until(() -> !handlesEvents.call() && hosted(unfit).isEmpty());
     }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.it.fitness;
 
+import static io.holdfast.it.fixtures.Stages.failure;
 import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.CqlSession;
 import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendOutcome;
+import io.holdfast.eventstore.DamagedDataException;
+import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.it.fixtures.HostedStreams;
@@ -68,9 +71,21 @@ final class Nodes {
     awaitProblem(node, "node-unfit", reasons);
   }
 
+  /** The node refuses this stream, and an alert names it. The node stays ready. */
+  static void assertRefuses(Node node, String stream) {
+    awaitProblem(node, "events-missing", stream);
+    assertThat(append(node, stream).failure().orElse(null))
+        .isInstanceOf(DamagedDataException.class)
+        .hasMessageContainingAll(stream, "holdfast stream accept-loss");
+    failure(node.store().getStreamVersion(stream), UnavailableException.class);
+    failure(node.store().deleteStream(stream, ExpectedVersion.any()), UnavailableException.class);
+    assertThat(get(health(node).problem())).isEmpty();
+    assertThat(health(node).recentProblems()).doesNotContainKey("node-unfit");
+  }
+
   static void assertNoAlarm(Node node) {
     assertThat(health(node).recentProblems())
-        .doesNotContainKeys("node-unfit", "schema-unsafe", "stores-differ");
+        .doesNotContainKeys("node-unfit", "schema-unsafe", "stores-differ", "events-missing");
   }
 
   /** Deletes the rows of the running nodes so that no renewal brings them back. */

@@ -125,7 +125,7 @@ class RevertedVolumeTest {
 
       revert(cassandra);
       assertNoticesLoss(node);
-      assertUnfit(node, "had version 2, and now has 1", "recovery.md");
+      assertUnfit(node, "lacks its event 2", "holdfast return-to-service");
     }
   }
 

@@ -101,11 +101,14 @@ class SchemaCheckTest {
                   .formatted(keyspace, table));
     }
     Throwable refusal = refusal();
+    List<String> onlyWarnedOf =
+        List.of("event_copies", "stream_snapshots", "nodes", "parked_events");
     for (String table : tables) {
-      assertThat(refusal)
-          .hasMessageContainingAll(
-              "ALTER TABLE %s.%s WITH read_repair = 'BLOCKING'".formatted(keyspace, table),
-              "ALTER TABLE %s.%s WITH default_time_to_live = 0".formatted(keyspace, table));
+      String alter = "ALTER TABLE %s.%s WITH ".formatted(keyspace, table);
+      assertThat(refusal).hasMessageContaining(alter + "default_time_to_live = 0");
+      assertThat(String.valueOf(refusal.getMessage()).contains(alter + "read_repair = 'BLOCKING'"))
+          .as(table)
+          .isEqualTo(!onlyWarnedOf.contains(table));
     }
     for (String table :
         List.of(
@@ -175,9 +178,10 @@ class SchemaCheckTest {
     assertStarts();
     replicate("NetworkTopologyStrategy", CASSANDRA.localDatacenter(), "1");
     String other = "class=NetworkTopologyStrategy, %s=1".formatted(CASSANDRA.localDatacenter());
-    assertThat(refusal()).hasMessageContaining(record + other + "'");
-    CASSANDRA.session().execute(record + other + "'");
     assertStarts();
+    String comment =
+        "SELECT comment FROM system_schema.tables WHERE keyspace_name = ? AND table_name = 'settings'";
+    assertThat(CASSANDRA.session().execute(comment, keyspace).one().getString(0)).endsWith(other);
     replicate("SimpleStrategy", "replication_factor", "1");
     CASSANDRA.session().execute(record + "class=SimpleStrategy, replication_factor=1'");
   }
@@ -188,17 +192,15 @@ class SchemaCheckTest {
     try (JournalSystem journal = start("")) {
       assertThat(journal.replay("a").texts()).containsExactly("1");
       journal.store(newStream(), 1, "1");
-      replicate("NetworkTopologyStrategy", CASSANDRA.localDatacenter(), "1");
+      replicate("SimpleStrategy", "replication_factor", "3");
       await()
           .untilAsserted(
               () ->
-                  assertThat(journal.write(JournalSystem.atomic(newStream(), 1, "1")).failure())
-                      .isNotNull());
-      assertThat(journal.recoveryFailure("a"))
-          .hasMessageContainingAll(
-              "keyspace '%s' was changed while this node ran".formatted(keyspace),
-              "class=SimpleStrategy, replication_factor=1",
-              "nodetool repair -full " + keyspace);
+                  assertThat(journal.recoveryFailure("a"))
+                      .hasMessageContainingAll(
+                          "'%s' was changed while this node ran".formatted(keyspace),
+                          "class=SimpleStrategy, replication_factor=1",
+                          "nodetool repair -full " + keyspace));
     }
     replicate("SimpleStrategy", "replication_factor", "1");
     assertStarts();
@@ -234,12 +236,6 @@ class SchemaCheckTest {
     replicate("SimpleStrategy", "replication_factor", "1");
     storeOne(keyspace);
     CASSANDRA.session().execute("ALTER TABLE %s.settings WITH comment = ''".formatted(keyspace));
-    try (JournalSystem journal = start("holdfast.cassandra.schema.create = off")) {
-      assertThat(journal.recoveryFailure("a"))
-          .hasMessageContaining(
-              "ALTER TABLE %s.settings WITH comment = 'replication: class=SimpleStrategy, replication_factor=1'"
-                  .formatted(keyspace));
-    }
     assertStarts();
     replicate("SimpleStrategy", "replication_factor", "3");
     assertThat(refusal()).hasMessageContaining("nodetool repair -full");

@@ -10,7 +10,6 @@ import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.retries.Failures;
-import io.holdfast.internal.cassandra.schema.LossRecord;
 import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.RestoreCheck;
 import io.holdfast.internal.cassandra.schema.Schema;
@@ -19,7 +18,6 @@ import io.holdfast.internal.cassandra.schema.SettingsTable;
 import io.holdfast.internal.cassandra.schema.StoreLockTable;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.DriverCheck;
-import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.lock.StoreLock;
@@ -95,12 +93,11 @@ public final class ExclusiveUse {
         /* isLockTableKnown= */ true);
   }
 
-  /** Lets nodes start again, if the loss that keeps them out is in one of these streams. */
+  /** Ends the recorded losses of these streams. */
   public static void acceptLoss(KeyspaceReader keyspace, Set<String> streams) {
-    KeyspaceSession opened = keyspace.session();
-    SetupRequests requests = new SetupRequests(opened.session(), opened.settings());
-    LossRecord.of(requests, opened.settings(), keyspace.settings())
-        .giveUp(streams)
+    keyspace
+        .damage()
+        .remove(one -> one.isLoss() && streams.contains(one.subject()))
         .toCompletableFuture()
         .join();
   }

@@ -21,8 +21,8 @@ import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.requests.InLimits;
 import io.holdfast.internal.cassandra.requests.Requests;
+import io.holdfast.internal.cassandra.schema.DamageRecord;
 import io.holdfast.internal.cassandra.schema.KnownCommit;
-import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.session.Consistency;
@@ -109,7 +109,6 @@ public final class KeyspaceReader implements AutoCloseable {
             connection.session(),
             settings,
             InLimits.of(servers),
-            new ReplicationWatch(settings)::check,
             /* isShared= */ false,
             /* problems= */ (problem, text) -> {});
     this.budget = new ReadBudget(settings.path("cassandra"), settings.reads(), Runnable::run);
@@ -319,6 +318,10 @@ public final class KeyspaceReader implements AutoCloseable {
   /** Whether the commit itself is stored, whatever other rows prove. */
   public CompletionStage<Boolean> hasCommit(UUID transaction) {
     return tables.transactions().read(transaction).thenApply(Optional.of(Decision.COMMIT)::equals);
+  }
+
+  public DamageRecord damage() {
+    return new DamageRecord(tables.settings(), tables.storeId());
   }
 
   public KnownCommit knownCommit() {

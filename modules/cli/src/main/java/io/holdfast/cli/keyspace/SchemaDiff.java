@@ -9,7 +9,6 @@ import com.typesafe.config.Config;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.schema.Addition;
-import io.holdfast.internal.cassandra.schema.ReplicationWatch;
 import io.holdfast.internal.cassandra.schema.Schema;
 import io.holdfast.internal.cassandra.schema.SchemaCheck;
 import io.holdfast.internal.cassandra.schema.SchemaSetup;
@@ -89,9 +88,7 @@ public final class SchemaDiff {
     this.config = config;
     this.settings = settings;
     this.schema = new Schema(settings);
-    this.setup =
-        new SchemaSetup(
-            session, settings, StorageDemands.of(config, settings), new ReplicationWatch(settings));
+    this.setup = new SchemaSetup(session, settings, StorageDemands.of(config, settings));
     this.settingsTable = new StoredSettings(new SetupRequests(session, settings), settings);
   }
 

@@ -38,7 +38,9 @@ final class SettingsShowCommand extends KeyspaceCommand {
     if (name.startsWith(SettingsKeys.ORIGIN)) {
       return "the partition size and the table with which this id was first used";
     } else if (name.startsWith(SettingsKeys.LOST_WRITES)) {
-      return "a loss that a node has found; no node starts until it is repaired, or the store has a new id";
+      return "writes that were lost when the store went back in time; nodes refuse all streams";
+    } else if (name.startsWith(SettingsKeys.DAMAGE)) {
+      return "streams that lack a write, and removed tables; nodes refuse them unless the loss is accepted";
     }
     return name.startsWith(SettingsKeys.LOST_DATACENTER)
         ? "when this data centre was given up; its nodes must not return"

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.stream;
 
+import io.holdfast.cli.repair.AcceptLossCommand;
 import picocli.CommandLine.Command;
 
 /** The commands about one stream. */
 @Command(
     name = "stream",
-    description = "Shows, exports or imports one stream.",
+    description = "Shows, exports or imports one stream, or accepts its loss.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -14,6 +15,7 @@ import picocli.CommandLine.Command;
       HistoryCommand.class,
       StateCommand.class,
       ExportCommand.class,
-      ImportCommand.class
+      ImportCommand.class,
+      AcceptLossCommand.class
     })
 public final class StreamCommands {}

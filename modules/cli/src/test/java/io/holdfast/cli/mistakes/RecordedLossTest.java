@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A node has recorded that a stream lacks its last batch, and the operator follows the manual. */
+/** A node of an earlier release has recorded that a stream lacks its last batch. */
 @Tag("slow")
 @Tag("cli")
 class RecordedLossTest {
@@ -35,10 +35,10 @@ class RecordedLossTest {
         scene.execute("SELECT value FROM KS.settings WHERE name = 'store-id'").get(0).getString(0);
     name = "lost-writes-" + store;
     scene.execute(
-        "INSERT INTO KS.settings (name, value) VALUES (?, ?)",
-        name,
-        epoch + ";5;had version 5, and now has 2;a;1");
-    Scene.assertRefused(scene.start(), "stream 'a;1' had version 5", "Damaged streams");
+        "UPDATE KS.settings SET value = ? WHERE name = ?",
+        epoch + ";5;had version 5, and now has 2;a;1",
+        name);
+    Scene.assertRefused(scene.start(), "stream 'a;1' had version 5", "Returning to service");
   }
 
   private void load(List<String> rows) {

@@ -278,7 +278,24 @@ public final class BatchReads {
 
   /** The epoch of the row that follows the head; 0 if it is missing or has no header. */
   public CompletionStage<Long> epochAfter(String persistenceId, long head) {
-    return readRowAfter("read the epoch of", persistenceId, head)
+    return epochIn(persistenceId, table.partitions().after(head), head + 1);
+  }
+
+  /** Like {@link #epochAfter}, for any row of a batch. It may be in one of two partitions. */
+  public CompletionStage<Long> epochOf(String persistenceId, long sequenceNr) {
+    long highest = table.partitions().highestOf(Math.max(1, sequenceNr));
+    return epochIn(persistenceId, highest, sequenceNr)
+        .thenCompose(
+            epoch ->
+                epoch > 0 || highest == 0
+                    ? CompletableFuture.completedFuture(epoch)
+                    : epochIn(persistenceId, highest - 1, sequenceNr));
+  }
+
+  private CompletionStage<Long> epochIn(String persistenceId, long partitionNr, long sequenceNr) {
+    BoundStatement select =
+        statements.get(EventsTable.SELECT_EPOCH).bind(persistenceId, partitionNr, sequenceNr);
+    return readRow("read the epoch of", persistenceId, select)
         .thenApply(
             rows -> {
               if (rows.isEmpty() || !HeaderColumns.isIn(rows.get(0))) {

@@ -75,20 +75,18 @@ public final class Requests {
   private final BiConsumer<Problem, String> problems;
   private final Runnable onQuorum;
 
-  /** For a session whose requests need no {@code admission}, and whose hedges nobody counts. */
+  /** For a session whose requests pass no gate, and whose hedges nobody counts. */
   public Requests(
       CqlSession session,
       CassandraSettings settings,
       InLimits inLimits,
-      Runnable keyspaceCheck,
       boolean isShared,
       BiConsumer<Problem, String> problems) {
     this(
         session,
         settings,
         inLimits,
-        keyspaceCheck,
-        /* admission= */ () -> CompletableFuture.completedFuture(null),
+        /* gate= */ statement -> CompletableFuture.completedFuture(null),
         /* waitsForDisk= */ () -> false,
         isShared,
         /* isReadOnly= */ false,
@@ -98,8 +96,7 @@ public final class Requests {
   }
 
   /**
-   * @param keyspaceCheck throws if this node must no longer use the keyspace
-   * @param admission delays requests after a reconnection, until the store is known to be the same
+   * @param gate delays or refuses each attempt
    * @param isShared whether the session is the application's. Holdfast then throttles its requests
    * @param isReadOnly whether to refuse all statements but prepared queries
    * @param problems gets what failures tell about Cassandra
@@ -110,8 +107,7 @@ public final class Requests {
       CqlSession session,
       CassandraSettings settings,
       InLimits inLimits,
-      Runnable keyspaceCheck,
-      Supplier<CompletionStage<Void>> admission,
+      Function<Statement<?>, CompletionStage<Void>> gate,
       BooleanSupplier waitsForDisk,
       boolean isShared,
       boolean isReadOnly,
@@ -132,8 +128,7 @@ public final class Requests {
     this.timeout = profile.getDuration(DefaultDriverOption.REQUEST_TIMEOUT);
     Function<Statement<?>, CompletionStage<AsyncResultSet>> direct =
         isShared ? new SharedSession(session, settings, timeout)::execute : session::executeAsync;
-    Attempts.Driver driver =
-        new CheckedDriver(session, settings.driverProfile(), keyspaceCheck, admission, direct);
+    Attempts.Driver driver = new CheckedDriver(session, settings.driverProfile(), gate, direct);
     Optional<String> rack = new LocalRack(session, settings).preferred();
     this.attempts = new Attempts(driver, settings, rack, Clocks.system(), onHedge);
   }
@@ -142,14 +137,12 @@ public final class Requests {
   private record CheckedDriver(
       CqlSession session,
       String profile,
-      Runnable keyspaceCheck,
-      Supplier<CompletionStage<Void>> admission,
+      Function<Statement<?>, CompletionStage<Void>> gate,
       Function<Statement<?>, CompletionStage<AsyncResultSet>> direct)
       implements Attempts.Driver {
     @Override
     public CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
-      keyspaceCheck.run();
-      return admission.get().thenCompose(admitted -> direct.apply(statement));
+      return gate.apply(statement).thenCompose(admitted -> direct.apply(statement));
     }
 
     @Override
@@ -274,7 +267,7 @@ public final class Requests {
   /** Sends, and translates a failure. A write is <em>spread</em> if it has several partitions. */
   private CompletionStage<Answer> sendBy(
       RetryRule rule, Statement<?> statement, boolean isSpread, Supplier<String> operation) {
-    if (isReadOnly && (isConditional(statement) || !isQuery(statement))) {
+    if (isReadOnly && isWrite(statement)) {
       return CompletableFuture.failedFuture(
           new StorageException(
               "this actor system only reads, so it has refused the request to " + operation.get(),
@@ -332,6 +325,23 @@ public final class Requests {
     boolean cassandraSetsTime = time == Statement.NO_DEFAULT_TIMESTAMP;
     return attempts.send(
         statement.setQueryTimestamp(time), sent, cassandraSetsTime ? SINGLE : rule);
+  }
+
+  /** Whether the statement is no prepared query. */
+  public static boolean isWrite(Statement<?> statement) {
+    return isConditional(statement) || !isQuery(statement);
+  }
+
+  /**
+   * The table of a prepared statement with values, or of a batch of such; else the empty string.
+   */
+  public static String tableOf(Statement<?> statement) {
+    if (statement instanceof BatchStatement batch) {
+      return tableOf(batch.iterator().next());
+    }
+    return statement instanceof BoundStatement bound && bound.size() > 0
+        ? bound.getPreparedStatement().getVariableDefinitions().get(0).getTable().asInternal()
+        : "";
   }
 
   private static boolean isQuery(Statement<?> statement) {

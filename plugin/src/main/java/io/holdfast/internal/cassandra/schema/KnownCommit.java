@@ -175,6 +175,13 @@ public final class KnownCommit {
             .exceptionallyCompose(this::postpone);
   }
 
+  /** Follows the truncation of all streams and transactions. */
+  public CompletionStage<Void> forget() {
+    return requests
+        .writeAll(List.of(SettingsTable.delete(keyspace, SettingsKeys.KNOWN_COMMIT)))
+        .thenRun(() -> isRecorded.set(false));
+  }
+
   private CompletionStage<Void> postpone(Throwable failure) {
     LOG.debug("Could not record a commit; the next one is recorded instead", failure);
     isRecorded.set(false);

@@ -84,12 +84,16 @@ public final class RestoreCheck {
     for (Row table : tables) {
       ByteBuffer truncation = truncations.get(table.getUuid("id"));
       if (truncation != null && CONDITIONAL.contains(name(table))) {
-        // A position in Cassandra's commit log, and then the time.
-        Instant at = Instant.ofEpochMilli(truncation.getLong(truncation.limit() - Long.BYTES));
+        Instant at = Instant.ofEpochMilli(millisOf(truncation));
         found.add(new Truncation(name(table), at, table.getInt("gc_grace_seconds")));
       }
     }
     return found;
+  }
+
+  /** A value of {@code truncated_at} has a position in Cassandra's commit log, and the time. */
+  static long millisOf(ByteBuffer truncation) {
+    return truncation.getLong(truncation.limit() - Long.BYTES);
   }
 
   private static String name(Row table) {

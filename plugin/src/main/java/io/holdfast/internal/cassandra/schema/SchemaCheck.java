@@ -41,6 +41,9 @@ public final class SchemaCheck {
   /** Like {@link #DELETED_FROM}, but only a warning: earlier releases accepted any value here. */
   static final Set<String> SELDOM_DELETED_FROM = Set.of("subscriptions", "subscription_instances");
 
+  /** The tables whose rows can be made again. */
+  static final Set<String> EXPENDABLE = Set.of("event_copies", "stream_snapshots", "nodes");
+
   /** For messages: the flaw that the statements of {@link #tunings} mend. */
   public static final String UNTUNED =
       "Cassandra's default speculative_retry, so reads may wait for seconds when a replica dies";
@@ -84,27 +87,37 @@ public final class SchemaCheck {
 
   /** Checks one of Holdfast's tables, which any version may have created. */
   void table(Table table) {
-    if (!table.readRepair().equals("BLOCKING")) {
-      refusals.add(
-          "table %s has read_repair = '%s': what one read has shown, the next one need not show. Run: %s"
-              .formatted(
-                  table.name(), table.readRepair(), alter(table, "read_repair = 'BLOCKING'")));
+    readRepair(table.name(), table.readRepair());
+    expiry(table.name(), table.defaultTimeToLive(), table.gcGraceSeconds());
+  }
+
+  /** Returns whether it is refused. No acknowledgement rests on the other tables. */
+  boolean readRepair(String table, String value) {
+    if (value.equals("BLOCKING")) {
+      return false;
     }
-    if (table.defaultTimeToLive() != 0) {
-      String remedy = alter(table, "default_time_to_live = 0");
+    boolean isNeeded = !EXPENDABLE.contains(table) && !table.equals("parked_events");
+    (isNeeded ? refusals : warnings)
+        .add(
+            "table %s has read_repair = '%s': what one read has shown, the next one need not show. Run: %s"
+                .formatted(table, value, alter(table, "read_repair = 'BLOCKING'")));
+    return isNeeded;
+  }
+
+  void expiry(String table, int defaultTimeToLive, int gcGraceSeconds) {
+    if (defaultTimeToLive != 0) {
       refusals.add(
           "table %s has default_time_to_live = %s: rows that were acknowledged would vanish. Run: %s"
-              .formatted(table.name(), table.defaultTimeToLive(), remedy));
+              .formatted(table, defaultTimeToLive, alter(table, "default_time_to_live = 0")));
     }
-    boolean onlyWarns = SELDOM_DELETED_FROM.contains(table.name());
-    boolean hasDeletions = onlyWarns || DELETED_FROM.contains(table.name());
-    if (hasDeletions && table.gcGraceSeconds() < LEAST_GC_GRACE_SECONDS) {
+    boolean onlyWarns = SELDOM_DELETED_FROM.contains(table);
+    if ((onlyWarns || DELETED_FROM.contains(table)) && gcGraceSeconds < LEAST_GC_GRACE_SECONDS) {
       List<String> findings = onlyWarns ? warnings : refusals;
       String remedy = alter(table, "gc_grace_seconds = 864000");
       findings.add(
           ("table %s has gc_grace_seconds = %s, below %s: a row that arrives late, or on a replica"
                   + " that was down, would come back after its deletion is forgotten. Run: %s")
-              .formatted(table.name(), table.gcGraceSeconds(), LEAST_GC_GRACE_SECONDS, remedy));
+              .formatted(table, gcGraceSeconds, LEAST_GC_GRACE_SECONDS, remedy));
     }
   }
 
@@ -138,8 +151,8 @@ public final class SchemaCheck {
     }
   }
 
-  private String alter(Table table, String option) {
-    return "ALTER TABLE %s.%s WITH %s".formatted(settings.keyspace(), table.name(), option);
+  private String alter(String table, String option) {
+    return "ALTER TABLE %s.%s WITH %s".formatted(settings.keyspace(), table, option);
   }
 
   void refuse(String reason) {
@@ -212,8 +225,8 @@ public final class SchemaCheck {
     if (change == Change.OTHER) {
       refusals.add(
           ("the keyspace was replicated with %s, and now is with %s: a quorum of the new replicas"
-                  + " need not have what was acknowledged before, and a claim would clear it. Stop all"
-                  + " nodes of Holdfast and %s. To go back instead: %s")
+                  + " need not have what was acknowledged before, and a claim would clear it. While"
+                  + " nothing is written, %s. To go back instead: %s")
               .formatted(recorded, live, repairAndRecord(live), alterKeyspace(recorded)));
     } else if (change == Change.ONE_MORE) {
       warnings.add(

@@ -64,7 +64,6 @@ public final class SchemaSetup {
   private final CqlSession session;
   private final CassandraSettings settings;
   private final StorageDemands demands;
-  private final ReplicationWatch watch;
   private final Schema schema;
   private final SetupRequests requests;
   private final StoredSettings storedSettings;
@@ -76,16 +75,12 @@ public final class SchemaSetup {
 
   private volatile InLimits inLimits = InLimits.USUAL;
   private volatile boolean isReadOnly;
+  private volatile @Nullable Replication ofStoredRows;
 
-  public SchemaSetup(
-      CqlSession session,
-      CassandraSettings settings,
-      StorageDemands demands,
-      ReplicationWatch watch) {
+  public SchemaSetup(CqlSession session, CassandraSettings settings, StorageDemands demands) {
     this.session = session;
     this.settings = settings;
     this.demands = demands;
-    this.watch = watch;
     this.schema = new Schema(settings);
     this.requests = new SetupRequests(session, settings);
     this.storedSettings = new StoredSettings(requests, settings);
@@ -117,8 +112,6 @@ public final class SchemaSetup {
   }
 
   private CompletionStage<Found> setUp(Optional<String> datacenter, @Nullable UUID heldLock) {
-    // The watch begins before the check, so that it notices each change that the check misses.
-    watch.countReplicasIn(datacenter);
     SchemaCheck findings = new SchemaCheck(settings);
     return check(findings, datacenter)
         .thenCompose(
@@ -171,11 +164,14 @@ public final class SchemaSetup {
     return storedSettings
         .read()
         .thenCompose(
-            stored ->
-                LossRecord.of(requests, settings, stored)
-                    .refusal(stored)
-                    .thenAccept(lost -> lost.ifPresent(report))
-                    .thenCompose(done -> knownCommit.refusal(stored)))
+            stored -> {
+              if (DamageRecord.isIn(stored)) {
+                findings.warn(
+                    "keyspace '%s' has lost writes or tables, which `holdfast settings show` lists"
+                        .formatted(settings.keyspace()));
+              }
+              return knownCommit.refusal(stored);
+            })
         .thenAccept(lost -> lost.filter(reason -> sample.hasStreams()).ifPresent(report));
   }
 
@@ -248,6 +244,17 @@ public final class SchemaSetup {
       Optional<String> datacenter) {
     List<Addition> missing = Addition.missing(settings, existing, stored, keyspace.unrecorded());
     if (missing.isEmpty()) {
+      return completedFuture(null);
+    }
+    boolean lacksOnlyComment =
+        Addition.missing(settings, existing, stored, Optional.empty()).isEmpty();
+    if (lacksOnlyComment && (isReadOnly || !settings.createSchema())) {
+      Addition comment = missing.get(0);
+      LOG.warn(
+          "Keyspace {} lacks {}. Run: {}",
+          settings.keyspace(),
+          comment.text(),
+          comment.statement());
       return completedFuture(null);
     }
     if (isReadOnly) {
@@ -473,9 +480,17 @@ public final class SchemaSetup {
     Map<String, String> options = keyspace.getMap("replication", String.class, String.class);
     Replication live = Replication.of(Objects.requireNonNull(options, "replication"));
     findings.durableWrites(keyspace.getBoolean("durable_writes"));
-    Replication ofStoredRows = recorded.orElse(live);
-    findings.replication(live, ofStoredRows, datacenter.orElse(null));
-    return new Keyspace(true, recorded.isEmpty() ? Optional.of(live) : Optional.empty());
+    Replication ofRows =
+        recorded.orElse(live).inClassOf(live, session.getMetadata().getNodes().values());
+    ofStoredRows = ofRows;
+    findings.replication(live, ofRows, datacenter.orElse(null));
+    boolean isUnrecorded = ofRows.equals(live) && !recorded.equals(Optional.of(live));
+    return new Keyspace(true, isUnrecorded ? Optional.of(live) : Optional.empty());
+  }
+
+  /** The replication that all stored rows have, as {@link #run} has found it. */
+  Replication ofStoredRows() {
+    return Objects.requireNonNull(ofStoredRows);
   }
 
   /** The nodes that may have replicas that count. */

@@ -104,22 +104,25 @@ public final class SettingsTable {
 
   /** Whether the caller is the one node that scans for expired deletions in this interval. */
   public CompletionStage<Boolean> takeExpiryScan(Instant now, Duration interval) {
-    return requests
-        .send(statements.get(SELECT).bind(SettingsKeys.EXPIRY_SCAN), "read a setting")
+    return read(SettingsKeys.EXPIRY_SCAN)
         .thenCompose(
-            read -> {
-              Row row = read.one();
-              String last = row == null ? null : row.getString(0);
-              return last != null && Instant.parse(last).plus(interval).isAfter(now)
-                  ? completedFuture(false)
-                  : requests
-                      .send(
-                          statements
-                              .get(REPLACE)
-                              .bind(now.toString(), SettingsKeys.EXPIRY_SCAN, last),
-                          "take the scan for expired deletions")
-                      .thenApply(AsyncResultSet::wasApplied);
-            });
+            last ->
+                last.isPresent() && Instant.parse(last.get()).plus(interval).isAfter(now)
+                    ? completedFuture(false)
+                    : replace(SettingsKeys.EXPIRY_SCAN, last.orElse(null), now.toString()));
+  }
+
+  CompletionStage<Optional<String>> read(String name) {
+    return requests
+        .send(statements.get(SELECT).bind(name), "read a setting")
+        .thenApply(read -> Optional.ofNullable(read.one()).map(row -> row.getString(0)));
+  }
+
+  /** Returns false if another node has changed the value. Null stands for none. */
+  CompletionStage<Boolean> replace(String name, @Nullable String before, @Nullable String after) {
+    return requests
+        .send(statements.get(REPLACE).bind(after, name, before), "change the setting %s", name)
+        .thenApply(AsyncResultSet::wasApplied);
   }
 
   private CompletionStage<Row> readVersion(@Nullable Duration timeout) {
@@ -163,11 +166,6 @@ public final class SettingsTable {
 
   static String delete(String keyspace, String name) {
     return "DELETE FROM %s.settings WHERE name = '%s' IF EXISTS".formatted(keyspace, name);
-  }
-
-  static String deleteIf(String keyspace, String name, String value) {
-    return "DELETE FROM %s.settings WHERE name = '%s' IF value = '%s'"
-        .formatted(keyspace, name, quoted(value));
   }
 
   /** The statement with which people change a setting on purpose. */

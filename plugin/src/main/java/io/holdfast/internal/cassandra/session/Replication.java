@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.session;
 
+import com.datastax.oss.driver.api.core.metadata.Node;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,6 +153,28 @@ public record Replication(TreeMap<String, String> options) {
       possible = Math.min(replicas, nodes.values().stream().mapToInt(Integer::intValue).sum());
     }
     return new Placed(replicas == 0 ? 0 : replicas / 2 + 1, possible);
+  }
+
+  /**
+   * This replication in the class of another one, if both classes place its replicas alike on these
+   * Cassandra nodes; otherwise itself. They do in a single data centre, unless racks matter.
+   */
+  public Replication inClassOf(Replication other, Collection<Node> nodes) {
+    List<String> datacenters =
+        nodes.stream().map(node -> String.valueOf(node.getDatacenter())).distinct().toList();
+    Set<String> classes = new HashSet<>();
+    Stream.of(this, other).forEach(one -> classes.add(String.valueOf(one.options.get(CLASS))));
+    if (datacenters.size() != 1 || !classes.equals(Set.of(SIMPLE, NETWORK_TOPOLOGY))) {
+      return this;
+    }
+    int replicas = replicas(datacenters.get(0));
+    long racks = nodes.stream().map(Node::getRack).distinct().count();
+    if (replicas > 1 && replicas < nodes.size() && racks > 1) {
+      return this;
+    }
+    return isSimple()
+        ? of(Map.of(CLASS, NETWORK_TOPOLOGY, datacenters.get(0), Integer.toString(replicas)))
+        : of(Map.of(CLASS, SIMPLE, FACTOR, Integer.toString(replicas)));
   }
 
   /** The change from an earlier replication, which all stored rows have, to this one. */

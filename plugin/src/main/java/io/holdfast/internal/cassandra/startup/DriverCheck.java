@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.startup;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultProtocolVersion;
 import com.datastax.oss.driver.api.core.NoNodeAvailableException;
@@ -16,6 +17,8 @@ import io.holdfast.internal.cassandra.session.Consistency;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -153,5 +156,27 @@ public final class DriverCheck {
                   settings.path("cassandra.consistency")));
     }
     return datacenters.iterator().next();
+  }
+
+  /** Fails with an {@link IllegalStateException} unless the driver reads the keyspace's schema. */
+  public CompletionStage<Void> requireSchema() {
+    CqlIdentifier keyspace = CqlIdentifier.fromInternal(settings.keyspace());
+    var profile = session.getContext().getConfig().getDefaultProfile();
+    boolean isEnabled = profile.getBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED);
+    return isEnabled && session.getMetadata().getKeyspace(keyspace).isPresent()
+        ? CompletableFuture.completedFuture(null)
+        : session
+            .refreshSchemaAsync()
+            .thenAccept(
+                metadata -> {
+                  if (!isEnabled || metadata.getKeyspace(keyspace).isEmpty()) {
+                    throw new IllegalStateException(
+                        ("the driver does not read the schema of keyspace '%s', so Holdfast would not"
+                                + " notice that its replication is changed. In"
+                                + " datastax-java-driver.advanced.metadata.schema, set enabled ="
+                                + " true, and let refreshed-keyspaces include the keyspace")
+                            .formatted(settings.keyspace()));
+                  }
+                });
   }
 }

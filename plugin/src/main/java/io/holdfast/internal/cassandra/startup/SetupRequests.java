@@ -7,8 +7,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
@@ -27,9 +29,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +63,25 @@ public final class SetupRequests {
   private final CassandraSettings settings;
   private volatile @Nullable String awaited;
 
+  /** By their text; null if queries are sent unprepared. */
+  private final @Nullable Map<String, PreparedStatement> prepared;
+
   public SetupRequests(CqlSession session, CassandraSettings settings) {
+    this(session, settings, /* prepared= */ null);
+  }
+
+  private SetupRequests(
+      CqlSession session,
+      CassandraSettings settings,
+      @Nullable Map<String, PreparedStatement> prepared) {
     this.session = session;
     this.settings = settings;
+    this.prepared = prepared;
+  }
+
+  /** For checks that repeat a few queries. Each is prepared at its first use. */
+  public static SetupRequests withPreparedQueries(CqlSession session, CassandraSettings settings) {
+    return new SetupRequests(session, settings, new ConcurrentHashMap<>());
   }
 
   /** Fails with an {@link IllegalStateException} if retrying the statement would not help. */
@@ -208,17 +229,31 @@ public final class SetupRequests {
       ConsistencyLevel level,
       int pageRows) {
     awaited = "the answer to '%s'".formatted(cql.split(" \\(?\n|\n", 2)[0]); // its first line
-    return session
-        .executeAsync(
-            SimpleStatement.newInstance(cql)
-                .setNode(node)
-                .setPageSize(pageRows)
-                .setExecutionProfileName(settings.driverProfile())
-                .setConsistencyLevel(level)
-                .setSerialConsistencyLevel(settings.consistency().serial)
-                .setTimeout(TIMEOUT))
+    return statementOf(cql)
+        .thenCompose(
+            statement ->
+                session.executeAsync(
+                    statement
+                        .setNode(node)
+                        .setPageSize(pageRows)
+                        .setExecutionProfileName(settings.driverProfile())
+                        .setConsistencyLevel(level)
+                        .setSerialConsistencyLevel(settings.consistency().serial)
+                        .setTimeout(TIMEOUT)))
         .whenComplete((answer, failure) -> awaited = null)
         .exceptionallyCompose(failure -> failedFuture(explained(cql, failure, isFinal)));
+  }
+
+  private CompletionStage<Statement<?>> statementOf(String cql) {
+    SimpleStatement plain =
+        SimpleStatement.newInstance(cql).setExecutionProfileName(settings.driverProfile());
+    Map<String, PreparedStatement> known = prepared;
+    if (known == null) {
+      return completedFuture(plain);
+    }
+    PreparedStatement found = known.get(cql);
+    return (found == null ? session.prepareAsync(plain) : completedFuture(found))
+        .thenApply(statement -> known.computeIfAbsent(cql, first -> statement).bind());
   }
 
   private static Throwable explained(String cql, Throwable failure, Predicate<Throwable> isFinal) {
@@ -236,6 +271,13 @@ public final class SetupRequests {
 
   public CompletionStage<List<Row>> rows(String cql) {
     return execute(cql).thenCompose(page -> rows(new ArrayList<>(), page));
+  }
+
+  /** Like {@link #rows(String)}, from the Cassandra node with this id, or else from any. */
+  public CompletionStage<List<Row>> rowsOf(@Nullable UUID host, String cql) {
+    Node node = host == null ? null : session.getMetadata().getNodes().get(host);
+    return send(cql, node, SetupRequests::isMalformed)
+        .thenCompose(page -> rows(new ArrayList<>(), page));
   }
 
   /** Like {@link #rows(String)}, but one replica is enough if no quorum answers. It may lag. */

@@ -3,9 +3,13 @@ package io.holdfast.internal.cassandra.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.metadata.Node;
 import io.holdfast.internal.cassandra.session.Replication.Change;
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,5 +107,29 @@ class ReplicationTest {
     assertThat(live.isTransient()).isTrue();
     assertThat(live.withoutTransient().cql())
         .isEqualTo("{'class': 'NetworkTopologyStrategy', 'dc2': '3'}");
+  }
+
+  @Test
+  void anotherClassHasTheSameReplicasOnlyWhereNoRackOrDatacenterMatters() {
+    Replication simple = Replication.parse("class=SimpleStrategy, replication_factor=2");
+    Replication byRack = Replication.parse("class=NetworkTopologyStrategy, east=2");
+    assertThat(simple.inClassOf(byRack, nodesIn("east a", "east a", "east a"))).isEqualTo(byRack);
+    assertThat(byRack.inClassOf(simple, nodesIn("east a", "east b"))).isEqualTo(simple);
+    assertThat(simple.inClassOf(byRack, nodesIn("east a", "east a", "east b"))).isEqualTo(simple);
+    assertThat(simple.inClassOf(byRack, nodesIn("east a", "west a"))).isEqualTo(simple);
+  }
+
+  /** Each place is a data centre and a rack. */
+  private static List<Node> nodesIn(String... places) {
+    return Stream.of(places)
+        .map(place -> place.split(" ", -1))
+        .map(
+            place ->
+                (Node)
+                    Proxy.newProxyInstance(
+                        Node.class.getClassLoader(),
+                        new Class<?>[] {Node.class},
+                        (node, method, none) -> place[method.getName().equals("getRack") ? 1 : 0]))
+        .toList();
   }
 }
