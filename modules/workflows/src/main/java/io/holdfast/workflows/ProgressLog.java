@@ -13,6 +13,7 @@ import io.holdfast.eventstore.subscription.PositionLog.Position;
 import io.holdfast.eventstore.subscription.UnhandledEvents;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -40,8 +41,13 @@ final class ProgressLog {
   /** The parts of a backup must be less than this far apart. */
   private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  private static final int ROWS_PER_RECORD = 50;
-  private static final int PAGE = 100;
+  /**
+   * With the rest of its row, a record then has less than 1,000 bytes. So a partition of the
+   * default 100,000 events stays below 100 MB.
+   */
+  private static final int ROW_BYTES_PER_RECORD = 600;
+
+  private static final int PAGE = 500;
 
   private static final String OFFERS = "offers";
   private static final String UNHANDLED = "unhandled";
@@ -113,10 +119,21 @@ final class ProgressLog {
   private static List<NewEvent<?>> records(
       List<List<?>> rows, Function<List<List<?>>, Map<String, ?>> entries) {
     List<NewEvent<?>> records = new ArrayList<>();
-    for (int from = 0; from < rows.size(); from += ROWS_PER_RECORD) {
-      records.add(
-          Memos.of(
-              entries.apply(rows.subList(from, Math.min(rows.size(), from + ROWS_PER_RECORD)))));
+    List<List<?>> some = new ArrayList<>();
+    int bytes = 0;
+    for (List<?> row : rows) {
+      // Its JSON also has the quotes of the strings.
+      int size = row.toString().getBytes(StandardCharsets.UTF_8).length + row.size();
+      if (!some.isEmpty() && bytes + size > ROW_BYTES_PER_RECORD) {
+        records.add(Memos.of(entries.apply(some)));
+        some = new ArrayList<>();
+        bytes = 0;
+      }
+      some.add(row);
+      bytes += size;
+    }
+    if (!some.isEmpty()) {
+      records.add(Memos.of(entries.apply(some)));
     }
     return records;
   }
