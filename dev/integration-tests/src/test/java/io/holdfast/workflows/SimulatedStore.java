@@ -51,7 +51,8 @@ final class SimulatedStore {
     FORGETS_OFFERS,
     SKIPS_LOST_STEPS,
     SKIPS_LOST_DEADLINES,
-    FORGETS_TIMED_REFUSALS
+    FORGETS_TIMED_REFUSALS,
+    EVENTS_OVERTAKE_DEADLINES
   }
 
   private final EventStore store;

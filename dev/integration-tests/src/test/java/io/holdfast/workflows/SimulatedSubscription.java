@@ -182,6 +182,11 @@ final class SimulatedSubscription implements Host {
   }
 
   @Override
+  public CompletableFuture<?> answeringTime() {
+    return sendingTime();
+  }
+
+  @Override
   public Executor executor() {
     return Runnable::run;
   }

@@ -12,6 +12,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
+import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.it.workflows.Doors;
@@ -46,9 +47,9 @@ import org.jspecify.annotations.Nullable;
  * two run deadlines, each with a clock of its own. Before and after each call of the store, the
  * caller may crash, or freeze while others run. Then the faults end, and all must come right.
  *
- * <p>Its invariants: no deadline overtakes an earlier event of its process, and nothing is decided
- * twice, although the subscription is reset, finished processes are deleted, and the store is
- * restored.
+ * <p>Its invariants: no deadline overtakes an earlier event of its process, nor the reverse, and
+ * nothing is decided twice, although the subscription is reset, finished processes are deleted, and
+ * the store is restored.
  *
  * <p>It leaves out the threads, the trimming of the progress log, discarded events, and slots so
  * large that they have pages and snapshots. A {@link SimulatedSubscription} replaces the durable
@@ -141,8 +142,8 @@ final class Simulation {
   }
 
   private Dispatch dispatch(EventStore view, InstantSource time) {
-    return new Dispatch(
-        engine(view, time), new TimingWheel("Trip", view, time, slot -> {}), subscription);
+    TimingWheel wheel = new TimingWheel("Trip", view, time, slot -> {});
+    return new Dispatch(engine(view, wheel, time), wheel, subscription);
   }
 
   private Dispatch withoutCrashes() {
@@ -290,9 +291,11 @@ final class Simulation {
     return new SimulatedStore(store, bug, crashes, feed::add).view();
   }
 
-  private Engine engine(EventStore view, InstantSource time) {
+  private Engine engine(EventStore view, TimingWheel wheel, InstantSource time) {
     Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(view, command -> {})));
-    return new Engine(TRIP, new Routing(TRIP, view), targets, time, subscription, () -> {});
+    InstantSource own =
+        bug == Bug.EVENTS_OVERTAKE_DEADLINES ? InstantSource.fixed(Instant.EPOCH) : time;
+    return new Engine(TRIP, new Routing(TRIP, view), targets, wheel, own, subscription, () -> {});
   }
 
   /** Handles the feed, or runs deadlines. */
@@ -315,7 +318,7 @@ final class Simulation {
       isBusy = true;
       try {
         return runsDeadlines ? turn() : handle();
-      } catch (UnavailableException | ConcurrencyException failure) {
+      } catch (UnavailableException | UnknownOutcomeException | ConcurrencyException failure) {
         runner = null;
         dispatch = null;
         return true;
@@ -367,7 +370,7 @@ final class Simulation {
       String trip = deadline.processId();
       long earlier =
           pingsOf(trip).stream().filter(at -> at + maxSkewMillis < deadline.dueMillis()).count();
-      if (!TimingWheel.isChore(deadline) && noted(trip, "ping") < earlier) {
+      if (!TimingWheel.isChore(deadline) && noted(trip, "ping") + waitingPings(trip) < earlier) {
         violations.add("has overtaken an event: " + deadline);
       }
       CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -377,7 +380,9 @@ final class Simulation {
               Dispatch node = dispatch(connect(24), time);
               result.complete(
                   await(node.engine().targetOf(node.wheel()).fire(deadline, horizonMillis)));
-            } catch (UnavailableException | ConcurrencyException failure) {
+            } catch (UnavailableException
+                | UnknownOutcomeException
+                | ConcurrencyException failure) {
               failedTrips.add(trip.replace("Trip.process|", ""));
               result.completeExceptionally(failure);
             }
@@ -491,10 +496,45 @@ final class Simulation {
             "trip %s has begun, ticked, got timed and other answers, and pings: %s"
                 .formatted(trip, effects(trip)));
       }
+      if (!hasSkew) {
+        checkOrder(trip);
+      }
     }
     if (noted("old", "begun") > 0) {
       violations.add("has acted on an event before its start");
     }
+  }
+
+  private void checkOrder(String trip) {
+    long due = begunAt.get(trip) + 2 * delays.get(trip);
+    long before =
+        feed.stream()
+            .filter(event -> event.streamId().equals("Trip.process|" + trip))
+            .<Object>map(StreamDomainEvent::payload)
+            .takeWhile(payload -> !payload.equals(new Noted("tick")))
+            .filter(new Noted("ping")::equals)
+            .count();
+    if (before < pingsOf(trip).stream().filter(at -> at < due).count()
+        || before > pingsOf(trip).stream().filter(at -> at <= due).count()) {
+      violations.add(
+          "trip %s has %s of the pings %s before its tick at %s"
+              .formatted(trip, before, pingsOf(trip), due));
+    }
+  }
+
+  /** They are in the process's queue, whose order {@link #checkOrder} checks. */
+  private int waitingPings(String trip) {
+    Set<String> ids = new HashSet<>();
+    for (StreamDomainEvent<?> event : feed) {
+      if (event.payload() instanceof ProcessCommandAnswered answer) {
+        ids.remove(answer.id());
+      } else if (event.payload() instanceof WorkflowEvent.ProcessCommandQueued queued
+          && queued.target().isEmpty()
+          && event.streamId().equals("Trip.process|" + trip)) {
+        ids.add(queued.id());
+      }
+    }
+    return ids.size();
   }
 
   private List<Long> effects(String trip) {

@@ -21,9 +21,11 @@ import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
 import io.holdfast.workflows.WorkflowEvent.ProcessCommandAnswered;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -59,10 +61,18 @@ class StoredFormTest {
     Targets targets = new Targets(Map.of(Doors.Command.class, Doors.on(store, command -> {})));
     StreamDomainEvent<String> event =
         new StreamDomainEvent<>("e1", "Bell|1", "Visit", 1, 5, "Ada", EventMetadata.empty());
-    Routing routing = new Routing(manager, store);
-    ProcessStreams processes = new ProcessStreams(manager, routing.processes(), targets);
+    TimingWheel wheel = new TimingWheel("Ring", store, InstantSource.system(), slot -> {});
+    Host host = new SimulatedSubscription(List.of(), new Random(1), SimulatedStore.Bug.NONE);
     Inputs inputs =
-        new Inputs(manager, routing, processes, new ProgressLog("Ring", store), Runnable::run);
+        new Engine(
+                manager,
+                new Routing(manager, store),
+                targets,
+                wheel,
+                InstantSource.system(),
+                host,
+                () -> {})
+            .inputs;
     await(
         await(inputs.offer(List.of(event), await(FormerMarks.readFirst(store, "Ring"))))
             .take(event));

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.internal.eventstore.ManagerViews;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,13 +65,12 @@ final class DeadlineThread {
 
   private long checkedNanos = System.nanoTime();
 
-  DeadlineThread(
-      ActorSystem<?> system, String name, InstantSource clock, Engine engine, Host host) {
+  DeadlineThread(ActorSystem<?> system, String name, TimingWheel wheel, Engine engine, Host host) {
     this.system = system;
     this.name = name;
     this.engine = engine;
     this.host = host;
-    this.wheel = new TimingWheel(name, engine.routing.processes().store(), clock, this::grown);
+    this.wheel = wheel;
     this.alarm =
         new HoldAlarm(
             engine.routing.processes().entityType(),
@@ -110,7 +108,7 @@ final class DeadlineThread {
   }
 
   /** Tells the runner of a slot to which this node has added, without waiting for the feed. */
-  private void grown(String slot) {
+  void grown(String slot) {
     DeadlineRunner present = runner;
     if (present != null) {
       present.grown(slot);

@@ -3,22 +3,51 @@ package io.holdfast.workflows;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.eventstore.ReadStreamOptions;
+import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
+import io.holdfast.workflows.WorkflowEvent.DeadlineQueued;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * Finds out what an operator has meant by discarding a parked command. Thread-safe.
+ * Finds out what an operator has meant by discarding a parked command, and keeps the rest of its
+ * process alive. Thread-safe.
  *
  * <p>A discard stores its meaning. Earlier releases stored none, and differed: up to a2bd545d a
  * discard meant <em>never mind</em>, and in 37a8bd50 <em>refused</em>. Only the latter wrote the
  * {@link ProgressLog}, whose positions list the parked events. So a command that no position lists
  * was discarded before that release ran.
  */
-record Discards(Host host, FormerMarks start, ProgressLog log) {
+record Discards(
+    Host host,
+    FormerMarks start,
+    ProgressLog log,
+    TimingWheel wheel,
+    Function<StreamDomainEvent<?>, Optional<DeadlineQueued>> deadlineIn) {
+  /**
+   * The process's later events were parked behind the command, and may be discarded with it. So the
+   * subscription may never add their entries to the wheel. A second entry does no harm.
+   */
+  CompletionStage<Void> addDeadlinesBehind(StoredMessage command, long memo) {
+    return Reads.eachPage(
+        wheel.store(),
+        command.envelope().streamId(),
+        ReadStreamOptions.all().fromVersion(memo),
+        page ->
+            wheel
+                .add(page.events().stream().map(deadlineIn).flatMap(Optional::stream).toList())
+                .thenApply(added -> true));
+  }
+
   /**
    * @param memo the version of the parked event, in the stream of the command's process
    */
   CompletionStage<DiscardMeaning> meaningOf(StoredMessage command, long memo) {
+    if (command.isWaitingInput()) {
+      return completedFuture(DiscardMeaning.NEVER_MIND);
+    }
     return host.discardMeaningOf(command.envelope().streamId(), memo)
         .thenCompose(
             stored ->

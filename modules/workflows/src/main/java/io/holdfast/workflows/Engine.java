@@ -23,6 +23,7 @@ final class Engine {
   final ProgressLog log;
   final Inputs inputs;
 
+  private final FailedMessages failed;
   private final Optional<Retention> retention;
   private final Host host;
 
@@ -34,6 +35,7 @@ final class Engine {
       ProcessManager<?, ?> manager,
       Routing routing,
       Targets targets,
+      TimingWheel wheel,
       InstantSource clock,
       Host host,
       Runnable worked) {
@@ -46,12 +48,14 @@ final class Engine {
     this.refusals = new Refusals(manager, processes, store, targets);
     CommandDelivery delivery = new CommandDelivery(processes, targets, refusals, clock);
     this.log = new ProgressLog(manager.storedName(), store);
-    this.outbox =
-        new Outbox(processes, delivery, start, new Discards(host, start, log), host, worked);
+    Discards discards = new Discards(host, start, log, wheel, this::deadlineIn);
+    WaitingInputs waiting = new WaitingInputs(routing, processes);
+    this.outbox = new Outbox(processes, delivery, start, discards, waiting, host, worked);
+    this.failed = new FailedMessages(manager);
     this.queues =
-        new ProcessQueues(
-            manager.isStrict(), processes.messages, outbox, start, clock, host.executor());
-    this.inputs = new Inputs(manager, routing, processes, log, host.executor());
+        new ProcessQueues(failed, processes.messages, outbox, start, clock, host.executor());
+    Arrivals arrivals = new Arrivals(processes, queues, waiting, failed, clock);
+    this.inputs = new Inputs(manager, routing, processes, log, arrivals, host);
     this.retention =
         manager
             .retention()
@@ -80,7 +84,9 @@ final class Engine {
     return new Firings.Target() {
       @Override
       public boolean isObsolete(DeadlineQueued entry) {
-        return processes.hasOutlived(entry);
+        return entry.failures() == 0
+            && !failed.hasAnyOf(entry.processId())
+            && processes.hasOutlived(entry);
       }
 
       @Override

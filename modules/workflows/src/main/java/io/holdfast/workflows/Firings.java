@@ -28,7 +28,7 @@ final class Firings {
 
   static final long OVERDUE_MILLIS = 1_000;
 
-  private static final long MIN_BACKOFF_MILLIS = 1_000;
+  static final long MIN_BACKOFF_MILLIS = 1_000;
   private static final long MAX_BACKOFF_MILLIS = 300_000;
   private static final int MAX_DOUBLINGS = 20;
 

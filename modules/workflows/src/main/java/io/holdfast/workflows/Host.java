@@ -52,5 +52,8 @@ interface Host {
   /** Completes when the subscription has waited long enough for commands that begin now. */
   CompletableFuture<?> sendingTime();
 
+  /** Completes when the events of a batch have waited long enough for the answers before them. */
+  CompletableFuture<?> answeringTime();
+
   Executor executor();
 }

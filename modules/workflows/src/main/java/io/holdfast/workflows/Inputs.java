@@ -6,15 +6,18 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.StreamDomainEvent;
+import io.holdfast.workflows.Arrivals.Routed;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Gives the events of entities to their processes, each once. Thread-safe.
@@ -29,13 +32,13 @@ final class Inputs {
     CompletionStage<?> take(StreamDomainEvent<?> event);
   }
 
-  private record Routed(StreamDomainEvent<?> event, Input.Event input, String processId) {}
-
   private final ProcessManager<?, ?> manager;
   private final Routing routing;
   private final ProcessStreams processes;
   private final ProgressLog log;
   private final RecentOffers recent;
+  private final Arrivals arrivals;
+  private final Host host;
 
   /** When an instance last began on this node. Release a2bd545d has had no later event. */
   private volatile long beganMillis = Long.MAX_VALUE;
@@ -45,12 +48,15 @@ final class Inputs {
       Routing routing,
       ProcessStreams processes,
       ProgressLog log,
-      Executor executor) {
+      Arrivals arrivals,
+      Host host) {
     this.manager = manager;
     this.routing = routing;
     this.processes = processes;
     this.log = log;
-    this.recent = new RecentOffers(log, executor);
+    this.recent = new RecentOffers(log, host.executor());
+    this.arrivals = arrivals;
+    this.host = host;
   }
 
   void began(long timeMillis) {
@@ -66,6 +72,11 @@ final class Inputs {
     Function<Routed, ProcessStreams.Seen> processOf =
         it -> requireNonNull(seen.get(it.processId()));
     Set<String> fresh = ConcurrentHashMap.newKeySet();
+    AtomicReference<CompletableFuture<?>> sharedTime = new AtomicReference<>();
+    Supplier<CompletableFuture<?>> timeIsUp =
+        () ->
+            requireNonNull(
+                sharedTime.updateAndGet(begun -> begun == null ? host.answeringTime() : begun));
     Batch batch =
         event -> {
           String id = Offer.idOf(event);
@@ -74,7 +85,7 @@ final class Inputs {
             return completedFuture(false);
           }
           return fresh.contains(id)
-              ? take(it, processOf.apply(it), marks)
+              ? take(it, processOf.apply(it), timeIsUp, marks)
               : processes.confirm(it.processId());
         };
     return Loop.together(
@@ -134,9 +145,13 @@ final class Inputs {
                     : completedFuture(isFresh));
   }
 
-  private CompletionStage<?> take(Routed it, ProcessStreams.Seen process, FormerMarks.Marks marks) {
-    return processes
-        .take(it.processId(), process, it.event(), it.input())
+  private CompletionStage<?> take(
+      Routed it,
+      ProcessStreams.Seen process,
+      Supplier<CompletableFuture<?>> timeIsUp,
+      FormerMarks.Marks marks) {
+    return arrivals
+        .take(it, process, timeIsUp)
         .exceptionallyCompose(
             failure ->
                 StageFailures.unwrap(failure) instanceof ProcessDecider.OutdatedException

@@ -48,7 +48,10 @@ record Inspection(Engine engine, TimingWheel wheel) {
         .toCome(id, state, engine.start)
         .thenApply(
             stored ->
-                stored.stream().filter(it -> !it.isGone()).map(StoredMessage::toMessage).toList())
+                stored.stream()
+                    .filter(it -> !it.isGone() && !it.isWaitingInput())
+                    .map(StoredMessage::toMessage)
+                    .toList())
         .thenCombine(
             engine.refusals.of(id, stream),
             (messages, refusals) ->

@@ -26,6 +26,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class NodeHost implements Host {
   private static final Duration OUTAGE_BACKOFF = Duration.ofSeconds(1);
   private static final Duration SENDING_TIME = Duration.ofMillis(100);
+  private static final Duration ANSWERING_TIME = Duration.ofSeconds(1);
   private static final Duration HANDLED_TIMEOUT = Duration.ofSeconds(2);
 
   /** Deadlines that become due within this time share a call of {@link #awaitPassed}. */
@@ -152,6 +153,11 @@ final class NodeHost implements Host {
   @Override
   public CompletableFuture<?> sendingTime() {
     return after(SENDING_TIME);
+  }
+
+  @Override
+  public CompletableFuture<?> answeringTime() {
+    return after(ANSWERING_TIME);
   }
 
   private CompletableFuture<?> after(Duration time) {

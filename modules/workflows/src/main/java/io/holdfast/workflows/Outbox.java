@@ -38,6 +38,7 @@ final class Outbox {
   private final CommandDelivery delivery;
   private final FormerMarks start;
   private final Discards discards;
+  private final WaitingInputs waiting;
   private final Host host;
   private final Runnable worked;
   private final Lanes calls;
@@ -54,12 +55,14 @@ final class Outbox {
       CommandDelivery delivery,
       FormerMarks start,
       Discards discards,
+      WaitingInputs waiting,
       Host host,
       Runnable worked) {
     this.processes = processes;
     this.delivery = delivery;
     this.start = start;
     this.discards = discards;
+    this.waiting = waiting;
     this.host = host;
     this.worked = worked;
     this.calls = new Lanes(MAX_CALLS, host.executor());
@@ -92,7 +95,7 @@ final class Outbox {
    */
   CompletionStage<?> sendFor(String processId, long memo) {
     return load(processId)
-        .thenCompose(state -> open(processId, state))
+        .thenCompose(state -> open(processId, state.commandIds()))
         .thenApply(all -> all.subList(0, all.stream().map(Open::memo).toList().indexOf(memo) + 1))
         .thenCompose(
             upToIt ->
@@ -115,12 +118,12 @@ final class Outbox {
     return limited(() -> processes.load(processId));
   }
 
-  /** The untimed commands without an answer, in the order of their declaration. */
-  CompletionStage<List<Open>> open(String processId, ProcessState<?> state) {
-    if (state.commands().isEmpty()) {
+  /** Untimed commands without an answer, in the order of their declaration. */
+  CompletionStage<List<Open>> open(String processId, List<String> ids) {
+    if (ids.isEmpty()) {
       return completedFuture(List.of());
     }
-    return limited(() -> processes.messages.withIds(processId, state.commandIds()))
+    return limited(() -> processes.messages.withIds(processId, ids))
         .thenCombine(
             start.marks(),
             (all, marks) -> all.stream().map(it -> new Open(it, memoOf(it, marks))).toList());
@@ -144,7 +147,8 @@ final class Outbox {
 
   private CompletionStage<Boolean> answerDiscarded(Open open) {
     return discards
-        .meaningOf(open.command(), open.memo())
+        .addDeadlinesBehind(open.command(), open.memo())
+        .thenCompose(added -> discards.meaningOf(open.command(), open.memo()))
         .thenCompose(
             meaning ->
                 switch (meaning) {
@@ -165,7 +169,9 @@ final class Outbox {
   }
 
   private CompletionStage<Boolean> deliver(StoredMessage message, BooleanSupplier goesOn) {
-    if (message.isGone()) {
+    if (message.isWaitingInput()) {
+      return limited(() -> waiting.deliver(message));
+    } else if (message.isGone()) {
       return limited(
           () ->
               message.target().isEmpty() ? processes.drop(message) : delivery.refuseGone(message));

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 
 /**
  * Makes a {@link ProcessManager} the decider of its processes' streams. One append has a whole
@@ -46,15 +46,18 @@ final class ProcessDecider<S, E>
   /**
    * Gives an event or a deadline to a process.
    *
-   * @param isRecognizable whether the command ids of a state would show an earlier step for it
+   * @param check throws if a state may not take the input
    */
   record Take(
-      String processId,
-      String id,
-      Input input,
-      Instant time,
-      Predicate<ProcessState<?>> isRecognizable)
+      String processId, String id, Input input, Instant time, Consumer<ProcessState<?>> check)
       implements Call {}
+
+  /** Makes an event one of the {@link WaitingInputs}. */
+  record Postpone(String processId, String inputId, Consumer<ProcessState<?>> check)
+      implements Call {}
+
+  /** Takes an event that has waited, and answers its envelope. */
+  record Resume(String envelopeId, Take take) implements Call {}
 
   /**
    * Ends the wait for a message.
@@ -131,8 +134,13 @@ final class ProcessDecider<S, E>
           ? List.of(new ProcessInputIgnored(), failed.envelope())
           : List.of();
     }
+    if (call instanceof Postpone postponed) {
+      return postpone(postponed, state);
+    }
     List<Object> events =
-        call instanceof Answer answer ? answer(answer, state) : take((Take) call, state);
+        call instanceof Answer answer
+            ? answer(answer, state)
+            : call instanceof Resume resumed ? resume(resumed, state) : take((Take) call, state);
     ProcessState<S> after = state;
     for (Object event : events) {
       after = event instanceof WorkflowEvent known ? after.after(known) : after;
@@ -148,9 +156,8 @@ final class ProcessDecider<S, E>
     boolean isDeadline = take.input() instanceof Input.Deadline;
     if (state.phase() != Phase.RUNNING || (isDeadline && !state.awaits(take.id()))) {
       return events;
-    } else if (!take.isRecognizable().test(state)) {
-      throw new OutdatedException();
     }
+    take.check().accept(state);
     add(
         manager.react(take.processId(), ownOf(state), take.input(), take.time()),
         take.id(),
@@ -160,6 +167,28 @@ final class ProcessDecider<S, E>
     } else if (events.isEmpty()) {
       events.add(new ProcessInputIgnored());
     }
+    return events;
+  }
+
+  private List<Object> postpone(Postpone call, ProcessState<S> state) {
+    if (!state.isRunning()) {
+      return List.of();
+    }
+    call.check().accept(state);
+    String id = idOf(manager.storedName(), call.processId(), call.inputId());
+    return List.of(new ProcessInputIgnored(), new ProcessCommandQueued(id, /* target= */ ""));
+  }
+
+  /**
+   * The messages get the same ids as without the wait, so their targets recognize them after a
+   * restore.
+   */
+  private List<Object> resume(Resume call, ProcessState<S> state) {
+    if (!state.awaits(call.envelopeId())) {
+      return new ArrayList<>();
+    }
+    List<Object> events = take(call.take(), state);
+    events.add(new ProcessCommandAnswered(call.envelopeId(), /* accepted= */ true));
     return events;
   }
 

@@ -25,15 +25,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * ProcessManager.named("Expiry")
+ *     .inStrictOrder()
  *     .sends(Expire.class)
  *     .on("Booking", Placed.class, (step, placed) ->
  *         step.sendAfter(Duration.ofMinutes(15), step.processId(), new Expire()));
  * }</pre>
  *
  * <p>The events of one stream arrive in order. Those of different streams can arrive in any order.
- * A deadline comes after all events that were acknowledged before its time. A function may be
- * called several times for one input, but only one result is stored. The functions must not block.
- * If several match an input, the one that was added first is used.
+ * A deadline comes after all events that were acknowledged before its time, and an event comes
+ * after the messages that were due before its time. A function may be called several times for one
+ * input, but only one result is stored. The functions must not block. If several match an input,
+ * the one that was added first is used.
  *
  * @param <S> the type of the state, which must be immutable
  * @param <E> the type of the process's own events
@@ -192,10 +194,10 @@ public final class ProcessManager<S, E> {
   }
 
   /**
-   * Keeps the messages of a process in the order of their times in two further cases. If your code
-   * throws on a deadline or a timed command, the later messages wait, and count as failing, too.
-   * And if the command for an event waits for an overdue timed command, commands that follow from
-   * earlier inputs overtake it; by default, it is sent before them, and stops waiting.
+   * Keeps the order of a process even if your code throws. The later messages and events of a
+   * process then wait for a command or a deadline that fails; later deadlines and timed commands
+   * count as failing, too. Without this option, they may overtake it, and a failing deadline is
+   * dropped, with a warning, if its process ends meanwhile.
    */
   public ProcessManager<S, E> inStrictOrder() {
     return withOptions(

@@ -256,7 +256,9 @@ public final class ProcessReader {
     for (StoredMessage it : messages.values()) {
       Optional<String> refusal = Optional.ofNullable(refusals.get(it.id()));
       if (refusal.isPresent()
-          || (state.isToCome(it.id()) && !marks.hasFiredUnseen(it.envelope()))) {
+          || (state.isToCome(it.id())
+              && !it.isWaitingInput()
+              && !marks.hasFiredUnseen(it.envelope()))) {
         items.add(
             new Item(
                 id,

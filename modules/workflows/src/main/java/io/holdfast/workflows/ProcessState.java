@@ -18,7 +18,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * The fold of a process's stream. Its maps are persistent, so a change does not copy them.
  *
  * @param own the state of the application's functions
- * @param commands by id, the untimed commands that have no answer yet
+ * @param commands by id, the untimed commands and {@link WaitingInputs} that have no answer yet
  * @param timed the same for deadlines and timed commands
  * @param length the number of folded events
  * @param refusedAt the length after the last refusal
@@ -152,9 +152,21 @@ record ProcessState<S>(
     return all(timed).filter(it -> isToCome(it.id()));
   }
 
+  Stream<Queued> droppedDeadlines() {
+    return all(timed).filter(it -> !isToCome(it.id()));
+  }
+
+  boolean hasWaitingInput() {
+    return all(commands).anyMatch(it -> !it.isCommand());
+  }
+
   ProcessState<S> after(WorkflowEvent event) {
     if (event instanceof ProcessCommandQueued queued) {
-      return next(event, with(commands, new Queued(queued.id(), length, 0, true)), timed, phase);
+      return next(
+          event,
+          with(commands, new Queued(queued.id(), length, 0, !queued.target().isEmpty())),
+          timed,
+          phase);
     } else if (event instanceof ProcessDeadlineSet set) {
       return next(
           event,

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Stores the steps of one manager's processes, through their {@link ProcessDecider}. A step only
@@ -59,10 +60,12 @@ final class ProcessStreams {
       return state.isRunning() ? version : version - 1;
     }
 
-    /** Whether the command ids of a later state show each step since this one. */
-    boolean isNear(ProcessState<?> now) {
-      return now.firstVersion() == state.firstVersion()
-          && now.length() - state.length() < idWindow / 2;
+    /** Throws unless the command ids of a later state show each step since this one. */
+    void requireNear(ProcessState<?> now) {
+      if (now.firstVersion() != state.firstVersion()
+          || now.length() - state.length() >= idWindow / 2) {
+        throw new ProcessDecider.OutdatedException();
+      }
     }
   }
 
@@ -165,13 +168,41 @@ final class ProcessStreams {
   }
 
   /**
-   * Fails with {@link ProcessDecider.OutdatedException} unless the process is near to the one seen.
+   * @param check throws if a state may not take the event
    */
   CompletionStage<Boolean> take(
-      String processId, Seen seen, StreamDomainEvent<?> event, Input.Event input) {
+      String processId,
+      StreamDomainEvent<?> event,
+      Input.Event input,
+      Consumer<ProcessState<?>> check) {
     return store(
-        new Take(processId, Offer.idOf(event), input, event.recordedAt(), seen::isNear),
-        causedBy(event).with(StoredMessage.INPUT_TIME, event.timestamp()));
+        new Take(processId, Offer.idOf(event), input, event.recordedAt(), check),
+        metadataOfStep(event));
+  }
+
+  CompletionStage<Boolean> postpone(
+      String processId, Seen seen, StreamDomainEvent<?> event, EventMetadata metadata) {
+    String id = Offer.idOf(event);
+    return StageFailures.ignoringClosed(
+        processes.handleOnce(
+            processId,
+            commandId(id),
+            new ProcessDecider.Postpone(processId, id, seen::requireNear),
+            metadata));
+  }
+
+  CompletionStage<Boolean> resume(
+      StoredMessage waiting, StreamDomainEvent<?> event, Input.Event input) {
+    String processId = waiting.processId();
+    Take take = new Take(processId, Offer.idOf(event), input, event.recordedAt(), state -> {});
+    return StageFailures.ignoringClosed(
+        processes
+            .handle(processId, new ProcessDecider.Resume(waiting.id(), take), metadataOfStep(event))
+            .thenApply(step -> recorded(processId, step)));
+  }
+
+  static EventMetadata metadataOfStep(StreamDomainEvent<?> event) {
+    return causedBy(event).with(StoredMessage.INPUT_TIME, event.timestamp());
   }
 
   /**
@@ -199,7 +230,7 @@ final class ProcessStreams {
     Input input = new Input.Deadline(message);
     Instant due = deadline.due().orElseThrow();
     return store(
-        new Take(deadline.processId(), deadline.id(), input, due, state -> true),
+        new Take(deadline.processId(), deadline.id(), input, due, state -> {}),
         deadline.metadata());
   }
 

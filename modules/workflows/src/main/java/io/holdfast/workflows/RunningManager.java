@@ -45,9 +45,15 @@ final class RunningManager {
     this.manager = manager;
     this.worked = worked;
     this.host = new NodeHost(system, store, manager.name());
-    this.engine = new Engine(manager, routing, targets, clock, host, worked);
-    this.deadlines = new DeadlineThread(system, manager.storedName(), clock, engine, host);
+    TimingWheel wheel =
+        new TimingWheel(manager.storedName(), routing.processes().store(), clock, this::grown);
+    this.engine = new Engine(manager, routing, targets, wheel, clock, host, worked);
+    this.deadlines = new DeadlineThread(system, manager.storedName(), wheel, engine, host);
     this.inspection = new Inspection(engine, deadlines.wheel);
+  }
+
+  private void grown(String slot) {
+    deadlines.grown(slot);
   }
 
   @SuppressWarnings("deprecation") // The caller may have chosen the actor system.

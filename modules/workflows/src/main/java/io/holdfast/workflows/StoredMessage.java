@@ -55,6 +55,11 @@ record StoredMessage(
         : Optional.of(envelope.payloadAs(ProcessCommandQueued.class).target());
   }
 
+  /** Whether it is one of the {@link WaitingInputs}. */
+  boolean isWaitingInput() {
+    return envelope.payload() instanceof ProcessCommandQueued queued && queued.target().isEmpty();
+  }
+
   Optional<Instant> due() {
     return envelope.payload() instanceof ProcessDeadlineSet set
         ? Optional.of(Instant.ofEpochMilli(set.dueMillis()))

@@ -11,6 +11,8 @@ public sealed interface WorkflowEvent {
    * The event before this one, in the stream of a process, is a command to send now.
    *
    * @param id with which the command takes effect once
+   * @param target empty if this is no command, but stands for an event that waits for earlier
+   *     messages of the process
    */
   record ProcessCommandQueued(String id, String target) implements WorkflowEvent {}
 

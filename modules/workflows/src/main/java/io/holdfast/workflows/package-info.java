@@ -14,8 +14,9 @@
  *
  * <ol>
  *   <li>{@code Dispatch} gets the event {@code Placed} from the feed, and passes it on as an input.
- *   <li>{@code Inputs} records that in the {@code ProgressLog}, and {@code ProcessStreams} appends
- *       the step, with the message "send Expire in 15 minutes".
+ *   <li>{@code Inputs} records that in the {@code ProgressLog}, and {@code Arrivals} checks that no
+ *       earlier message is open. {@code ProcessStreams} appends the step, with the message "send
+ *       Expire in 15 minutes".
  *   <li>{@code Dispatch} gets that message from the feed, and records its time in the {@code
  *       TimingWheel}.
  *   <li>At that time, the {@code Watermark} waits until all earlier events are processed.

@@ -31,6 +31,7 @@ public final class OrderExpiry {
 
   private static final ProcessManager<?, ?> UNPAID =
       ProcessManager.named(NAME)
+          .inStrictOrder()
           .sends(Expire.class)
           .on(
               PaymentTerm.STREAMS,

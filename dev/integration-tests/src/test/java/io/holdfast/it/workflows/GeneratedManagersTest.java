@@ -48,13 +48,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Takes generated managers through pauses, crashes, resets, rescales and rollouts on the store in
- * memory, and compares each process with its {@link ReferenceProcess}. {@code
- * -Dholdfast.test.seed=…} repeats a program, and {@code -Dholdfast.test.runs=…} makes more.
+ * memory, and compares each process with its {@link ReferenceProcess}, which is never behind. The
+ * property: given the same events in the same order, and the same answers, a process handles each
+ * input after its messages that were due before that input's time. {@code -Dholdfast.test.seed=…}
+ * repeats a program, and {@code -Dholdfast.test.runs=…} makes more.
  */
 @Tag("slow")
 class GeneratedManagersTest {
   private static final int EPISODES = 12;
   private static final int ACTIVE_PROCESSES = 5;
+  private static final int EVENTS_PER_EPISODE = 3;
   private static final String SETTINGS =
       "holdfast.subscription { poll-interval = 50 ms, checkpoint-interval = 50 ms }";
 
@@ -171,21 +174,23 @@ class GeneratedManagersTest {
     return workflows.subscription(GeneratedManager.NAME);
   }
 
-  /**
-   * One event per process, because a second one could come before or after the first one's answers.
-   */
+  /** The events of a process come from one stream, so that their order is given. */
   private void appendAndLetTimePass(Random random, int episode) {
-    for (int number = episode; number < episode + ACTIVE_PROCESSES; number++) {
-      String id = "p" + number;
-      String source = "s" + random.nextInt(4);
-      GeneratedManager.Trigger event = GeneratedManager.event(random, id);
-      get(store.streams("Source", GeneratedManager.Trigger.class).append(source, event));
-      ReferenceProcess process = expected.computeIfAbsent(id, ReferenceProcess::new);
-      Input.Event input = Input.event("Source", source, event);
-      build.processIdOf(input).ifPresent(found -> process.take(build, input, clock.instant()));
+    int firstSource = random.nextInt(4);
+    for (int round = 0; round < EVENTS_PER_EPISODE; round++) {
+      for (int number = episode; number < episode + ACTIVE_PROCESSES; number++) {
+        String id = "p" + number;
+        String source = "s" + (firstSource + number) % 4;
+        GeneratedManager.Trigger event = GeneratedManager.event(random, id);
+        get(store.streams("Source", GeneratedManager.Trigger.class).append(source, event));
+        ReferenceProcess process = expected.computeIfAbsent(id, ReferenceProcess::new);
+        Input.Event input = Input.event("Source", source, event);
+        build.processIdOf(input).ifPresent(found -> process.take(build, input, clock.instant()));
+      }
+      // The millisecond keeps an event from having the very time of a deadline.
+      clock.advance(Duration.ofMinutes(random.nextInt(1, 60)).plusMillis(1));
+      expected.values().forEach(process -> process.runUntil(build, clock.instant()));
     }
-    clock.advance(Duration.ofMinutes(random.nextInt(1, 120)));
-    expected.values().forEach(process -> process.runUntil(build, clock.instant()));
   }
 
   /** Notes the first difference of each process. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** The order in which the messages of one process run, and that each command gets an answer. */
 abstract class QueueContract extends AnswersContract {
-  private List<String> visitorsAfterPause(Workflows workflows, Runnable meanwhile) {
+  List<String> visitorsAfterPause(Workflows workflows, Runnable meanwhile) {
     idle(workflows);
     pause(workflows);
     meanwhile.run();

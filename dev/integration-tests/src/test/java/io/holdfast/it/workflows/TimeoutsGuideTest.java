@@ -47,6 +47,7 @@ class TimeoutsGuideTest {
   static class Checkouts {
     static final ProcessManager<Void, Void> CHECKOUT =
         ProcessManager.named("Checkout")
+            .inStrictOrder()
             .sends(Charge.class, OrderCommand.class)
             .on(
                 "Order",

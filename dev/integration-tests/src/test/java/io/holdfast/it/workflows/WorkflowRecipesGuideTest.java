@@ -65,6 +65,7 @@ class WorkflowRecipesGuideTest {
   static class Transfers {
     static final ProcessManager<Void, Void> TRANSFER =
         ProcessManager.named("Transferring")
+            .inStrictOrder()
             .sends(AccountCommand.class)
             .on(
                 "Transfer",
@@ -141,6 +142,7 @@ class WorkflowRecipesGuideTest {
   static class Tickets {
     static final ProcessManager<Void, Void> VOIDING =
         ProcessManager.named("Voiding")
+            .inStrictOrder()
             .sends(VoidTicket.class)
             .on(
                 "Concert",

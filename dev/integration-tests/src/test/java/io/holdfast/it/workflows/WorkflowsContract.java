@@ -62,7 +62,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes, deadlines and keys with default settings, in memory and on Cassandra. */
-abstract class WorkflowsContract extends QueueContract {
+abstract class WorkflowsContract extends OutageContract {
   private static final String SECRET = "0123456789abcdef";
 
   @Test
