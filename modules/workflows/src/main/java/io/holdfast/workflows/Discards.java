@@ -45,9 +45,6 @@ record Discards(
    * @param memo the version of the parked event, in the stream of the command's process
    */
   CompletionStage<DiscardMeaning> meaningOf(StoredMessage command, long memo) {
-    if (command.isWaitingInput()) {
-      return completedFuture(DiscardMeaning.NEVER_MIND);
-    }
     return host.discardMeaningOf(command.envelope().streamId(), memo)
         .thenCompose(
             stored ->

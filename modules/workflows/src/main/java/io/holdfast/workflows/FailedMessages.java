@@ -69,14 +69,15 @@ final class FailedMessages {
     boolean isDropped =
         state.firstVersion() > entry.version()
             ? entry.failures() > 0
-            : state
-                .droppedDeadlines()
-                .filter(it -> it.dueMillis() == entry.dueMillis())
-                .anyMatch(it -> entry.failures() > 0 || failed.containsKey(it.id()));
+            : mayBeOvertaken()
+                && state
+                    .droppedDeadlines()
+                    .filter(it -> it.dueMillis() == entry.dueMillis())
+                    .anyMatch(it -> entry.failures() > 0 || failed.containsKey(it.id()));
     if (isDropped) {
       LOG.warn(
           "The deadline of process '{}' of '{}' for {} has failed, and is never delivered, because"
-              + " the process has ended or is deleted. Make up for it by hand.{}",
+              + " the process has ended or is deleted. If it was still owed, make up for it by hand.{}",
           entry.processId(),
           manager.name(),
           Instant.ofEpochMilli(entry.dueMillis()),

@@ -148,7 +148,16 @@ final class Outbox {
   private CompletionStage<Boolean> answerDiscarded(Open open) {
     return discards
         .addDeadlinesBehind(open.command(), open.memo())
-        .thenCompose(added -> discards.meaningOf(open.command(), open.memo()))
+        .thenCompose(
+            added ->
+                open.command().isWaitingInput()
+                    ? waiting.giveUp(open.command(), "an operator has discarded it")
+                    : answerAsMeant(open));
+  }
+
+  private CompletionStage<Boolean> answerAsMeant(Open open) {
+    return discards
+        .meaningOf(open.command(), open.memo())
         .thenCompose(
             meaning ->
                 switch (meaning) {

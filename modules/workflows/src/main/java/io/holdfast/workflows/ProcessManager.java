@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The events of one stream arrive in order. Those of different streams can arrive in any order.
  * A deadline comes after all events that were acknowledged before its time, and an event comes
- * after the messages that were due before its time. A function may be called several times for one
+ * after the deadlines and answers before its time. A function may be called several times for one
  * input, but only one result is stored. The functions must not block. If several match an input,
  * the one that was added first is used.
  *
@@ -194,10 +194,11 @@ public final class ProcessManager<S, E> {
   }
 
   /**
-   * Keeps the order of a process even if your code throws. The later messages and events of a
-   * process then wait for a command or a deadline that fails; later deadlines and timed commands
-   * count as failing, too. Without this option, they may overtake it, and a failing deadline is
-   * dropped, with a warning, if its process ends meanwhile.
+   * Keeps the order of a process even if your code throws. Its later messages then wait for the one
+   * that fails, and later deadlines and timed commands count as failing, too. Its later events also
+   * wait, unless a timed command fails, which cannot change the process. Without this option, they
+   * may all overtake it, and a failing deadline is dropped, with a warning, if its process ends
+   * meanwhile.
    */
   public ProcessManager<S, E> inStrictOrder() {
     return withOptions(

@@ -192,12 +192,13 @@ final class ProcessStreams {
   }
 
   CompletionStage<Boolean> resume(
-      StoredMessage waiting, StreamDomainEvent<?> event, Input.Event input) {
+      StoredMessage waiting, String inputId, Input.Event input, EventMetadata metadata) {
     String processId = waiting.processId();
-    Take take = new Take(processId, Offer.idOf(event), input, event.recordedAt(), state -> {});
+    Instant time = Instant.ofEpochMilli(waiting.inputMillis().orElseThrow());
+    Take take = new Take(processId, inputId, input, time, state -> {});
     return StageFailures.ignoringClosed(
         processes
-            .handle(processId, new ProcessDecider.Resume(waiting.id(), take), metadataOfStep(event))
+            .handle(processId, new ProcessDecider.Resume(waiting.id(), take), metadata)
             .thenApply(step -> recorded(processId, step)));
   }
 
@@ -264,10 +265,11 @@ final class ProcessStreams {
   }
 
   CompletionStage<?> recordFailure(StoredMessage command) {
+    EventMetadata memo = command.metadata().with(StoredMessage.FAILED, true);
     return processes.handle(
         command.processId(),
         new ProcessDecider.Requeue(command.envelope().payloadAs(ProcessCommandQueued.class)),
-        command.metadata().with(StoredMessage.FAILED, true));
+        command.isWaitingInput() ? memo.with(StoredMessage.FAILED_INPUT, true) : memo);
   }
 
   /** Gives up a message without telling its process. */

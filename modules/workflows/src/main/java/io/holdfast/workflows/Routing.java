@@ -82,7 +82,11 @@ final class Routing {
           "the store's serializer does not know the event type '%s' of stream '%s', so a process might miss it; register a class for it, or drop it with an upcaster"
               .formatted(event.type(), event.streamId()));
     }
-    return entityType.map(type -> Input.event(type, entityIdOf(event.streamId()), event.payload()));
+    return inputOf(event.streamId(), event.payload());
+  }
+
+  Optional<Input.Event> inputOf(String streamId, Object payload) {
+    return entityTypeOf(streamId).map(type -> Input.event(type, entityIdOf(streamId), payload));
   }
 
   /** The processes that some events concern; empty if that cannot be found out for all of them. */

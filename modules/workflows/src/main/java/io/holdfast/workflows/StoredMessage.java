@@ -28,6 +28,9 @@ record StoredMessage(
   /** The entry of the metadata that marks a repeated envelope as the memo of a failure. */
   static final String FAILED = "failedCommand";
 
+  /** The memo for one of the {@link WaitingInputs} also has this entry. */
+  static final String FAILED_INPUT = "failedInput";
+
   /** The entry of the metadata that has the time of a step for an event. */
   static final String INPUT_TIME = "inputMillis";
 
@@ -42,6 +45,15 @@ record StoredMessage(
   static boolean isMemoOfFailure(StreamDomainEvent<?> event) {
     return event.payload() instanceof ProcessCommandQueued
         && Memos.string(event, FAILED).isPresent();
+  }
+
+  /**
+   * Release 37a8bd50 fails at each waiting input, so its memo does not show that the input has had
+   * its turn.
+   */
+  static boolean isFailureInTurn(StreamDomainEvent<?> memo) {
+    return !memo.payloadAs(ProcessCommandQueued.class).target().isEmpty()
+        || Memos.string(memo, FAILED_INPUT).isPresent();
   }
 
   String id() {

@@ -96,7 +96,9 @@ record StoredMessages(TypedStreams<Object> streams) {
     private void add(StreamDomainEvent<?> event) {
       Optional<String> id = StoredMessage.idIn(event.payload());
       if (StoredMessage.isMemoOfFailure(event)) {
-        failedAt.put(id.orElseThrow(), event.version());
+        if (StoredMessage.isFailureInTurn(event)) {
+          failedAt.put(id.orElseThrow(), event.version());
+        }
       } else if (event.version() == oldestMessageVersion()) {
         found.getFirst().parts().add(event);
       } else if (id.isPresent() && missing.remove(id.get())) {

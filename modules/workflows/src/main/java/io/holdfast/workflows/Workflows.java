@@ -185,7 +185,8 @@ public final class Workflows {
    * The subscription {@code NAME.process}, which gives a manager its events and sends its commands.
    * Use it for the status, for parked events, and to add instances. While it is paused, a deadline
    * fires only if no event is waiting. A reset to the beginning does not repeat any decisions; a
-   * reset that could skip events is refused.
+   * reset that could skip events is refused. An event that waits for earlier messages of its
+   * process counts as handled; {@link #awaitIdle} waits for its step.
    *
    * @throws IllegalArgumentException if no manager has this name
    */

@@ -5,6 +5,10 @@ import static io.holdfast.it.fixtures.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.holdfast.eventstore.AppendBatchInput;
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.ExpectedVersion;
+import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.ParkedEvent;
 import io.holdfast.it.workflows.Doors.Visit;
@@ -111,6 +115,60 @@ abstract class OutageContract extends QueueContract {
     isFixed.set(true);
     assertThat(get(workflows.subscription(name).replayParked()).failed()).isZero();
     assertThat(visitorsAfter(workflows, DAY)).containsExactly("bill", "bill", "cancelled");
+  }
+
+  /** The cancellation waits for a bill, which waits for a parked payment. */
+  private Workflows withWaitingCancellation(AtomicBoolean isFixed) {
+    Workflows workflows =
+        run(
+            rent(() -> {})
+                .on(
+                    name + "y",
+                    Knocked.class,
+                    (step, knock) -> {
+                      if (!isFixed.get()) {
+                        throw new IllegalArgumentException("a bug");
+                      }
+                      return step;
+                    }));
+    ring("1", "signed");
+    idle(workflows);
+    get(store.streams(name + "y", Signal.class).append("1", new Knocked("1")));
+    visitorsAfter(workflows, Duration.ofHours(30));
+    pay("1");
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).isEmpty();
+    return workflows;
+  }
+
+  @Test
+  void anEventMayBeDeletedWhileItWaits() {
+    AtomicBoolean isFixed = new AtomicBoolean();
+    Workflows workflows = withWaitingCancellation(isFixed);
+
+    get(store.deleteStream(name + "x|till", ExpectedVersion.any()));
+    isFixed.set(true);
+    get(workflows.subscription(name).replayParked());
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("bill", "cancelled");
+  }
+
+  @Test
+  void anEventKeepsItsTurnAfterAnEarlierReleaseHasFailedAtIt() {
+    AtomicBoolean isFixed = new AtomicBoolean();
+    Workflows workflows = withWaitingCancellation(isFixed);
+
+    List<Object> stored = stored("1");
+    EventMetadata failed = EventMetadata.empty().with("failedCommand", true);
+    List<NewEvent<?>> memo =
+        stored.subList(stored.size() - 2, stored.size()).stream()
+            .<NewEvent<?>>map(it -> NewEvent.of(it).withMetadata(failed))
+            .toList();
+    get(store.appendBatch(AppendBatchInput.of(name + ".process|1", memo)));
+    idle(workflows);
+    isFixed.set(true);
+    get(workflows.subscription(name).replayParked());
+
+    assertThat(visitorsAfter(workflows, Duration.ZERO)).containsExactly("bill", "cancelled");
   }
 
   /** The payment is in time, but its stream is parked, so the manager gets it last. */
