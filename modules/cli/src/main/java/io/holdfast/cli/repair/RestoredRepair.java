@@ -24,6 +24,7 @@ public final class RestoredRepair {
   private final Reads reads;
   private final ScanOptions scan;
   private final Safeguards safeguards;
+  private final Runnable keepLock;
   private final Consumer<String> tell;
 
   /** A plan, and the verification that it comes from. */
@@ -31,12 +32,19 @@ public final class RestoredRepair {
 
   /**
    * @param force whether intact events may be deleted, after they were saved in {@code saveTo}
+   * @param keepLock runs before a refusal after which no node may start
    */
   public RestoredRepair(
-      Reads reads, ScanOptions scan, boolean force, Path saveTo, Consumer<String> tell) {
+      Reads reads,
+      ScanOptions scan,
+      boolean force,
+      Path saveTo,
+      Runnable keepLock,
+      Consumer<String> tell) {
     this.reads = reads;
     this.scan = scan;
     this.safeguards = new Safeguards(reads, force, saveTo, tell);
+    this.keepLock = keepLock;
     this.tell = tell;
   }
 
@@ -88,7 +96,12 @@ public final class RestoredRepair {
     LostDecisions decisions =
         LostDecisions.find(
             reads, verified, /* restored= */ true, new PassRunner(reads, scan.threads(), tell));
-    safeguards.requireNoneOpen(decisions, decisions::recordLoss);
+    safeguards.requireNoneOpen(
+        decisions,
+        () -> {
+          keepLock.run(); // A takeover would abort these transactions.
+          decisions.recordLoss();
+        });
     Report found = decisions.complete(verified);
     return new Round(
         found,

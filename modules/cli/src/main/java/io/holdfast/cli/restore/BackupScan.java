@@ -90,6 +90,7 @@ final class BackupScan {
 
     List<String> doubts = new ArrayList<>();
     clocks.forEach(clock -> clock.doubt(timeline).ifPresent(doubts::add));
+    WriterClock.doubtAboutEnd(clocks, timeline.cut()).ifPresent(doubts::add);
     doubtsAboutTables(doubts);
     Map<String, StreamCut> byId = new HashMap<>();
     for (StreamCut cut : cuts) {

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -63,9 +63,9 @@ record CutChanges(Reads reads, PassRunner runner, LoadedTables tables, CutPlan p
     }
   }
 
-  private SortedSet<Long> partitionsToClear(StreamCut cut) {
+  private Set<Long> partitionsToClear(StreamCut cut) {
     Partitions partitions = reads.keyspace().partitions();
-    SortedSet<Long> numbers = new TreeSet<>();
+    Set<Long> numbers = new TreeSet<>();
     for (FoundStream.Batch batch : cut.removed()) {
       LongStream.rangeClosed(partitions.lowestOf(batch.first()), partitions.highestOf(batch.last()))
           .forEach(numbers::add);

@@ -69,6 +69,10 @@ record ReturnReport(
     if (!isWhole()) {
       out.println("  Check the streams and findings above.");
     }
+    if (cut.isEmpty()) {
+      out.println(
+          "  Check the last transactions before the loss: one may be in only some of its streams.");
+    }
     subscriptions.forEach(
         (name, task) -> out.println(Printable.of("  Subscription '%s': %s".formatted(name, task))));
     out.println("  Reset any reader that keeps its own offset, and start the nodes.");

@@ -118,6 +118,11 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     Optional<CutRecord> record = unfinishedCut(tables);
     Optional<CutChanges> cut = Optional.empty();
     if (asOf != null && record.filter(it -> it.stage() == Stage.REPAIRING).isEmpty()) {
+      if (record.isEmpty()) {
+        // A second cut would accept the ends of the first one, and move only the other streams.
+        tables.requireLoaded(
+            tables.settingWrittenAt(SettingsKeys.RETURN_TO_SERVICE), "the last return to service");
+      }
       tell("Reading the backup");
       CutPlan plan = new BackupScan(reads, runner, tables, asOf).plan();
       if (record.isEmpty()) {
@@ -126,7 +131,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       }
       cut = Optional.of(new CutChanges(reads, runner, tables, plan));
     }
-    confirm(reads, cut.map(CutChanges::plan));
+    confirm(reads, locked, cut.map(CutChanges::plan));
 
     Optional<Path> savedTo = cut.flatMap(changes -> changes.save(saveTo));
     savedTo.ifPresent(file -> tell("Saved the later events in " + file));
@@ -140,7 +145,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     try (KeyspaceReader renewed = connection().open()) {
       renewed.holdLock(locked.generation());
       Reads after = readsOf(renewed);
-      RestoredRepair repair = repairOf(after);
+      RestoredRepair repair = repairOf(after, locked);
       repair.runOnce();
       tell("Resetting the subscriptions");
       SortedMap<String, String> remaining = new SubscriptionResets(after).run();
@@ -148,18 +153,22 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       record.ifPresent(it -> it.at(Stage.DONE).store(after));
       long removed = cut.map(changes -> changes.plan().removedEvents()).orElse(0L);
       return new ReturnReport(storeId, record, removed, savedTo, remaining, verified);
+    } catch (IllegalArgumentException refusal) {
+      tell(
+          "The earlier steps are done, and the store has a new id. The following refers to the next step:");
+      throw refusal;
     }
   }
 
-  private RestoredRepair repairOf(Reads reads) {
-    return new RestoredRepair(reads, scan, force, saveTo, this::tell);
+  private RestoredRepair repairOf(Reads reads, StoppedNodes locked) {
+    return new RestoredRepair(reads, scan, force, saveTo, locked::beginChanges, this::tell);
   }
 
   /** Also checks that the options fit the keyspace. */
   private Optional<CutRecord> unfinishedCut(LoadedTables tables) {
     Optional<CutRecord> found = CutRecord.findUnfinished(tables);
-    if (asOf == null && force) {
-      return found.map(it -> it.at(Stage.REPAIRING));
+    if (asOf == null && force && found.filter(it -> it.stage() == Stage.CUTTING).isEmpty()) {
+      return found;
     } else if (found.isPresent() && !found.get().time().equals(asOf)) {
       throw new IllegalArgumentException(
           "Nothing was changed, since a run with --as-of %s was interrupted. Repeat it with that time, or load the backup again."
@@ -183,7 +192,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
     }
   }
 
-  private void confirm(Reads reads, Optional<CutPlan> cut) {
+  private void confirm(Reads reads, StoppedNodes locked, Optional<CutPlan> cut) {
     List<String> steps =
         new ArrayList<>(
             List.of("give the store a new id, so that all earlier offsets are refused"));
@@ -201,7 +210,7 @@ public final class ReturnToServiceCommand extends KeyspaceCommand {
       steps.add("make the tables consistent with each other");
     } else {
       steps.add(
-          repairOf(reads).describe()
+          repairOf(reads, locked).describe()
               + ". Missing events are given up, and new events may get their versions");
     }
     List<String> names = new SubscriptionResets(reads).names();

@@ -84,7 +84,7 @@ record SubscriptionResets(Reads reads) {
       return Optional.empty();
     } else if (build.filter(Build.Stored::hasLedger).isPresent()) {
       return Optional.of(
-          "It rebuilds itself after the start if it has onRebuild. Otherwise run `holdfast subscriptions rebuild` then.");
+          "It rebuilds itself after the start if it has onRebuild. If it stays RETRYING, rebuild it as docs/operations/subscriptions.md says, \"Pause, reset, rebuild\".");
     }
     return Optional.of(
         build.map(Build.Stored::storesOffsets).orElse(false)

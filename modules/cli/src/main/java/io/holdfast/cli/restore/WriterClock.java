@@ -6,13 +6,14 @@ import io.holdfast.cli.common.Reads;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A writer's clock, compared with Cassandra's. Its entry in {@code writers} has times by its own
- * clock, whose write times are by Cassandra's.
+ * A writer's clock, compared with Cassandra's. Its entry in the list has times by its own clock,
+ * whose write times are by Cassandra's.
  *
  * @param aheadMillis too low by the time that a request took
  * @param hasHeartbeat otherwise the sample is the writer's registration, which may take seconds
@@ -23,6 +24,9 @@ record WriterClock(WriterRow writer, long aheadMillis, boolean hasHeartbeat, lon
 
   /** A writer that was last seen this long before the cut has written nothing near it. */
   private static final Duration MAX_SILENCE = Duration.ofMinutes(3);
+
+  /** The time of three heartbeats. */
+  private static final Duration HEARTBEATS = Duration.ofSeconds(30);
 
   static List<WriterClock> readAll(Reads reads) {
     return new Cql(reads)
@@ -36,6 +40,20 @@ record WriterClock(WriterRow writer, long aheadMillis, boolean hasHeartbeat, lon
     long seenMicros = row.getLong(hasHeartbeat ? "beaten" : "entered");
     long ownMillis = writer.entry().lastHeartbeat().toEpochMilli();
     return new WriterClock(writer, ownMillis - seenMicros / 1_000, hasHeartbeat, seenMicros);
+  }
+
+  /** A running writer shows how long a backup went on, even if nothing is missing from it. */
+  static Optional<String> doubtAboutEnd(List<WriterClock> clocks, Instant cut) {
+    long lastMicros = clocks.stream().mapToLong(WriterClock::seenMicros).max().orElse(0);
+    Instant last = Instant.ofEpochMilli(lastMicros / 1_000);
+    boolean wasRunning =
+        clocks.stream()
+            .filter(clock -> clock.writer().entry().end().isEmpty())
+            .anyMatch(clock -> (lastMicros - clock.seenMicros()) / 1_000 < HEARTBEATS.toMillis());
+    return wasRunning && cut.isAfter(last.plus(HEARTBEATS))
+        ? Optional.of(
+            "the backup's nodes had not stopped, but their last heartbeat is from " + last)
+        : Optional.empty();
   }
 
   UUID id() {

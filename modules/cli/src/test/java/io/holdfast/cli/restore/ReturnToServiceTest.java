@@ -107,10 +107,13 @@ class ReturnToServiceTest {
     assertThat(tool.failingAt("Removing the later events", command("--as-of", began)).err())
         .contains("stays locked");
     assertThat(run(ExitCode.WRONG_USE, "--as-of", ended).err()).contains("was interrupted");
+    assertThat(run(ExitCode.WRONG_USE, "--force").err()).contains("was interrupted");
     assertThat(tool.failingAt("Resetting", command("--as-of", began)).err())
         .contains("stays locked");
     assertThat(run(ExitCode.FINE, "--as-of", began).out()).contains("nothing found");
 
+    assertThat(run(ExitCode.WRONG_USE, "--as-of", began).err())
+        .contains("the last return to service");
     assertThat(savedEvents()).anyMatch(line -> line.contains("Transferring.process|t3"));
     try (Bank bank = new Bank(CASSANDRA.config(), tool.keyspace(), clients)) {
       bank.assertRestored(clients.now(), Set.of());
@@ -244,6 +247,26 @@ class ReturnToServiceTest {
         "UPDATE KS.writers USING TIMESTAMP ? SET heartbeat = ? WHERE bucket = 0 AND number = 1",
         micros,
         Instant.ofEpochMilli(micros / 1_000).plus(ahead));
+  }
+
+  /** Nothing is missing from the backup of a quiet store, so only the heartbeats show its time. */
+  @Test
+  void refusesATimeLongAfterTheLastHeartbeat() throws Exception {
+    LiveCopy backup;
+    try (Application node = start()) {
+      node.append("Quiet", 1);
+      backup = beginBackup();
+      backup.takeTables(table -> true);
+    }
+    backup.restoreWithout("writers");
+    Instant earlier = backup.began().minus(Duration.ofHours(1));
+    execute(
+        "INSERT INTO KS.writers (bucket, number, writer_id, started_at, heartbeat, schema_version) VALUES (0, 1, now(), ?, ?, 10) USING TIMESTAMP ?",
+        earlier,
+        earlier,
+        earlier.toEpochMilli() * 1_000);
+    assertThat(run(ExitCode.WRONG_USE, "--as-of", backup.began().toString()).err())
+        .contains("their last heartbeat is from " + earlier);
   }
 
   /** After a power loss or a lost data centre, the tables are not new, and nothing intact goes. */

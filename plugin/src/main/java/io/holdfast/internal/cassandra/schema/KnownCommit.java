@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * it.
  *
  * <p>A row of {@code settings} names one committed transaction, and a start looks it up. Decisions
- * are never deleted, and a backup takes them after the settings. Earlier releases wrote no such
- * row, so for their backups it is derived from the {@link SettledParts}. Thread-safe.
+ * are never deleted, and a return to service drops a row from after its cut. Earlier releases wrote
+ * no such row, so for their backups it is derived from the {@link SettledParts}. Thread-safe.
  */
 public final class KnownCommit {
   private static final Logger LOG = LoggerFactory.getLogger(KnownCommit.class);
