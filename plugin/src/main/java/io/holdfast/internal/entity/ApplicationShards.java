@@ -57,7 +57,7 @@ final class ApplicationShards {
 
   private void stopIfReplaceable(String type, ActorRef region) {
     Patterns.ask(region, ShardRegion.getCurrentRegionsInstance(), COORDINATOR_TIMEOUT)
-        .whenComplete(
+        .whenCompleteAsync(
             (answer, failure) -> {
               if (answer instanceof ShardRegion.CurrentRegions hosts && hasOtherNode(hosts)) {
                 LOG.warn("This node is refused, so it gives up its shards of '{}'", type);
@@ -65,7 +65,8 @@ final class ApplicationShards {
               } else {
                 settled.remove(type);
               }
-            });
+            },
+            system.dispatcher());
   }
 
   private boolean hasOtherNode(ShardRegion.CurrentRegions hosts) {

@@ -349,6 +349,7 @@ final class CopiesWorld {
         // No writer ends here.
         case "hasBids" -> false;
         case "admit", "contest" -> completedFuture(null);
+        case "admitStream" -> completedFuture(0L);
         case "insertCopies" -> copiesInFlight.add((List<BatchCopy>) a[0]);
         case "insert" -> insert((long) a[1], (long) a[2], (long) a[4]);
         case "readRevocations" -> later("fence read", () -> List.copyOf(inbox));

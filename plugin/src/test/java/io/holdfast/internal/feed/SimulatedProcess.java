@@ -49,7 +49,8 @@ final class SimulatedProcess {
                 (proxy, method, arguments) ->
                     // Only the first admission of a writer is a request. Events have no times here.
                     method.getReturnType() == CompletionStage.class
-                            && !Set.of("admit", "storeSkew").contains(method.getName())
+                            && !Set.of("admit", "admitStream", "storeSkew")
+                                .contains(method.getName())
                         ? request(method, arguments)
                         : call(method, arguments));
   }

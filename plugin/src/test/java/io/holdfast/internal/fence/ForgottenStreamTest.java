@@ -43,6 +43,7 @@ class ForgottenStreamTest {
       }
       case "readRevocations" -> completedFuture(inbox);
       case "hasBids" -> true;
+      case "admitStream" -> completedFuture(0L);
       case "contest", "revoke", "clearAfter", "reportStored" -> completedFuture(null);
       default -> throw new AssertionError(request);
     };

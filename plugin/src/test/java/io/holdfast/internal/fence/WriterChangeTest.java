@@ -64,6 +64,7 @@ class WriterChangeTest {
                 switch (method.getName()) {
                   case "sizesOf" -> SizeBound.NONE;
                   case "admit" -> completedFuture(null);
+                  case "admitStream" -> completedFuture(0L);
                   default -> answer(method.getName());
                 });
   }
