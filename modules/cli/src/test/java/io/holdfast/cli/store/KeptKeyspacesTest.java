@@ -208,7 +208,7 @@ class KeptKeyspacesTest {
       incidents.assertFiltersFindTheRedactedEvent(node);
       incidents.assertADecidedRowIsNotRepeated(node);
       incidents.assertOnlyANewRequestRuns(node);
-      new KeptTransfers(node).assertProcessesGoOn();
+      new KeptTransfers(node).assertProcessesGoOn(file);
     }
     assertDone(tool.run("verify"));
   }
@@ -222,7 +222,7 @@ class KeptKeyspacesTest {
     assertDone(
         load(file).run("subscriptions", "reset", "Transferring.process", "--to=beginning", "-y"));
     try (Application node = start(CASSANDRA.config(), versionOf(file))) {
-      new KeptTransfers(node).assertProcessesGoOnAfterAReset();
+      new KeptTransfers(node).assertProcessesGoOnAfterAReset(file);
     }
   }
 

@@ -191,7 +191,7 @@ final class KeptTransfers {
     request(5, "unseen");
   }
 
-  void assertProcessesGoOn() throws Exception {
+  void assertProcessesGoOn(String file) throws Exception {
     clock.set(day(2));
     Workflows workflows = start(secondBuild());
     DurableSubscription subscription = workflows.subscription(NAME);
@@ -206,22 +206,22 @@ final class KeptTransfers {
 
     assertThat(get(subscription.replayParked()).failed()).isZero();
     finish(workflows);
-    assertResults(workflows);
+    assertResults(workflows, file);
 
     get(subscription.reset(FeedOffset.beginning()));
     passTo(workflows, 6);
-    assertResults(workflows);
+    assertResults(workflows, file);
     get(workflows.stop());
   }
 
   /** The subscription has been reset to the beginning before this build's first start. */
-  void assertProcessesGoOnAfterAReset() throws Exception {
+  void assertProcessesGoOnAfterAReset(String file) throws Exception {
     clock.set(day(2));
     Workflows workflows = start(secondBuild());
     passTo(workflows, 2);
     assertThat(get(workflows.subscription(NAME).replayParked()).failed()).isZero();
     finish(workflows);
-    assertResults(workflows);
+    assertResults(workflows, file);
     get(workflows.stop());
   }
 
@@ -248,7 +248,7 @@ final class KeptTransfers {
     passTo(workflows, 5);
   }
 
-  private void assertResults(Workflows workflows) throws Exception {
+  private void assertResults(Workflows workflows, String file) throws Exception {
     for (String id : List.of("ended", "open", "unseen", "parked-input", "parked-command")) {
       assertThat(booked(id)).as(id).containsExactly("debit", "notice", "credit", "fee");
     }
@@ -256,7 +256,12 @@ final class KeptTransfers {
         .containsExactly("debit", "notice", "credit", "query 1", "query 2", "fee");
     assertThat(booked("refused")).containsExactly("notice", "declined");
     assertThat(booked("deleted")).containsExactly("debit", "notice", "credit");
-    assertThat(booked("discarded-command")).containsExactly("notice", "fee");
+    assertThat(booked("discarded-command"))
+        .as("releases after a2bd545d have compensated it before the keyspace was kept")
+        .isEqualTo(
+            file.endsWith("-a2bd545d.cql")
+                ? List.of("notice", "fee")
+                : List.of("notice", "declined", "fee"));
     assertThat(booked("discarded-input")).isEmpty();
     assertThat(booked("older")).isEmpty();
     assertThat(process(workflows, "open").ended()).isTrue();
