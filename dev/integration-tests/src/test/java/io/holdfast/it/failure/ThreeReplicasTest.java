@@ -364,7 +364,6 @@ class ThreeReplicasTest {
   }
 
   @Test
-  @Tag("replicas")
   void asksEveryNodeForItsCommitLogSync() {
     String[] modes =
         cassandra.contactPoints().stream()
@@ -641,7 +640,6 @@ class ThreeReplicasTest {
 
   /** Requests have no timeout here, so one that waits for the frozen node never ends. */
   @ParameterizedTest
-  @Tag("replicas")
   @ValueSource(booleans = {false, true})
   void noRequestWaitsForAFrozenCoordinator(boolean isSessionOfApplication) throws Exception {
     owner.store("before the freeze " + isSessionOfApplication, 1, "1");
@@ -686,7 +684,6 @@ class ThreeReplicasTest {
   }
 
   @Test
-  @Tag("replicas")
   void thirtyWritersRegisterAndRetireAtOnce() throws Exception {
     owner.store("before the writers", 1, "1");
     CassandraStorage storage = new CassandraStorage(owner.cluster.node(0).system());
