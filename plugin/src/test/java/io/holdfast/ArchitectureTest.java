@@ -11,10 +11,14 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.base.HasDescription;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -27,7 +31,12 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.cycle_detection.CycleDetector;
+import com.tngtech.archunit.library.cycle_detection.Edge;
+import io.holdfast.eventstore.EventStore;
+import io.holdfast.feed.FeedOffset;
 import io.holdfast.metrics.HoldfastMetrics;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -288,14 +297,72 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .haveFullyQualifiedName("io.opentelemetry.api.GlobalOpenTelemetry");
 
-  /** Builders and factories of the public packages make what is internal: the only way back. */
+  /**
+   * A public package has both the values that its internal packages use and the entry points that
+   * call them, and its classes cannot move. Only these calls may close a cycle of packages; never
+   * add a pair.
+   */
   @ArchTest
   static final ArchRule NO_CYCLES =
       slices()
           .matching("io.holdfast.(**)")
           .should()
           .beFreeOfCycles()
-          .ignoreDependency(resideOutsideOfPackage(INTERNAL), resideInAPackage(INTERNAL));
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.eventstore.subscription"), internal("subscription.."))
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.eventstore"), internal("eventstore..", "entity"))
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.eventstore.protocol"), internal("entity", "attempt"))
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.eventstore.decider"), internal("eventstore.*"))
+          .ignoreDependency(resideInAPackage("io.holdfast.journal"), internal("journal.."))
+          .ignoreDependency(resideInAPackage("io.holdfast.query"), internal("query"))
+          .ignoreDependency(resideInAPackage("io.holdfast.feed"), internal("feed.offset"))
+          .ignoreDependency(resideInAPackage("io.holdfast.cassandra"), internal("cassandra"))
+          .ignoreDependency(
+              resideInAPackage("io.holdfast.serialization"), internal("serialization.."));
+
+  private static DescribedPredicate<JavaClass> internal(String... packages) {
+    return resideInAnyPackage(
+        Stream.of(packages).map(name -> "io.holdfast.internal." + name).toArray(String[]::new));
+  }
+
+  /**
+   * Also where packages form a cycle, a class does not depend on a class of another package that
+   * depends on it, directly or by way of further packages. The static methods of two types are
+   * exempt, because they must name an implementation of their own type.
+   */
+  @ArchTest
+  static void noClassesFormACycleAcrossPackages(JavaClasses classes) {
+    Set<String> exempt = Set.of(EventStore.class.getName(), FeedOffset.class.getName());
+    List<Edge<String>> edges =
+        classes.stream()
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .filter(use -> classes.contain(use.getTargetClass().getName()))
+            .filter(
+                use ->
+                    !use.getOriginClass()
+                        .getPackageName()
+                        .equals(use.getTargetClass().getPackageName()))
+            .map(use -> List.of(fileOf(use.getOriginClass()), fileOf(use.getTargetClass())))
+            .filter(
+                files ->
+                    !(exempt.contains(files.get(0))
+                        && files.get(1).startsWith("io.holdfast.internal.")))
+            .distinct()
+            .map(files -> Edge.create(files.get(0), files.get(1)))
+            .toList();
+    Set<String> files = classes.stream().map(ArchitectureTest::fileOf).collect(toSet());
+    assertThat(
+            CycleDetector.detectCycles(files, edges).stream()
+                .map(cycle -> cycle.getEdges().stream().map(Edge::getOrigin).toList()))
+        .isEmpty();
+  }
+
+  private static String fileOf(JavaClass type) {
+    return type.getEnclosingClass().map(ArchitectureTest::fileOf).orElse(type.getName());
+  }
 
   @ArchTest
   static final ArchRule NO_STAGE_FROM_SCALA_CONVERTERS =

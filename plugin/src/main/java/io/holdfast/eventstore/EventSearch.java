@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.DecodedSearch;
+import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;
 import java.time.Instant;
 import java.util.List;
@@ -129,7 +130,21 @@ public final class EventSearch {
    *     for it are gone
    */
   public CompletionStage<Page> readPage(EventStore store) {
-    return DecodedSearch.read(requireNonNull(store, "store"), query, correlationId);
+    return Stages.unwrapped(
+        DecodedSearch.read(requireNonNull(store, "store"), query, correlationId)
+            .thenApply(EventSearch::pageOf));
+  }
+
+  private static Page pageOf(DecodedSearch.Found found) {
+    SearchPage<StreamDomainEvent<?>> page = found.page();
+    return new Page(
+        page.found(),
+        found.unreadable(),
+        page.examined(),
+        page.progress(),
+        page.searchedTo(),
+        page.scanReason(),
+        page.continueFrom());
   }
 
   /** Reads all pages, on demand. The source fails like {@link #readPage}. */

@@ -134,7 +134,7 @@ public interface EventStore {
    *     has more than 1,000,000 events. {@link #streamEvents} reads a stream of any length
    */
   default CompletionStage<ReadStreamResult> readWholeStream(String streamId) {
-    return WholeStreams.read(this, streamId, /* maxEvents= */ 1_000_000);
+    return WholeStreams.read(this::readStream, streamId, /* maxEvents= */ 1_000_000);
   }
 
   /**

@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.eventstore.MessageEvents;
+import io.holdfast.internal.eventstore.EventEncoding;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import java.util.Arrays;
@@ -96,6 +96,7 @@ public record NewEvent<T>(
 
   /** Like {@link #toEventData(EventStore)}, for a node without a store. It knows of no subjects. */
   public EventData toEventData(EventSerializer serializer) {
-    return MessageEvents.encode(this, requireNonNull(serializer, "serializer"));
+    return new EventEncoding(requireNonNull(serializer, "serializer"))
+        .forMessage(id, type, payload, metadata, tags);
   }
 }

@@ -4,12 +4,15 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
+import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.SerializerScan;
 import io.holdfast.serialization.EventSerializer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks whether a build can read the events of a keyspace, before it is deployed.
@@ -81,7 +84,29 @@ public record SerializerCheck(long events, long skipped, List<Finding> findings)
    */
   public static CompletionStage<SerializerCheck> run(
       Config config, Consumer<EventStoreBuilder> setup) {
-    return SerializerScan.run(requireNonNull(config, "config"), requireNonNull(setup, "setup"));
+    return Stages.unwrapped(
+        SerializerScan.run(
+                requireNonNull(config, "config"),
+                requireNonNull(setup, "setup"),
+                LoggerFactory.getLogger(SerializerCheck.class))
+            .thenApply(SerializerCheck::of));
+  }
+
+  private static SerializerCheck of(SerializerScan.Result scan) {
+    List<Finding> findings = new ArrayList<>();
+    scan.unreadable()
+        .forEach(
+            (one, count) ->
+                findings.add(
+                    new Finding(
+                        one.type(),
+                        one.schemaVersion(),
+                        one.lacksClass(),
+                        count,
+                        one.streamId(),
+                        one.version(),
+                        one.reason())));
+    return new SerializerCheck(scan.events(), scan.skipped(), findings);
   }
 
   /** Throws an {@link IllegalStateException} that lists the findings, if there are any. */

@@ -269,7 +269,9 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
         entityId,
         streamId ->
             Wrappers.appendBatch(
-                store, AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion)));
+                store,
+                TypedStreams.class,
+                AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion)));
   }
 
   private CompletionStage<AppendOutcome> tryAppendBatch(
@@ -281,7 +283,9 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
       return CompletableFuture.completedFuture(new AppendOutcome.Rejected(invalidId));
     }
     return Wrappers.tryAppend(
-        store, AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion));
+        store,
+        TypedStreams.class,
+        AppendBatchInput.of(streamId, events).withExpectedVersion(expectedVersion));
   }
 
   /**
@@ -297,7 +301,8 @@ public record TypedStreams<E>(EventStore store, String entityType, Class<E> even
         entityId,
         streamId ->
             Stages.unwrapped(
-                WholeStreams.read(store, streamId, Long.MAX_VALUE).thenApply(this::typedEvents)));
+                WholeStreams.read(store::readStream, streamId, Long.MAX_VALUE)
+                    .thenApply(this::typedEvents)));
   }
 
   private TypedEvents<E> typedEvents(ReadStreamResult whole) {

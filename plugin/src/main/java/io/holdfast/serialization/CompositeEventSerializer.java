@@ -3,7 +3,6 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.serialization.PayloadLayers;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,7 +132,8 @@ public final class CompositeEventSerializer implements EventSerializer {
     }
     return parts.stream()
         .filter(part -> writerOf(part.payload()) != readerOf(payload))
-        .anyMatch(part -> PayloadLayers.written(this, part.type(), part.payload()).confidential());
+        .anyMatch(
+            part -> DefaultContents.written(this, part.type(), part.payload()).confidential());
   }
 
   @Override

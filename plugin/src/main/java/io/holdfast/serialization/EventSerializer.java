@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.serialization;
 
-import io.holdfast.internal.serialization.PayloadLayers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +62,7 @@ public interface EventSerializer {
    * @return one element for each that {@link #deserialize} returns, in the same order
    */
   default List<EventContent> contents(String type, SerializedPayload payload) {
-    return PayloadLayers.contents(this, type, payload);
+    return DefaultContents.of(this, type, payload);
   }
 
   /**

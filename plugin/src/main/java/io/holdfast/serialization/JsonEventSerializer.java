@@ -612,7 +612,9 @@ public final class JsonEventSerializer implements EventSerializer {
     public JsonEventSerializer build() {
       schemaVersions.forEach(this::checkEarlierVersions);
       ForeignAnnotations foreign =
-          new ForeignAnnotations(Jackson.TWO, level == LossCheck.Level.LOSSLESS);
+          level == LossCheck.Level.LOSSLESS
+              ? ForeignAnnotations.refusing(Jackson.TWO)
+              : ForeignAnnotations.warning(Jackson.TWO, LOG);
       ObjectMapper complete = mapperWithModules(foreign);
       HiddenFields hiddenFields = HiddenFields.of(complete);
       Set<String> alwaysChecked = new HashSet<>();

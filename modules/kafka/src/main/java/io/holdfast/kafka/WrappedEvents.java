@@ -20,6 +20,7 @@ import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.LedgerStore;
 import io.holdfast.serialization.EventContent;
 import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializedPayload;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -121,10 +122,12 @@ record WrappedEvents(
   }
 
   private EventContent write(StreamDomainEvent<?> event) {
-    return serializer instanceof ActorPayloads
-        ? new EventContent(
-            event.type(), actors.write(event.type(), event.payload()), /* confidential= */ false)
-        : PayloadLayers.written(serializer, event.type(), event.payload());
+    String type = event.type();
+    if (serializer instanceof ActorPayloads) {
+      return new EventContent(type, actors.write(type, event.payload()), /* confidential= */ false);
+    }
+    SerializedPayload stored = serializer.serialize(type, event.payload());
+    return PayloadLayers.content(type, stored, serializer.unwrap(type, stored));
   }
 
   /** The wrapper may have read an erased event while it was in clear, and changed nothing. */

@@ -4,7 +4,7 @@ package io.holdfast.eventstore.subscription;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.FeedEvent;
-import io.holdfast.internal.subscription.handler.EventHandling;
+import io.holdfast.internal.subscription.handler.ParallelCalls;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -40,6 +40,6 @@ public interface FeedBatchHandler {
    */
   static FeedBatchHandler parallel(FeedEventHandler handler) {
     requireNonNull(handler, "handler");
-    return events -> EventHandling.inParallel(events, handler);
+    return events -> ParallelCalls.run(events, handler);
   }
 }

@@ -4,7 +4,6 @@ package io.holdfast.internal.eventstore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.eventstore.EventSearch;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.RejectedException;
@@ -27,8 +26,12 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link EventSearch}: selects stored events by their metadata, and decodes them. */
+/** Implements {@code EventSearch}: selects stored events by their metadata, and decodes them. */
 public final class DecodedSearch {
+  /** A page of the decoded events, and those of its events that could not be decoded. */
+  public record Found(
+      SearchPage<StreamDomainEvent<?>> page, List<UnreadableEventException> unreadable) {}
+
   /** The logs of earlier releases do not show that the store's clock was ahead of the system's. */
   private static final Duration SAME_CLOCK = Duration.ofSeconds(1);
 
@@ -44,7 +47,7 @@ public final class DecodedSearch {
     this.time = time;
   }
 
-  public static CompletionStage<EventSearch.Page> read(
+  public static CompletionStage<Found> read(
       EventStore store, SearchQuery query, @Nullable String correlationId) {
     if (store instanceof StreamEventStore own) {
       return Refusals.checked(() -> own.search().read(query, correlationId));
@@ -58,14 +61,13 @@ public final class DecodedSearch {
                 .formatted(store.getClass().getName())));
   }
 
-  private CompletionStage<EventSearch.Page> read(
-      SearchQuery query, @Nullable String correlationId) {
+  private CompletionStage<Found> read(SearchQuery query, @Nullable String correlationId) {
     FeedFilter filter = QueryTypes.named(query.filter(), codec.serializer());
     TypeSelection types = TypeSelection.of(codec.serializer().typeChanges(), filter);
     SearchQuery stored = query.with(types.stored(filter));
     boolean isClockAhead =
         Duration.between(Instant.now(), clock.instant()).compareTo(SAME_CLOCK) > 0;
-    CompletionStage<EventSearch.Page> read =
+    CompletionStage<Found> read =
         completedFuture(isClockAhead ? stored.scanning() : stored)
             .thenCompose(streams.stored()::search)
             .thenApply(
@@ -98,7 +100,7 @@ public final class DecodedSearch {
     }
   }
 
-  private static EventSearch.Page decode(
+  private static Found decode(
       SearchPage<Map.Entry<String, VersionedEvent>> page, TypeSelection types, EventCodec ready) {
     List<StreamDomainEvent<?>> events = new ArrayList<>();
     List<UnreadableEventException> unreadable = new ArrayList<>();
@@ -109,13 +111,6 @@ public final class DecodedSearch {
         unreadable.add(e);
       }
     }
-    return new EventSearch.Page(
-        events,
-        unreadable,
-        page.examined(),
-        page.progress(),
-        page.searchedTo(),
-        page.scanReason(),
-        page.continueFrom());
+    return new Found(page.with(events), unreadable);
   }
 }

@@ -87,31 +87,17 @@ record EventCodec(
     if (subjects == null) {
       return completedFuture(this);
     }
-    try {
-      return ErrorsAsExceptions.call(
-          () -> {
-            List<TypedPayload> payloads =
-                events.stream().map(one -> new TypedPayload(typeOf(one), one.payload())).toList();
-            return subjects.toWrite(payloads).thenApply(this::withSerializer);
-          });
-    } catch (Exception e) { // a serializer may throw any exception
-      throw rejection(streamId, e);
-    }
+    return EventEncoding.orRejected(
+        streamId,
+        () -> {
+          List<TypedPayload> payloads =
+              events.stream().map(one -> new TypedPayload(typeOf(one), one.payload())).toList();
+          return subjects.toWrite(payloads).thenApply(this::withSerializer);
+        });
   }
 
   EventData encode(String streamId, NewEvent<?> event) {
-    try {
-      return ErrorsAsExceptions.call(() -> encode(event));
-    } catch (Exception e) { // a serializer may throw any exception
-      throw rejection(streamId, e);
-    }
-  }
-
-  private static RejectedException rejection(String streamId, Exception reason) {
-    return new RejectedException(
-        streamId,
-        "event for stream '%s' was not taken: %s".formatted(streamId, reason.getMessage()),
-        reason);
+    return EventEncoding.orRejected(streamId, () -> encode(event));
   }
 
   private EventData encode(NewEvent<?> event) {
@@ -122,43 +108,22 @@ record EventCodec(
             : event.id();
     SerializedPayload payload =
         written == null
-            ? serialize(type, event.payload())
-            : written.computeIfAbsent(event, first -> serialize(type, first.payload()));
+            ? encoding().serialize(type, event.payload())
+            : written.computeIfAbsent(event, first -> encoding().serialize(type, first.payload()));
     return new EventData(id, type, payload, MetadataJson.write(event.metadata()), event.tags());
   }
 
-  private SerializedPayload serialize(String type, Object payload) {
-    return payload instanceof ImportedJson imported
-        ? imported.storedBy(serializer)
-        : serializer.serialize(type, payload);
+  private EventEncoding encoding() {
+    return new EventEncoding(serializer);
   }
 
   private String typeOf(NewEvent<?> event) {
-    if (event.type() != null) {
-      return event.type();
-    }
-    Object payload = event.payload();
-    return serializer
-        .typeOf(payload)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "it has no type, and %s is not registered with the serializer; give the event a type or register the class"
-                        .formatted(payload.getClass().getName())));
+    return encoding().typeOf(event.type(), event.payload());
   }
 
-  /**
-   * Whether an event would be encrypted for a subject.
-   *
-   * @throws RejectedException if its subject cannot be determined
-   */
+  /** See {@link EventEncoding#encrypts}. */
   boolean encrypts(String streamId, NewEvent<?> event) {
-    try {
-      return serializer instanceof WithholdingSerializer withSubjects
-          && withSubjects.subjectOf(typeOf(event), event.payload()).isPresent();
-    } catch (RuntimeException e) {
-      throw rejection(streamId, e);
-    }
+    return encoding().encrypts(streamId, event.type(), event.payload());
   }
 
   /** Asks the application's function, which may throw. */

@@ -8,8 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.Config;
 import io.holdfast.eventstore.ErasedPayload;
 import io.holdfast.eventstore.EventStoreBuilder;
-import io.holdfast.eventstore.SerializerCheck;
-import io.holdfast.eventstore.SerializerCheck.Finding;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
@@ -37,44 +35,57 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** One run of a {@link SerializerCheck}. It takes one page of all streams after the other. */
+/** One run of a {@code SerializerCheck}. It takes one page of all streams after the other. */
 public final class SerializerScan {
-  private static final Logger LOG = LoggerFactory.getLogger(SerializerCheck.class);
+  /** An event that cannot be read. */
+  public record Example(
+      String type,
+      int schemaVersion,
+      boolean lacksClass,
+      String streamId,
+      long version,
+      String reason) {}
+
+  /**
+   * The unreadable events are counted by the first example of each kind, in the order of the kinds.
+   */
+  public record Result(long events, long skipped, Map<Example, Long> unreadable) {}
 
   private static final SearchQuery ALL =
       new SearchQuery(
           Instant.MIN, Instant.MAX, FeedFilter.all(), /* scans= */ true, /* cursor= */ null);
 
   private final StreamEventStore store;
+  private final Logger progress;
   private final Set<String> knownTypes;
 
-  /** By the first example of each kind. */
-  private final Map<Finding, Long> counts =
+  private final Map<Example, Long> counts =
       new TreeMap<>(
-          Comparator.comparing(Finding::type)
-              .thenComparingInt(Finding::schemaVersion)
-              .thenComparing(Finding::lacksClass));
+          Comparator.comparing(Example::type)
+              .thenComparingInt(Example::schemaVersion)
+              .thenComparing(Example::lacksClass));
 
   private long events;
   private long skipped;
   private int percent;
 
-  private SerializerScan(StreamEventStore store) {
+  private SerializerScan(StreamEventStore store, Logger progress) {
     this.store = store;
+    this.progress = progress;
     this.knownTypes = store.knownTypes().keySet();
   }
 
-  public static CompletionStage<SerializerCheck> run(
-      Config config, Consumer<EventStoreBuilder> setup) {
+  public static CompletionStage<Result> run(
+      Config config, Consumer<EventStoreBuilder> setup, Logger progress) {
     ActorSystem system = ToolSystems.startReadOnly(config);
-    CompletionStage<SerializerCheck> check =
+    CompletionStage<Result> check =
         completedFuture(StoreBuilder.readOnly(Adapter.toTyped(system)))
             .thenCompose(
                 builder -> {
                   setup.accept(builder);
-                  return new SerializerScan((StreamEventStore) builder.start()).checkFrom(ALL);
+                  return new SerializerScan((StreamEventStore) builder.start(), progress)
+                      .checkFrom(ALL);
                 });
     return Stages.translated(
         check
@@ -84,7 +95,7 @@ public final class SerializerScan {
         failure -> Refusals.readFailure(Refusals.ALL_STREAMS, failure));
   }
 
-  private CompletionStage<SerializerCheck> checkFrom(SearchQuery query) {
+  private CompletionStage<Result> checkFrom(SearchQuery query) {
     return store
         .backend()
         .stored()
@@ -94,7 +105,7 @@ public final class SerializerScan {
             next ->
                 next.isPresent()
                     ? checkFrom(ALL.continueFrom(next.get()))
-                    : completedFuture(result()));
+                    : completedFuture(new Result(events, skipped, counts)));
   }
 
   private CompletionStage<Optional<String>> checkPage(
@@ -107,7 +118,7 @@ public final class SerializerScan {
               page.found().forEach(one -> check(ready, one.getKey(), one.getValue()));
               if (page.progress() * 100 >= percent + 1) {
                 percent = (int) (page.progress() * 100);
-                LOG.info("Checked {} events, about {}% of the streams", events, percent);
+                progress.info("Checked {} events, about {}% of the streams", events, percent);
               }
               return page.continueFrom();
             });
@@ -166,24 +177,8 @@ public final class SerializerScan {
     EventData data = event.event().data();
     int schemaVersion = EncryptedForms.jsonVersion(data.payload());
     counts.merge(
-        new Finding(data.type(), schemaVersion, lacksClass, 1, streamId, event.version(), reason),
+        new Example(data.type(), schemaVersion, lacksClass, streamId, event.version(), reason),
         1L,
         Long::sum);
-  }
-
-  private SerializerCheck result() {
-    List<Finding> findings = new ArrayList<>();
-    counts.forEach(
-        (one, count) ->
-            findings.add(
-                new Finding(
-                    one.type(),
-                    one.schemaVersion(),
-                    one.lacksClass(),
-                    count,
-                    one.streamId(),
-                    one.version(),
-                    one.reason())));
-    return new SerializerCheck(events, skipped, findings);
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.internal.eventstore;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
@@ -16,26 +15,33 @@ import java.util.concurrent.CompletionStage;
 
 /** Joins all pages of a stream. It reads through the public calls, so wrappers see each page. */
 public final class WholeStreams {
-  private final EventStore store;
+  /** A store's {@code readStream}. */
+  @FunctionalInterface
+  public interface Pages {
+    CompletionStage<ReadStreamResult> read(
+        String streamId, ReadStreamOptions options, long pageBytes);
+  }
+
+  private final Pages pages;
   private final String streamId;
   private final long maxEvents;
   private final List<StreamDomainEvent<?>> events = new ArrayList<>();
 
-  private WholeStreams(EventStore store, String streamId, long maxEvents) {
-    this.store = store;
+  private WholeStreams(Pages pages, String streamId, long maxEvents) {
+    this.pages = pages;
     this.streamId = streamId;
     this.maxEvents = maxEvents;
   }
 
   /** Is rejected as soon as a page shows that the stream has more than {@code maxEvents}. */
   public static CompletionStage<ReadStreamResult> read(
-      EventStore store, String streamId, long maxEvents) {
-    return Stages.unwrapped(new WholeStreams(store, streamId, maxEvents).readFrom(1));
+      Pages pages, String streamId, long maxEvents) {
+    return Stages.unwrapped(new WholeStreams(pages, streamId, maxEvents).readFrom(1));
   }
 
   private CompletionStage<ReadStreamResult> readFrom(long version) {
-    return store
-        .readStream(streamId, ReadStreamOptions.all().fromVersion(version), StreamPages.PAGE_BYTES)
+    return pages
+        .read(streamId, ReadStreamOptions.all().fromVersion(version), StreamPages.PAGE_BYTES)
         .thenCompose(this::add);
   }
 

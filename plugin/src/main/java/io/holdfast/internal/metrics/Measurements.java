@@ -2,7 +2,6 @@
 package io.holdfast.internal.metrics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.metrics.HoldfastMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Passes the measurements of an actor system's journal, snapshot store and event store to the bound
  * recorders, and remembers the latest problems. While no recorder is bound, a measurement costs the
  * read of one field. An exception from a registry does not fail the measured operation. For
- * Holdfast's own packages; applications use {@link HoldfastMetrics}. Thread-safe.
+ * Holdfast's own packages; applications use {@code HoldfastMetrics}. Thread-safe.
  */
 public final class Measurements implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(Measurements.class);

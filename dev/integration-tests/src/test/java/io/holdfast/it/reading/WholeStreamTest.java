@@ -47,7 +47,7 @@ class WholeStreamTest extends OnBothStores {
     assertThat(read.events()).hasSize(10_001);
     assertThat(read.currentVersion()).isEqualTo(10_001);
     assertThat(read.continueFrom()).isEmpty();
-    assertThat(failure(WholeStreams.read(store, id, 10_000), RejectedException.class))
+    assertThat(failure(WholeStreams.read(store::readStream, id, 10_000), RejectedException.class))
         .hasMessageContainingAll(id, "10,001", "10,000", "streamEvents");
     assertThat(get(store.readWholeStream(type + "|none")).events()).isEmpty();
     failure(store.readWholeStream(""), RejectedException.class);

@@ -14,7 +14,6 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
-import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.holdfast.internal.eventstore.StoreView;
@@ -73,11 +72,12 @@ public final class Wrappers {
         : store.appendBatch(first).thenApply(appended -> Map.of(first.streamId(), appended));
   }
 
-  /** Appends for a caller of typed streams. */
+  /** Appends for a caller of {@code entry}, as {@link #send} does. */
   public static CompletionStage<AppendBatchResult> appendBatch(
-      EventStore store, AppendBatchInput input) {
+      EventStore store, Class<?> entry, AppendBatchInput input) {
     return sendOne(
         store,
+        entry,
         input,
         store::appendBatch,
         result -> new AppendOutcome.Appended(result.events(), result.currentVersion()),
@@ -85,13 +85,15 @@ public final class Wrappers {
   }
 
   /** Like {@link #appendBatch}, with a refusal as a value. */
-  public static CompletionStage<AppendOutcome> tryAppend(EventStore store, AppendBatchInput input) {
-    return sendOne(store, input, store::tryAppend, done -> done, done -> done);
+  public static CompletionStage<AppendOutcome> tryAppend(
+      EventStore store, Class<?> entry, AppendBatchInput input) {
+    return sendOne(store, entry, input, store::tryAppend, done -> done, done -> done);
   }
 
   @SuppressWarnings("ReferenceEquality") // An empty append has an outcome that equals NO_RESULT.
   private static <R> CompletionStage<R> sendOne(
       EventStore store,
+      Class<?> entry,
       AppendBatchInput input,
       Function<AppendBatchInput, CompletionStage<R>> call,
       Function<R, AppendOutcome> asOutcome,
@@ -106,7 +108,7 @@ public final class Wrappers {
                 .thenApply(result -> result == null ? NO_RESULT : asOutcome.apply(result))
                 .thenApply(done -> AppendOutcomes.of(streamOf(done, input), done));
     return Stages.unwrapped(
-        send(store, TypedStreams.class, AppendToStreams.of(input), wrapper)
+        send(store, entry, AppendToStreams.of(input), wrapper)
             .thenApply(AppendOutcomes::ofOnlyStream)
             .thenApply(done -> done == NO_RESULT ? null : asResult.apply(done)));
   }

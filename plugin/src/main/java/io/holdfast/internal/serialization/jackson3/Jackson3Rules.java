@@ -46,8 +46,7 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 final class Jackson3Rules extends SimpleModule {
   private static final long serialVersionUID = 1L;
 
-  private final ForeignAnnotations foreign =
-      new ForeignAnnotations(Jackson.THREE, /* refuses= */ true);
+  private final ForeignAnnotations foreign = ForeignAnnotations.refusing(Jackson.THREE);
   private final OtherNames otherNames = new OtherNames();
   private final List<Language> languagesWithoutModule;
 

@@ -3,7 +3,6 @@ package io.holdfast.internal.serialization.json;
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import io.holdfast.internal.serialization.ObjectFields;
-import io.holdfast.serialization.JsonEventSerializer;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -14,23 +13,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds annotations of the other version of Jackson, which a mapper would ignore. An annotation
  * does not count if its twin of the mapper's version stands beside it. Thread-safe.
  */
 public final class ForeignAnnotations {
-  private static final Logger LOG = LoggerFactory.getLogger(JsonEventSerializer.class);
-
   private final Jackson own;
-  private final boolean refuses;
+  private final @Nullable Logger warnings;
   private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
 
-  /** With {@code refuses}, a finding is an exception; otherwise one warning for its class. */
-  public ForeignAnnotations(Jackson own, boolean refuses) {
+  private ForeignAnnotations(Jackson own, @Nullable Logger warnings) {
     this.own = own;
-    this.refuses = refuses;
+    this.warnings = warnings;
+  }
+
+  /** A finding is an exception. */
+  public static ForeignAnnotations refusing(Jackson own) {
+    return new ForeignAnnotations(own, /* warnings= */ null);
+  }
+
+  /** A finding is one warning for its class. */
+  public static ForeignAnnotations warning(Jackson own, Logger warnings) {
+    return new ForeignAnnotations(own, warnings);
   }
 
   /**
@@ -54,10 +59,10 @@ public final class ForeignAnnotations {
                 own.number,
                 own == Jackson.TWO ? "Jackson3EventSerializer" : "JsonEventSerializer",
                 own.prefix);
-    if (refuses) {
+    if (warnings == null) {
       throw new IllegalArgumentException(message);
     } else if (reported.add(type)) {
-      LOG.warn("{}", message);
+      warnings.warn("{}", message);
     }
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.handler;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
@@ -14,19 +13,13 @@ import io.holdfast.eventstore.subscription.TransactionalFeedHandler;
 import io.holdfast.internal.Clocks;
 import io.holdfast.internal.Stages;
 import io.holdfast.internal.subscription.handler.HandlerCalls.Turn;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Calls the application's handler, after the earlier calls of the instance that a {@link Turn}
- * names. Thread-safe. The static {@link #inParallel} adapts a handler of single events to batches.
+ * names. Thread-safe.
  *
  * @param maxEvents the most stored events of a batch; {@link #ONE_BY_ONE} if the handler gets one
  *     event at a time. Each part of a split event then has a call of its own
@@ -119,43 +112,5 @@ public record EventHandling(
   /** With a callback for erasures: fails if the event was read in clear, but is erased by now. */
   public CompletionStage<Void> requireUnerased(List<FeedEvent> parts) {
     return erasures.map(given -> given.requireUnerased(parts)).orElse(completedFuture(null));
-  }
-
-  /**
-   * Implements {@link FeedBatchHandler#parallel}: streams run at the same time, each in order.
-   * Completes when no call is in progress any more, also after a failure.
-   */
-  public static CompletionStage<?> inParallel(List<FeedEvent> events, FeedEventHandler handler) {
-    Map<String, CompletableFuture<Object>> lastCalls = new HashMap<>();
-    // A call may block, so it must not run on the unknown thread that completes the earlier one.
-    Executor threads = oneAtATime(HandlerCalls.threads());
-    for (FeedEvent event : events) {
-      Callable<CompletionStage<?>> call = () -> handler.handle(event);
-      lastCalls.compute(
-          event.event().streamId(),
-          (stream, earlier) ->
-              earlier == null
-                  ? callHere(call)
-                  : earlier.thenComposeAsync(
-                      done -> callHere(call), earlier.isDone() ? Runnable::run : threads));
-    }
-    return Stages.all(lastCalls.values());
-  }
-
-  /** Keeps a large batch from starting a thread for each stream. */
-  private static Executor oneAtATime(Executor threads) {
-    AtomicReference<CompletionStage<Void>> last = new AtomicReference<>(completedFuture(null));
-    return task -> {
-      CompletableFuture<Void> done = new CompletableFuture<>();
-      requireNonNull(last.getAndSet(done))
-          .thenRunAsync(task, threads)
-          .handle((ran, failure) -> done.complete(null));
-    };
-  }
-
-  private static CompletableFuture<Object> callHere(Callable<CompletionStage<?>> handler) {
-    CompletableFuture<Object> result = new CompletableFuture<>();
-    HandlerCalls.callHere(handler, result);
-    return result;
   }
 }

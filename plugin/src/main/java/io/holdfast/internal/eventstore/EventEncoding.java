@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.holdfast.internal.eventstore;
+
+import io.holdfast.eventstore.EventMetadata;
+import io.holdfast.eventstore.IdGenerator;
+import io.holdfast.eventstore.RejectedException;
+import io.holdfast.internal.eventstore.encryption.WithholdingSerializer;
+import io.holdfast.internal.serialization.ErrorsAsExceptions;
+import io.holdfast.serialization.EventData;
+import io.holdfast.serialization.EventSerializer;
+import io.holdfast.serialization.SerializedPayload;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of serializing an event that an append and a message to a stream share. An event's type
+ * is {@code null} if the serializer should derive it.
+ */
+public record EventEncoding(EventSerializer serializer) {
+  /** Serializes an event for a message to a stream, as an append would. */
+  public EventData forMessage(
+      @Nullable String id,
+      @Nullable String type,
+      Object payload,
+      EventMetadata metadata,
+      Set<String> tags) {
+    if (encrypts(Refusals.ALL_STREAMS, type, payload)) {
+      throw new RejectedException(
+          Refusals.ALL_STREAMS,
+          "this %s belongs to a subject, and a message would store it unencrypted; append it with the EventStore"
+              .formatted(payload.getClass().getName()));
+    }
+    return orRejected(
+        Refusals.ALL_STREAMS,
+        () -> {
+          String named = typeOf(type, payload);
+          return new EventData(
+              id == null ? IdGenerator.randomUuid().nextId() : id,
+              named,
+              serialize(named, payload),
+              MetadataJson.write(metadata),
+              tags);
+        });
+  }
+
+  /** Runs a step that calls the serializer, which may throw any exception. */
+  static <T> T orRejected(String streamId, Callable<T> step) {
+    try {
+      return ErrorsAsExceptions.call(step);
+    } catch (Exception e) {
+      throw rejection(streamId, e);
+    }
+  }
+
+  private static RejectedException rejection(String streamId, Exception reason) {
+    return new RejectedException(
+        streamId,
+        "event for stream '%s' was not taken: %s".formatted(streamId, reason.getMessage()),
+        reason);
+  }
+
+  SerializedPayload serialize(String type, Object payload) {
+    return payload instanceof ImportedJson imported
+        ? imported.storedBy(serializer)
+        : serializer.serialize(type, payload);
+  }
+
+  String typeOf(@Nullable String type, Object payload) {
+    if (type != null) {
+      return type;
+    }
+    return serializer
+        .typeOf(payload)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "it has no type, and %s is not registered with the serializer; give the event a type or register the class"
+                        .formatted(payload.getClass().getName())));
+  }
+
+  /**
+   * Whether an event would be encrypted for a subject.
+   *
+   * @throws RejectedException if its subject cannot be determined
+   */
+  boolean encrypts(String streamId, @Nullable String type, Object payload) {
+    try {
+      return serializer instanceof WithholdingSerializer withSubjects
+          && withSubjects.subjectOf(typeOf(type, payload), payload).isPresent();
+    } catch (RuntimeException e) {
+      throw rejection(streamId, e);
+    }
+  }
+}
