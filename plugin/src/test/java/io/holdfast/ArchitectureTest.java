@@ -46,6 +46,9 @@ class ArchitectureTest {
   private static final String INTERNAL = "io.holdfast.internal..";
   private static final String ANNOTATIONS = "com.google.errorprone.annotations..";
 
+  /** Every other package may use these. */
+  private static final String SHARED = "io.holdfast.internal.[async|errors|memory|criteria]";
+
   /** A user may rely on all that is public outside of {@code internal}, and needs nothing else. */
   @ArchTest
   static final ArchRule PUBLIC_SIGNATURES_NAME_ONLY_PUBLIC_PACKAGES =
@@ -163,7 +166,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "io.holdfast.internal.fence..",
               "io.holdfast.internal.writerlog..",
-              "io.holdfast.internal",
+              SHARED,
               "java..",
               "org.jspecify..",
               ANNOTATIONS);
@@ -176,11 +179,7 @@ class ArchitectureTest {
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "io.holdfast.internal.writerlog..",
-              "io.holdfast.internal",
-              "java..",
-              "org.jspecify..",
-              ANNOTATIONS);
+              "io.holdfast.internal.writerlog..", SHARED, "java..", "org.jspecify..", ANNOTATIONS);
 
   @ArchTest
   static final ArchRule LOCK_KNOWS_NOBODY =
@@ -190,21 +189,24 @@ class ArchitectureTest {
           .should()
           .onlyDependOnClassesThat()
           .resideInAnyPackage(
-              "io.holdfast.internal.lock",
-              "io.holdfast.internal",
-              "java..",
-              "org.jspecify..",
-              ANNOTATIONS);
+              "io.holdfast.internal.lock", SHARED, "java..", "org.jspecify..", ANNOTATIONS);
 
-  /** Every other package may use these classes. */
+  @ArchTest
+  static final ArchRule NO_CLASS_LIES_LOOSE =
+      noClasses()
+          .that()
+          .doNotHaveSimpleName("package-info")
+          .should()
+          .resideInAPackage("io.holdfast.internal");
+
   @ArchTest
   static final ArchRule SHARED_CLASSES_KNOW_NOBODY =
       classes()
           .that()
-          .resideInAPackage("io.holdfast.internal")
+          .resideInAPackage(SHARED)
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("io.holdfast.internal", "java..", "org.jspecify..", ANNOTATIONS);
+          .resideInAnyPackage(SHARED, "java..", "org.jspecify..", ANNOTATIONS);
 
   @ArchTest
   static final ArchRule ONLY_CASSANDRA_KNOWS_THE_DRIVER =

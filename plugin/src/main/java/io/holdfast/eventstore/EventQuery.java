@@ -3,7 +3,7 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.serialization.Utf8Strings;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.DecodedSearch;
 import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;

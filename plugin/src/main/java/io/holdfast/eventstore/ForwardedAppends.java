@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.wrappers.Wrappers;

@@ -3,9 +3,9 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.StreamProperties;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.query.PersistenceIdListings;
 import io.holdfast.query.QueryUnavailableException;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.holdfast.eventstore;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.ReplyFuture;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.ReplyFuture;
+import io.holdfast.internal.async.Stages;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

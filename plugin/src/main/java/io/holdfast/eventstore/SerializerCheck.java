@@ -4,7 +4,7 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.SerializerScan;
 import io.holdfast.serialization.EventSerializer;
 import java.util.ArrayList;

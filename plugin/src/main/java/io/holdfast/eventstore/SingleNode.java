@@ -6,9 +6,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.internal.NoCassandraException;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.NoCassandraException;
 import io.holdfast.internal.serialization.json.JacksonVersions;
 import io.holdfast.internal.settings.ApplicationSettings;
 import io.holdfast.internal.settings.LoneNode;

@@ -4,7 +4,7 @@ package io.holdfast.eventstore;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.EntityTypes;
 import io.holdfast.internal.eventstore.WholeStreams;
 import io.holdfast.internal.eventstore.wrappers.Wrappers;

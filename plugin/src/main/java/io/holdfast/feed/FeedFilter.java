@@ -3,7 +3,7 @@ package io.holdfast.feed;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;

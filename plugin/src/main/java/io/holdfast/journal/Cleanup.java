@@ -3,7 +3,7 @@ package io.holdfast.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.journal.CleanupSteps;
 import io.holdfast.internal.settings.Section;

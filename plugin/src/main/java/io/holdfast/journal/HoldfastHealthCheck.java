@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.journal;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.fitness.Fitness;
 import io.holdfast.internal.journal.HealthCheckSettings;

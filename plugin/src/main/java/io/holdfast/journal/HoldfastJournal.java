@@ -4,7 +4,7 @@ package io.holdfast.journal;
 import static java.util.Objects.requireNonNull;
 
 import com.typesafe.config.Config;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.UnsettledStream;
 import io.holdfast.internal.fitness.SnapshotOrigins;

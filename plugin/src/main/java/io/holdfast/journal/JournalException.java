@@ -3,7 +3,7 @@ package io.holdfast.journal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 
 /**
  * A write, recovery or deletion of events, a snapshot or a durable state failed. Pekko stops a

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.query;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 
 /**
  * A query could not be answered in full. Either Cassandra did not answer, or a writer has been

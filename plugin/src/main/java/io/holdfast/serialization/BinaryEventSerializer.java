@@ -3,7 +3,7 @@ package io.holdfast.serialization;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.serialization.ErrorsAsExceptions;
 import io.holdfast.internal.serialization.StoredJson;
 import io.holdfast.internal.serialization.jackson3.Jackson3Trees;

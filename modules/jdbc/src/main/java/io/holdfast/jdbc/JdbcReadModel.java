@@ -11,7 +11,7 @@ import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.jdbc.JdbcLedgerRows;
 import io.holdfast.internal.subscription.SubscriptionRegistry;

@@ -2,7 +2,7 @@
 package io.holdfast.jdbc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.handler.HandlerCalls;
 import java.sql.Connection;
 import java.sql.SQLException;

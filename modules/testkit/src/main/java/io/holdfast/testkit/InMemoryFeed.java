@@ -7,7 +7,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ForeignOffsetException;
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.SliceOffsets;
 import io.holdfast.internal.feed.search.SearchPage;

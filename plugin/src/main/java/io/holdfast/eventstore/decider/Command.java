@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.EventMetadata;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.ReplyFuture;
+import io.holdfast.internal.async.ReplyFuture;
 import io.holdfast.internal.eventstore.StoreView;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.HeldSubjects;
 import io.holdfast.internal.eventstore.ModelTypes;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.decider;
 
-import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
-import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
+import static io.holdfast.internal.errors.Invariant.AT_MOST_ONCE;
+import static io.holdfast.internal.errors.Invariant.TRUE_ANSWERS;
 
 import io.holdfast.eventstore.AppendBatchResult;
 import io.holdfast.eventstore.ConcurrencyException;
@@ -10,8 +10,8 @@ import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamClosedException;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;
 import java.util.Collection;

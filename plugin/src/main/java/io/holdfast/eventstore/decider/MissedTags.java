@@ -3,7 +3,7 @@ package io.holdfast.eventstore.decider;
 
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.OnceEach;
+import io.holdfast.internal.errors.OnceEach;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

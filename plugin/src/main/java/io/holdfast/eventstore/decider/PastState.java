@@ -13,7 +13,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnreadableEventException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.StreamPages;
 import java.time.Instant;

@@ -13,7 +13,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.wrappers.Wrappers;
 import java.util.ArrayList;

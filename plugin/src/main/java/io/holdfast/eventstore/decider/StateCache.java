@@ -2,8 +2,8 @@
 package io.holdfast.eventstore.decider;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.eventstore.states.HeldState;
+import io.holdfast.internal.memory.RecentEntries;
 import java.util.Map;
 import java.util.Optional;
 

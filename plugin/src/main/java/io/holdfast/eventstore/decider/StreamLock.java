@@ -3,8 +3,8 @@ package io.holdfast.eventstore.decider;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.AdvisoryLock;
 import io.holdfast.internal.eventstore.Destination;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import java.util.List;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.DecidedAll;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.subscription.SubscriptionRegistry;
 import io.holdfast.internal.subscription.control.SubscriptionControl;

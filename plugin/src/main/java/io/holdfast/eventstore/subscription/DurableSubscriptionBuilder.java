@@ -9,7 +9,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.TypedStreams;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.QueryTypes;
 import io.holdfast.internal.serialization.Utf8Strings;

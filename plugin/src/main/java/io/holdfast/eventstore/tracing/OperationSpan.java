@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.eventstore.tracing;
 
-import io.holdfast.internal.ReplyFuture;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.ReplyFuture;
+import io.holdfast.internal.async.Stages;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.context.Context;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.attempt;
 
-import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
+import static io.holdfast.internal.errors.Invariant.AT_MOST_ONCE;
 
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;

@@ -3,7 +3,7 @@ package io.holdfast.internal.attempt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.HeapShare;
+import io.holdfast.internal.memory.HeapShare;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

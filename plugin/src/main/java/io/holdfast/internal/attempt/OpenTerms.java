@@ -2,7 +2,7 @@
 package io.holdfast.internal.attempt;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.HeapShare;
+import io.holdfast.internal.memory.HeapShare;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

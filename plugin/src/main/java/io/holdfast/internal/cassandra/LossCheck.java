@@ -4,12 +4,12 @@ package io.holdfast.internal.cassandra;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.FailureKind;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;
+import io.holdfast.internal.errors.FailureKind;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fitness.KnownWrites.Latest;
 import io.holdfast.internal.fitness.KnownWrites.Logged;

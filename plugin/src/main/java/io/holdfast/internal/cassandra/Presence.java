@@ -3,8 +3,8 @@ package io.holdfast.internal.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.schema.NodeRecord;
 import io.holdfast.internal.cassandra.schema.OtherClusters;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.schema.NodesTable;
 import io.holdfast.internal.cassandra.schema.Schema;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 /**
  * The keys of subjects in a store's keyspace. It connects like {@link CassandraStorage}, and shares
  * its session. Stages complete on the actor system's dispatcher, and fail with a {@link
- * io.holdfast.internal.StorageException}. Nothing blocks.
+ * io.holdfast.internal.errors.StorageException}. Nothing blocks.
  */
 public final class SubjectKeyStorage implements SubjectKeyStore {
   private final CassandraConnection connection;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.stream.Collectors.joining;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.async.SharedRead;
 import io.holdfast.internal.cassandra.schema.DamageRecord;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Entry;
 import io.holdfast.internal.cassandra.schema.DamageRecord.Kind;

@@ -3,7 +3,7 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.failover.ReroutedException;
 import io.holdfast.serialization.EventData;

@@ -6,9 +6,9 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.Turns;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.async.Turns;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

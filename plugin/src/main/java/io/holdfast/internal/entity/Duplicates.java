@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Tells the retry of a stored append from another append that reuses its ids. This keeps {@link
- * io.holdfast.internal.Invariant#AT_MOST_ONCE} for callers that send an append again.
+ * io.holdfast.internal.errors.Invariant#AT_MOST_ONCE} for callers that send an append again.
  *
  * <p>{@link StreamState} has worked out at which versions the append's events would be, had it been
  * stored. Here the events are compared with those that are there. The append is a retry if each

@@ -4,7 +4,7 @@ package io.holdfast.internal.entity;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.fitness.Agreement;
 import io.holdfast.internal.pekko.PluginActors;
 import java.time.Duration;

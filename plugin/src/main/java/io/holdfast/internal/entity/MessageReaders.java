@@ -3,8 +3,8 @@ package io.holdfast.internal.entity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.ExpectedVersion;
-import io.holdfast.internal.OnceEach;
-import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.errors.OnceEach;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.EventSerializer;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.holdfast.internal.entity;
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@
 package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.journal.OwnerRequest;
+import io.holdfast.internal.memory.SizeBound;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 

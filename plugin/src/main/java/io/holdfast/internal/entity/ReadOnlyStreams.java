@@ -10,7 +10,7 @@ import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Call;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.query.StreamReader;

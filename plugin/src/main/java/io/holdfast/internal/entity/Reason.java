@@ -3,7 +3,7 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.ConflictCause;
 import io.holdfast.eventstore.ExpectedVersion;
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.entity;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.WaitingWork;
+import io.holdfast.internal.async.WaitingWork;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

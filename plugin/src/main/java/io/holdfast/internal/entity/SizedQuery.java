@@ -3,7 +3,7 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.failover.Handoffs;
 import io.holdfast.internal.failover.OptionalTask;
 import java.time.Duration;

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import static io.holdfast.internal.Invariant.ONE_OWNER;
-import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
+import static io.holdfast.internal.errors.Invariant.ONE_OWNER;
+import static io.holdfast.internal.errors.Invariant.TRUE_ANSWERS;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Admission;
 import io.holdfast.internal.attempt.Attempt;
 import io.holdfast.internal.attempt.AttemptReply;
@@ -28,6 +27,7 @@ import io.holdfast.internal.entity.StreamPhase.Reading;
 import io.holdfast.internal.entity.StreamPhase.Unloaded;
 import io.holdfast.internal.entity.StreamPhase.Watching;
 import io.holdfast.internal.entity.StreamPhase.Writing;
+import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.failover.LocalStreams;
 import io.holdfast.internal.fitness.Contact;
 import io.holdfast.internal.journal.OwnerAnswer;

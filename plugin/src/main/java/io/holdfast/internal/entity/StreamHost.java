@@ -5,7 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamCommand;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.attempt.Doubts;
 import io.holdfast.internal.attempt.OpenTerms;
 import io.holdfast.internal.failover.Failover;

@@ -4,10 +4,10 @@ package io.holdfast.internal.entity;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.OverloadException;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.OverloadException;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.journal.OwnerAnswer;
 import io.holdfast.internal.journal.OwnerRequest;
 import io.holdfast.serialization.RecordedEvent;

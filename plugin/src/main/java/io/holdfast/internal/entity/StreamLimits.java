@@ -5,7 +5,7 @@ import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.StreamChange;
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.serialization.ContentChecks;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.StoredKey;

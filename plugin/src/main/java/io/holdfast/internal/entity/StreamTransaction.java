@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

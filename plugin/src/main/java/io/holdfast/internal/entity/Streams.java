@@ -6,8 +6,8 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.protocol.AppendAll;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.attempt.Call;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.query.StoredStreams;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.internal.serialization.SubjectKeyStore;
@@ -125,8 +125,8 @@ public interface Streams {
   /**
    * Completes when appends from this node can succeed.
    *
-   * @return fails if they cannot succeed now. The {@link io.holdfast.internal.FailureKind} says
-   *     whether waiting can help
+   * @return fails if they cannot succeed now. The {@link io.holdfast.internal.errors.FailureKind}
+   *     says whether waiting can help
    */
   CompletionStage<Void> ready();
 

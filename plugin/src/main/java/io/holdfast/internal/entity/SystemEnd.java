@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.entity;
 
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.query.StreamReader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -3,8 +3,8 @@ package io.holdfast.internal.entity;
 
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.AttemptReply;
 import java.time.Duration;
 import java.util.UUID;

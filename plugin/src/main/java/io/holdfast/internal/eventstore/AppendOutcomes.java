@@ -7,7 +7,7 @@ import io.holdfast.eventstore.AppendOutcome;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.ForwardingEventStore;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

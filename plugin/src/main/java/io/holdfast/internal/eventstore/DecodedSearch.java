@@ -10,7 +10,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.feed.search.SearchPage;
 import io.holdfast.internal.feed.search.SearchQuery;

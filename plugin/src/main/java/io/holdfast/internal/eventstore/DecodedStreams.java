@@ -15,7 +15,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.KeptEvents;
 import io.holdfast.internal.entity.Streams;

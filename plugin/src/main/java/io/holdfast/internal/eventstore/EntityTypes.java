@@ -3,7 +3,7 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Spelling;
+import io.holdfast.internal.errors.Spelling;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

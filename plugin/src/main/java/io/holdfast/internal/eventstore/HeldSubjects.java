@@ -4,7 +4,7 @@ package io.holdfast.internal.eventstore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.encryption.ErasureNotices;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.holdfast.eventstore.EventQuery;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.RejectedException;
-import io.holdfast.internal.ClassTypes;
+import io.holdfast.internal.criteria.ClassTypes;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypeChange;
 import java.util.Collections;

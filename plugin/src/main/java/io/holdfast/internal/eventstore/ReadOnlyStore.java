@@ -3,7 +3,7 @@ package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.IdGenerator;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.ReadOnlyStreams;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;

@@ -2,10 +2,10 @@
 package io.holdfast.internal.eventstore;
 
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.attempt.Call;
 import java.time.Duration;
 import java.util.Locale;

@@ -5,12 +5,12 @@ import static io.holdfast.internal.eventstore.Refusals.ALL_STREAMS;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.FailureKind;
-import io.holdfast.internal.Retrying;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Retrying;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.errors.FailureKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

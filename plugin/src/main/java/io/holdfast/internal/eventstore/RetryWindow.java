@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.eventstore;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.entity.Streams;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

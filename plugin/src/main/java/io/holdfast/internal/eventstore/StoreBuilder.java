@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.EventStoreBuilder;
 import io.holdfast.eventstore.IdGenerator;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.entity.ActorStreams;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.MessageReaders;

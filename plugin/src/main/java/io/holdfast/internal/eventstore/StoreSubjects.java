@@ -13,7 +13,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.Subjects;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.eventstore.encryption.SubjectEncryption;
 import java.util.Optional;

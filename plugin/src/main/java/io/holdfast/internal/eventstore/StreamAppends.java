@@ -9,7 +9,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.entity.StreamLimits;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.OperationOutcome;

@@ -8,7 +8,7 @@ import io.holdfast.eventstore.ReadConsistency;
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamChange;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.RetryUntilCertain.Answer;
 import java.util.OptionalLong;

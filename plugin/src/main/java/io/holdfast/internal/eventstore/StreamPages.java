@@ -2,10 +2,10 @@
 package io.holdfast.internal.eventstore;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.OnceEach;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.EventStoreSettings.ReadBytes;
 import io.holdfast.internal.entity.Streams;
+import io.holdfast.internal.errors.OnceEach;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
 import java.util.concurrent.CompletionStage;

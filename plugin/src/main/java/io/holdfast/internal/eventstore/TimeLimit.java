@@ -5,7 +5,7 @@ import static io.holdfast.internal.eventstore.Refusals.checked;
 
 import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;

@@ -7,7 +7,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.ReadStreamResult;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.StreamDomainEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

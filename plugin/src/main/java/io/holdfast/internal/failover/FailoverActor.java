@@ -2,7 +2,7 @@
 package io.holdfast.internal.failover;
 
 import io.holdfast.eventstore.protocol.StreamsFailedOver;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
 import io.holdfast.internal.failover.OpenRequests.Request;

@@ -5,7 +5,7 @@ import static io.holdfast.internal.pekko.EndedActors.hasEnded;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.failover.OpenRequests.Request;
 import io.holdfast.internal.pekko.MessageCases;
 import io.holdfast.internal.pekko.PortableCalls;

@@ -4,7 +4,7 @@ package io.holdfast.internal.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.failover.FailoverMessage.Ask;
 import io.holdfast.internal.failover.FailoverMessage.Report;
 import io.holdfast.internal.pekko.MessageCases;

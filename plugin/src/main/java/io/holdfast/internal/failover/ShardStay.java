@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.failover;
 
-import io.holdfast.internal.Backoff;
+import io.holdfast.internal.async.Backoff;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@
  * <p><b>The idea.</b> Each writer numbers the rows of its own log without gaps, so a reader knows
  * when it lacks one. An offset is a position in each log. When a stream moves, its new owner's next
  * row says how far readers must have come in the former owner's log. This keeps {@link
- * io.holdfast.internal.Invariant#WHOLE_FEED} without clocks.
+ * io.holdfast.internal.errors.Invariant#WHOLE_FEED} without clocks.
  *
  * <p><b>An example.</b> A logs event 4 of a stream in its row 7, and its row 8 shows the event as
  * acknowledged. B takes the stream, and logs event 5 in a row that depends on A's position 8. A

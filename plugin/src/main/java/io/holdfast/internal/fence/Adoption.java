@@ -6,8 +6,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.stream.Collectors.toMap;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.writerlog.LogProof;
 import java.time.Duration;
 import java.util.Collection;

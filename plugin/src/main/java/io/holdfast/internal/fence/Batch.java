@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.List;
 import java.util.Set;

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.CommitLog;
 import io.holdfast.internal.writerlog.CopyPlace;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import static io.holdfast.internal.Invariant.ONE_OWNER;
+import static io.holdfast.internal.errors.Invariant.ONE_OWNER;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.writerlog.CommitLog;
 import java.util.List;
 import java.util.Optional;

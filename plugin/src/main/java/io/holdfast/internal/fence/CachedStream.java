@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import static io.holdfast.internal.Invariant.NOTHING_LOST;
-import static io.holdfast.internal.Invariant.NO_LEFTOVERS;
-import static io.holdfast.internal.Invariant.ONE_OWNER;
+import static io.holdfast.internal.errors.Invariant.NOTHING_LOST;
+import static io.holdfast.internal.errors.Invariant.NO_LEFTOVERS;
+import static io.holdfast.internal.errors.Invariant.ONE_OWNER;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

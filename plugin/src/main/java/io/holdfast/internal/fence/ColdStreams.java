@@ -3,8 +3,8 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.fence.LastBatch.Verdict;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.Seal;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.HashMap;

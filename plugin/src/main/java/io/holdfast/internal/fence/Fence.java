@@ -4,12 +4,12 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.GroupCommit;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.GroupCommit;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
+import io.holdfast.internal.errors.StreamTakenException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

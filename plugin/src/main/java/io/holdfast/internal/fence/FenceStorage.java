@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StreamTakenException;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.BatchCopy;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogStorage;

@@ -3,7 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Invariant;
+import io.holdfast.internal.errors.Invariant;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogSearch.Outcome;
 import io.holdfast.internal.writerlog.StoredBatch;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.util.Collection;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import io.holdfast.internal.writerlog.LogSearch;

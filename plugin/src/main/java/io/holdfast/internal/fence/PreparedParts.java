@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.async.DeferredActions;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@
 package io.holdfast.internal.fence;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.GroupCommit;
+import io.holdfast.internal.async.GroupCommit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.writerlog.LogStorage;
 import io.holdfast.internal.writerlog.Seal;
 import java.util.Collections;

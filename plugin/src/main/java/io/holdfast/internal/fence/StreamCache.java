@@ -4,7 +4,7 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import static io.holdfast.internal.Invariant.NOTHING_LOST;
+import static io.holdfast.internal.errors.Invariant.NOTHING_LOST;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

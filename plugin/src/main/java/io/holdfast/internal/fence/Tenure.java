@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import static io.holdfast.internal.Invariant.ONE_OWNER;
+import static io.holdfast.internal.errors.Invariant.ONE_OWNER;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.HeapShare;
+import io.holdfast.internal.memory.HeapShare;
 import io.holdfast.internal.writerlog.CommitLog;
 import java.time.Duration;
 

@@ -11,7 +11,7 @@
  * <em>revocation</em> ({@link Revocation}, {@link Revoker}) in the previous owner's {@link
  * RevocationInbox}. A <em>write</em> ({@link BatchWrite}) stores its rows and then passes the
  * <em>fence</em> ({@link Fence}): one read of the writer's own inbox, which all waiting operations
- * share ({@link io.holdfast.internal.GroupCommit}). Deletions and properties are a {@link
+ * share ({@link io.holdfast.internal.async.GroupCommit}). Deletions and properties are a {@link
  * RowChange}. A stream is <em>in doubt</em> ({@link CachedStream}) while a request to it has no
  * certain outcome; only a claim ends the doubt. {@link SettledReads} reads a stream without its
  * owner.
@@ -33,6 +33,6 @@
 @NullMarked
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.writerlog.CommitLog;
 import org.jspecify.annotations.NullMarked;

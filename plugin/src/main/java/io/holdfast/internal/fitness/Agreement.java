@@ -6,10 +6,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fitness.AgreementRule.Verdict;
 import io.holdfast.internal.fitness.Standing.Listing;
 import io.holdfast.internal.fitness.Standing.Stage;

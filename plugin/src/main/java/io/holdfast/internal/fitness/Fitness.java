@@ -2,8 +2,8 @@
 package io.holdfast.internal.fitness;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.metrics.Measurements;
 import java.util.EnumMap;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.fitness;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.memory.RecentEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

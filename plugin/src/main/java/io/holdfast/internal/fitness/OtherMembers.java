@@ -3,7 +3,7 @@ package io.holdfast.internal.fitness;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.Writer;
 import java.util.Optional;

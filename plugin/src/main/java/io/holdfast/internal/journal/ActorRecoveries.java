@@ -3,7 +3,6 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.OnceEach;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -11,6 +10,7 @@ import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.errors.OnceEach;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.journal.EventWrites.EventRange;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;

@@ -3,12 +3,12 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.Author;
 import io.holdfast.internal.fence.RecoveredStream;
 import java.util.concurrent.CompletionStage;

@@ -2,8 +2,8 @@
 package io.holdfast.internal.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.metrics.Measurements;

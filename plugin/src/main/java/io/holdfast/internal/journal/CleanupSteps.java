@@ -3,7 +3,7 @@ package io.holdfast.internal.journal;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.SnapshotStorage;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.StoreShutdown;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.fence.Writer;

@@ -2,9 +2,9 @@
 package io.holdfast.internal.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.UnsettledStream;
 import io.holdfast.internal.fence.Adoption;
 import java.time.Duration;

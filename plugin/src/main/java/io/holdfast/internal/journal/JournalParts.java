@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.OnceEach;
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.SharedThreads;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.errors.OnceEach;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.summary.BackgroundSummaries;
 import io.holdfast.internal.feed.summary.Summarizer;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.pekko.FailureReplies;
 import io.holdfast.journal.JournalException;
 import io.holdfast.journal.JournalException.Outcome;

@@ -2,9 +2,9 @@
 package io.holdfast.internal.journal;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
 import io.holdfast.internal.fence.RecoveredStream;
+import io.holdfast.internal.memory.RecentEntries;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.memory.SizeBound;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.cassandra.events.KeptDeletions;
@@ -13,6 +12,7 @@ import io.holdfast.internal.fence.Preview;
 import io.holdfast.internal.fence.RecoveredStream;
 import io.holdfast.internal.fence.Writer;
 import io.holdfast.internal.journal.EventWrites.EventRange;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.TimedOperation;
 import io.holdfast.serialization.RecordedEvent;

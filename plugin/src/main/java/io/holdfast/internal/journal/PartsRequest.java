@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.pekko.PluginActors;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.journal.JournalException;
 import io.holdfast.journal.JournalException.Outcome;
 import java.util.concurrent.CompletionStage;

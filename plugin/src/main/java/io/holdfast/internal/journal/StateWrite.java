@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.writerlog.LogEntry;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.OperationOutcome;
 import io.holdfast.internal.metrics.TimedOperation;

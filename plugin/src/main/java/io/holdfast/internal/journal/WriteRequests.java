@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.journal;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.holdfast.internal.lock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.SharedRead;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.SharedRead;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

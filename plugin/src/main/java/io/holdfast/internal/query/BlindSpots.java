@@ -3,7 +3,7 @@ package io.holdfast.internal.query;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.paging.FeedRow;
 import java.time.Instant;

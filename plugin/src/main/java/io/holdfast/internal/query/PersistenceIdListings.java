@@ -3,7 +3,7 @@ package io.holdfast.internal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages;
 import io.holdfast.internal.cassandra.table.PersistenceIdPages.Entry;

@@ -4,9 +4,9 @@ package io.holdfast.internal.query;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Polling;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Polling;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRow;

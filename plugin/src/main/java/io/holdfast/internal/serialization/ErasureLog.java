@@ -4,9 +4,9 @@ package io.holdfast.internal.serialization;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.GroupCommit;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.GroupCommit;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.reserved.ReservedSubjects;
 import java.time.Instant;
 import java.util.Comparator;

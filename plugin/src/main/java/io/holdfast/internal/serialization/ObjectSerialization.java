@@ -4,7 +4,7 @@ package io.holdfast.internal.serialization;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.serialization.SerializationException;
 import java.io.NotSerializableException;
 import java.time.Duration;

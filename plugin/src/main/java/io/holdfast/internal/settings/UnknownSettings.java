@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.settings;
 
-import static io.holdfast.internal.Spelling.distance;
+import static io.holdfast.internal.errors.Spelling.distance;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.InstanceStatus.Lag;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.node.RangeReads;
 import io.holdfast.internal.subscription.reading.Delivery;
 import java.time.Duration;

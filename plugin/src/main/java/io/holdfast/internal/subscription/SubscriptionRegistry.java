@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.holdfast.eventstore.EventStore;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.internal.subscription.handler.EventConsumer;

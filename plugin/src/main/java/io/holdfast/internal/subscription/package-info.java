@@ -8,9 +8,9 @@
  * <p><b>The idea.</b> The slices of the streams are divided among <em>instances</em>. Each runs on
  * one node, and takes one step at a time. It stores an offset only after all events before it were
  * handled or <em>parked</em>, that is, stored for a later replay. So a crash repeats events and
- * skips none, which keeps {@link io.holdfast.internal.Invariant#WHOLE_FEED}. Under the policy
- * {@code parkEvent}, later events of its stream overtake a parked one. A handler with transactions
- * stores the offset together with its effects.
+ * skips none, which keeps {@link io.holdfast.internal.errors.Invariant#WHOLE_FEED}. Under the
+ * policy {@code parkEvent}, later events of its stream overtake a parked one. A handler with
+ * transactions stores the offset together with its effects.
  *
  * <p><b>An example.</b> An instance has reported event 100, has handled 130, and dies. Another node
  * takes the instance's row, and goes on from event 101. If the first node was only frozen, its next

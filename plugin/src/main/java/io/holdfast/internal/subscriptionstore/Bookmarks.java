@@ -4,12 +4,12 @@ package io.holdfast.internal.subscriptionstore;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.memory.RecentEntries;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

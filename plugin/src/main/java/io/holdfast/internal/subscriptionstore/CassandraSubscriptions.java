@@ -5,8 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.schema.SchemaVersion;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow;
@@ -15,6 +13,8 @@ import io.holdfast.internal.cassandra.subscriptions.ParkedEventsTable.ParkedRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionInstancesTable;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionRow;
 import io.holdfast.internal.cassandra.subscriptions.SubscriptionsTable;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.InstanceSlices;

@@ -8,7 +8,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedFilter.SliceRange;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.retries.TooManyTombstonesException;
 import io.holdfast.internal.feed.offset.InstanceSlices;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import io.holdfast.internal.StableHash;
 import java.util.UUID;
 
 /**

@@ -3,7 +3,7 @@ package io.holdfast.internal.writerlog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

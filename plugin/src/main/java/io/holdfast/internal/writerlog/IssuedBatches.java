@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ package io.holdfast.internal.writerlog;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.OneByOne;
+import io.holdfast.internal.async.OneByOne;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

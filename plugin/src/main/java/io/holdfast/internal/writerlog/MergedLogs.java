@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import static io.holdfast.internal.Invariant.TRUE_ANSWERS;
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.TRUE_ANSWERS;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Instant;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 
 import java.time.Instant;
 import java.util.Iterator;

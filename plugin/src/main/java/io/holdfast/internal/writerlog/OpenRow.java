@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.errors.StorageException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import static io.holdfast.internal.Invariant.NOTHING_LOST;
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.NOTHING_LOST;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,8 +4,8 @@ package io.holdfast.internal.writerlog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.writerlog;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;

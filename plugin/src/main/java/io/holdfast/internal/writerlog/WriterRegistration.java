@@ -4,10 +4,10 @@ package io.holdfast.internal.writerlog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.OneByOne;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.OneByOne;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

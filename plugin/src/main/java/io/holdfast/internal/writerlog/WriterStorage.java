@@ -3,7 +3,7 @@ package io.holdfast.internal.writerlog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;

@@ -15,8 +15,8 @@
  * which each stream's batches are in order.
  *
  * <p>This package knows neither Pekko nor Cassandra, nor any other package except the shared
- * classes: storage is {@link LogStorage}, time is {@link io.holdfast.internal.Clocks}. The search
- * in the tests of {@code internal.fence} runs this code, too.
+ * classes: storage is {@link LogStorage}, time is {@link io.holdfast.internal.async.Clocks}. The
+ * search in the tests of {@code internal.fence} runs this code, too.
  */
 @NullMarked
 package io.holdfast.internal.writerlog;

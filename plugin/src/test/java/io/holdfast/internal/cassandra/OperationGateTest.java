@@ -4,8 +4,8 @@ package io.holdfast.internal.cassandra;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.StoreShutdown.OperationGate;
+import io.holdfast.internal.errors.StorageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

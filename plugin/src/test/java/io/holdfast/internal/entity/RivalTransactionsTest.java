@@ -8,7 +8,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.protocol.AppendAll.Part;
 import io.holdfast.eventstore.protocol.StreamCommand;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.failover.ReroutedException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.protocol.StreamReply;
-import io.holdfast.internal.QueryItem;
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.criteria.QueryItem;
 import io.holdfast.internal.eventstore.StreamInfos.Sized;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.query.StreamReader.Page;
 import io.holdfast.internal.query.StreamReader.Range;
 import java.util.ArrayList;

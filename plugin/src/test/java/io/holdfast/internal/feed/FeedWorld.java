@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.summary.Summarizer;
 import io.holdfast.internal.fence.Adoption;

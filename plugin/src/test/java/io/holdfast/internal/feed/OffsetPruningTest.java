@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.selection.EntryFilter;
 import io.holdfast.internal.feed.selection.WantedRow;

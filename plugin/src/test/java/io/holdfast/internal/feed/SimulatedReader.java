@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.FeedWorld.Bug;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.common.FeedSettings;

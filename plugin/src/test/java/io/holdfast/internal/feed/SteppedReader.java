@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.feed.cursor.LogCursor;
 import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.logs.LogCache;

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

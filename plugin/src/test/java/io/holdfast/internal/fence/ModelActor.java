@@ -4,11 +4,11 @@ package io.holdfast.internal.fence;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
-import io.holdfast.internal.StreamTakenException;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
+import io.holdfast.internal.errors.StreamTakenException;
 import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.writerlog.CommitLog;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.RegisteredWriter;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.fence.ModelEvents.Part;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.search.Model.Violation;

@@ -3,7 +3,7 @@ package io.holdfast.internal.fence;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.search.Model.Choice;
 import io.holdfast.internal.search.Model.Violation;

@@ -4,14 +4,14 @@ package io.holdfast.internal.fence;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.ModelEvents.Clearing;
 import io.holdfast.internal.fence.ModelEvents.Pair;
 import io.holdfast.internal.fence.ModelEvents.Row;
 import io.holdfast.internal.fence.ModelEvents.Slice;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.search.Model.Violation;
 import io.holdfast.internal.writerlog.AdoptionPlace;
 import io.holdfast.internal.writerlog.CommitLog;

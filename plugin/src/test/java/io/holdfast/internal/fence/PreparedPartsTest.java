@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.async.DeferredActions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

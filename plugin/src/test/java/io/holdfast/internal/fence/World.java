@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.fence;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.fence.ModelStorage.Request;
 import io.holdfast.internal.search.Model;
 import java.time.Duration;

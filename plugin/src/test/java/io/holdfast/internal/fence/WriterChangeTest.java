@@ -6,10 +6,10 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
+import io.holdfast.internal.memory.SizeBound;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

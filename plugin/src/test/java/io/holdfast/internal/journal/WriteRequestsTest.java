@@ -7,8 +7,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.pekko.WriteRequest;
 import io.holdfast.internal.settings.Section;
 import io.holdfast.journal.JournalException;

@@ -3,8 +3,8 @@ package io.holdfast.internal.lock;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.lock.StoreLock.Registration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,9 +4,9 @@ package io.holdfast.internal.writerlog;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.search.Model;
 import java.time.Duration;
 import java.time.Instant;

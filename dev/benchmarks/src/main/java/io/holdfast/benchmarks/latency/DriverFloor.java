@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import io.holdfast.benchmarks.database.Contact;
 import io.holdfast.benchmarks.harness.Figures;
 import io.holdfast.benchmarks.load.EventWriter;
-import io.holdfast.internal.GroupCommit;
+import io.holdfast.internal.async.GroupCommit;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Locale;

@@ -9,7 +9,7 @@ import io.holdfast.benchmarks.database.RequestCount;
 import io.holdfast.benchmarks.load.EventWriter;
 import io.holdfast.benchmarks.subject.HoldfastNode;
 import io.holdfast.benchmarks.subject.WriterSystem;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.logs.LogQueries;

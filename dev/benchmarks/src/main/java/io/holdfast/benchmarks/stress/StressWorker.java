@@ -14,7 +14,7 @@ import io.holdfast.benchmarks.subject.ColdNode;
 import io.holdfast.benchmarks.subject.Site;
 import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -17,7 +17,7 @@ import io.holdfast.eventstore.decider.Decided;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.JsonEventSerializer;
 import java.util.ArrayList;

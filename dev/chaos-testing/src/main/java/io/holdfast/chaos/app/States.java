@@ -5,7 +5,7 @@ import io.holdfast.chaos.history.Event;
 import io.holdfast.chaos.history.Operation;
 import io.holdfast.chaos.history.Outcome;
 import io.holdfast.chaos.history.Result;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.journal.StaleRevisionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;

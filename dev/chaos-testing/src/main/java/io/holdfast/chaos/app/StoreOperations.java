@@ -26,7 +26,7 @@ import io.holdfast.eventstore.StreamMetadata;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.subscription.NotHandledException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -28,7 +28,7 @@ import io.holdfast.eventstore.decider.Commands;
 import io.holdfast.eventstore.decider.StatePolicy;
 import io.holdfast.eventstore.decider.StateSnapshots;
 import io.holdfast.eventstore.decider.StreamDecider;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.it.fixtures.Wrapper;
 import io.holdfast.it.fixtures.compat.FormerCalls;
 import io.holdfast.test.Patience;

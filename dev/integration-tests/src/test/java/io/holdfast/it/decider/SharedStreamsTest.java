@@ -15,7 +15,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.decider.CommandService;
 import io.holdfast.eventstore.decider.Decided;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.it.decider.CourseSubscriptionsTest.CourseDefined;
 import io.holdfast.it.decider.CourseSubscriptionsTest.CourseEvent;
 import io.holdfast.it.decider.CourseSubscriptionsTest.Enrolment;

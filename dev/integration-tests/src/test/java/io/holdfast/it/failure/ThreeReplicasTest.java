@@ -20,7 +20,7 @@ import io.holdfast.embedded.EmbeddedCassandraCluster;
 import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.writerlog.CommitLog;

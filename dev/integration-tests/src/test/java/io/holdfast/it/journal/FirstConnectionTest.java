@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.CassandraStorage;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.it.fixtures.CqlGate;
 import io.holdfast.it.fixtures.JournalSystem;
 import io.holdfast.it.fixtures.Keyspaces;

@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Revocation;
 import io.holdfast.internal.fence.Writer;

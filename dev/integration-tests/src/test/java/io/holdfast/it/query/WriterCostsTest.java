@@ -9,10 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRow;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.fence.Batch;
 import io.holdfast.internal.fence.Writer;

@@ -31,7 +31,7 @@ import io.holdfast.eventstore.decider.StreamDecider;
 import io.holdfast.eventstore.subscription.DurableSubscription;
 import io.holdfast.eventstore.tracing.TracingEventStore;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.EventStoreSettings;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.StoreBuilder;

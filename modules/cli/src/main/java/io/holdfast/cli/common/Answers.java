@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.cli.common;
 
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CancellationException;

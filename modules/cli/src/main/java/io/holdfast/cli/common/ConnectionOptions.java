@@ -124,7 +124,7 @@ public final class ConnectionOptions {
    * Connects.
    *
    * @throws IllegalArgumentException if an option or the configuration is wrong
-   * @throws io.holdfast.internal.StorageException if Cassandra cannot be reached
+   * @throws io.holdfast.internal.errors.StorageException if Cassandra cannot be reached
    */
   public KeyspaceReader open() {
     return KeyspaceReader.open(config(), store);

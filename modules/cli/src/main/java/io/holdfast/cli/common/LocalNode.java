@@ -4,7 +4,7 @@ package io.holdfast.cli.common;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.LockHolder;
 import io.holdfast.internal.cassandra.SnapshotStorage;

@@ -2,10 +2,10 @@
 package io.holdfast.cli.common;
 
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.table.TableScan;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.fence.StreamOwnership;
 import java.time.Duration;
 import java.util.Collection;

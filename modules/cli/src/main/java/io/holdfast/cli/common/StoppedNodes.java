@@ -3,8 +3,8 @@ package io.holdfast.cli.common;
 
 import io.holdfast.cli.keyspace.AllReplicas;
 import io.holdfast.cli.keyspace.ExclusiveUse;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.log.WriterRow;
+import io.holdfast.internal.errors.StorageException;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;

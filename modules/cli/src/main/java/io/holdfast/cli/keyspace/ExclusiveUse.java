@@ -6,7 +6,7 @@ import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.typesafe.config.Config;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import io.holdfast.internal.cassandra.log.WritersTable;
 import io.holdfast.internal.cassandra.retries.Failures;
@@ -31,7 +31,7 @@ import java.util.function.BiFunction;
 /**
  * Finds the running nodes of a store, and keeps nodes out with its {@link StoreLock}. Methods
  * block. They throw an {@link IllegalArgumentException} for a refusal, and a {@link
- * io.holdfast.internal.StorageException} if Cassandra does not answer.
+ * io.holdfast.internal.errors.StorageException} if Cassandra does not answer.
  *
  * <p>It sends its requests to {@linkplain #of(AllReplicas) all replicas}, or at quorum: through
  * {@linkplain #of(KeyspaceReader) a reader}, or in a session that a static method opens for itself.

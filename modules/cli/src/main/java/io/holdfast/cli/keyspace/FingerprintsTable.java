@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.retries.Failures;

@@ -4,7 +4,7 @@ package io.holdfast.cli.keyspace;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.List;
 

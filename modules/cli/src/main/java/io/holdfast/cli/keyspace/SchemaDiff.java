@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.typesafe.config.Config;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.events.EventsTable;
 import io.holdfast.internal.cassandra.schema.Addition;
 import io.holdfast.internal.cassandra.schema.LiveSchema;
@@ -101,7 +101,7 @@ public final class SchemaDiff {
    *     replace those in it
    * @param store the path of the store's sections there
    * @throws IllegalArgumentException if the configuration is wrong
-   * @throws io.holdfast.internal.StorageException if Cassandra cannot be reached
+   * @throws io.holdfast.internal.errors.StorageException if Cassandra cannot be reached
    */
   public static List<Difference> read(Config config, String store) {
     CassandraSettings given = CassandraSettings.of(config, store);
@@ -130,7 +130,7 @@ public final class SchemaDiff {
    *
    * @param differences all have a statement
    * @throws IllegalArgumentException if Cassandra refuses a statement
-   * @throws io.holdfast.internal.StorageException if Cassandra cannot be reached
+   * @throws io.holdfast.internal.errors.StorageException if Cassandra cannot be reached
    */
   public static void remove(Config config, String store, List<Difference> differences) {
     CassandraSettings given = CassandraSettings.of(config, store);

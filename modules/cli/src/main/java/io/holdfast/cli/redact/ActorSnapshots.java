@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import io.holdfast.cli.common.LocalNode;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.snapshots.SnapshotCriteria;
 import io.holdfast.internal.cassandra.snapshots.SnapshotRow;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.util.Map;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.common.Reads;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import java.time.Instant;
 import java.util.Locale;
 

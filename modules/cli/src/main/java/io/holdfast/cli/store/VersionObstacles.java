@@ -4,7 +4,7 @@ package io.holdfast.cli.store;
 import io.holdfast.cli.common.Answers;
 import io.holdfast.cli.common.WriterState;
 import io.holdfast.cli.keyspace.EarlierBuilds;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.WriterRow;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,9 +3,9 @@ package io.holdfast.cli.stream;
 
 import io.holdfast.cli.common.Reads;
 import io.holdfast.cli.keyspace.StoredEvent;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.events.Partitions;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 

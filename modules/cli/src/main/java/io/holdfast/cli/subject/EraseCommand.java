@@ -8,7 +8,7 @@ import io.holdfast.cli.common.KeyspaceCommand;
 import io.holdfast.cli.common.LocalNode;
 import io.holdfast.cli.common.Printable;
 import io.holdfast.cli.keyspace.KeyspaceReader;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.serialization.ErasureLog;
 import io.holdfast.internal.serialization.StoredKey;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.holdfast.cli.common.Answers;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 

@@ -70,7 +70,7 @@ public final class Verification {
   /**
    * Runs all passes, or those that the checkpoint has left. Blocks.
    *
-   * @throws io.holdfast.internal.StorageException if Cassandra stays unavailable
+   * @throws io.holdfast.internal.errors.StorageException if Cassandra stays unavailable
    */
   public Report run() {
     long began = System.nanoTime();

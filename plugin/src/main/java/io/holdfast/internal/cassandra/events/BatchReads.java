@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.fence.Author;
 import io.holdfast.internal.fence.StreamOwnership;
 import io.holdfast.internal.fence.Tail;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.writerlog.StoredBatch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.events;
 
-import io.holdfast.internal.DamageException;
+import io.holdfast.internal.errors.DamageException;
 import java.util.Optional;
 
 /**

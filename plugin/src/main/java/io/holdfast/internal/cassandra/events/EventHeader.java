@@ -3,8 +3,8 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.events.EventRow.ActorEvent;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

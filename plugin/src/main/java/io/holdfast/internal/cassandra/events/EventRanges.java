@@ -2,7 +2,7 @@
 package io.holdfast.internal.cassandra.events;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.table.PageSize;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -115,7 +115,7 @@ public final class EventRanges {
         one.largestBytes());
   }
 
-  /** Fails with a {@link io.holdfast.internal.StorageException}. */
+  /** Fails with a {@link io.holdfast.internal.errors.StorageException}. */
   public CompletionStage<Found> read() {
     sendOrFinish();
     return result;

@@ -3,10 +3,10 @@ package io.holdfast.internal.cassandra.events;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.SizeBound;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.fence.Author;
 import io.holdfast.internal.fence.Batch;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.serialization.ObjectSerialization;
 import io.holdfast.internal.serialization.SerializedObject;
 import io.holdfast.serialization.EventData;

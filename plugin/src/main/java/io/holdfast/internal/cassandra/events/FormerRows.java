@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.SizeBound;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.ObjectColumns;
+import io.holdfast.internal.memory.SizeBound;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.cassandra.events;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.QueryItem;
+import io.holdfast.internal.criteria.QueryItem;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;

@@ -12,14 +12,14 @@ import static io.holdfast.internal.cassandra.log.CommitLogKeys.summaryTo;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.StableHash;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.writerlog.BatchPointer;
 import io.holdfast.internal.writerlog.LogRow;
+import io.holdfast.internal.writerlog.StableHash;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -66,7 +66,7 @@ public final class ReadAhead<T> implements AutoCloseable {
 
   /**
    * Releases the page in use, and reads the next one that has items; empty at the end. Fails with a
-   * {@link io.holdfast.internal.StorageException}.
+   * {@link io.holdfast.internal.errors.StorageException}.
    */
   public CompletionStage<Optional<List<T>>> next() {
     release();

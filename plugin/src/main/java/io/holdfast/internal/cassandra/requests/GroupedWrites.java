@@ -3,10 +3,10 @@ package io.holdfast.internal.cassandra.requests;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
-import io.holdfast.internal.DeferredActions;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.DeferredActions;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
+import io.holdfast.internal.errors.StorageException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.requests;
 
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.time.Duration;
 import java.util.ArrayList;

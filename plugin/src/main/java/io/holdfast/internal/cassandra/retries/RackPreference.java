@@ -5,7 +5,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.time.Duration;
 import java.util.HashSet;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.cassandra.schema;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.schema.SchemaCheck.Truncation;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.cassandra.states.SubjectKeysTable;

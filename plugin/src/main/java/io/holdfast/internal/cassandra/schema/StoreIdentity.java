@@ -3,9 +3,9 @@ package io.holdfast.internal.cassandra.schema;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.schema;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import io.holdfast.internal.reserved.SettingsKeys;

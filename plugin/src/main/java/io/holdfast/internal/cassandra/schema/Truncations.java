@@ -6,8 +6,8 @@ import static java.util.stream.Collectors.toSet;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.startup.SetupRequests;
 import java.nio.ByteBuffer;
 import java.time.Duration;

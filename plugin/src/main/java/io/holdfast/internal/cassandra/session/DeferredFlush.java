@@ -2,7 +2,7 @@
 package io.holdfast.internal.cassandra.session;
 
 import com.datastax.oss.driver.internal.core.channel.WriteCoalescer;
-import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.async.DeferredActions;
 import io.netty.channel.Channel;
 import java.util.concurrent.RejectedExecutionException;
 

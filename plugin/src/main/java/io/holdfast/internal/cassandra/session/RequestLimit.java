@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.session;
 import com.datastax.oss.driver.api.core.RequestThrottlingException;
 import com.datastax.oss.driver.api.core.session.throttling.Throttled;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Turns;
+import io.holdfast.internal.async.Turns;
 import java.util.Locale;
 
 /**

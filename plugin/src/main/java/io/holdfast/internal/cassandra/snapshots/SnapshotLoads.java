@@ -4,7 +4,6 @@ package io.holdfast.internal.cassandra.snapshots;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.DamageException;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
@@ -12,6 +11,7 @@ import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.ChecksumIds;
 import io.holdfast.internal.cassandra.table.Columns;
 import io.holdfast.internal.cassandra.table.LargestLately;
+import io.holdfast.internal.errors.DamageException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

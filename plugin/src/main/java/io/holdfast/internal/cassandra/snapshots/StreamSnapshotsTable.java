@@ -10,7 +10,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
@@ -23,6 +22,7 @@ import io.holdfast.internal.cassandra.table.ObjectColumns;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.serialization.SerializedSnapshot;
 import io.holdfast.serialization.SerializedPayload;
 import java.nio.ByteBuffer;

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.requests.GroupedReads;
 import io.holdfast.internal.cassandra.requests.GroupedWrites;
 import io.holdfast.internal.cassandra.requests.Requests;
@@ -19,6 +18,7 @@ import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TableStatement;
 import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.serialization.StoredKey;
 import java.time.Instant;
 import java.util.List;

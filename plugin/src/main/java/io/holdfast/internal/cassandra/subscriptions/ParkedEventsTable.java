@@ -7,13 +7,13 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.retries.Failures;
 import io.holdfast.internal.cassandra.retries.TooManyTombstonesException;
 import io.holdfast.internal.cassandra.table.Statements;
 import io.holdfast.internal.cassandra.table.TableDefinition;
 import io.holdfast.internal.cassandra.table.TableStatement;
+import io.holdfast.internal.errors.StorageException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
-import io.holdfast.internal.GroupCommit;
+import io.holdfast.internal.async.GroupCommit;
 import io.holdfast.internal.cassandra.requests.Requests;
 import io.holdfast.internal.cassandra.subscriptions.InstanceRow.Progress;
 import io.holdfast.internal.cassandra.table.LargestLately;

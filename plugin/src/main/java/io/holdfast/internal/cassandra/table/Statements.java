@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.table;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.session.CassandraSettings;
 import java.util.ArrayList;
 import java.util.List;

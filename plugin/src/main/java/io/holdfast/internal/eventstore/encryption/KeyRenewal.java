@@ -4,8 +4,8 @@ package io.holdfast.internal.eventstore.encryption;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.SharedThreads;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.SharedThreads;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.serialization.StoredKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

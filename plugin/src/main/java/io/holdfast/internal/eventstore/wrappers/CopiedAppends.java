@@ -16,7 +16,7 @@ import io.holdfast.eventstore.ReadStreamOptions;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.StreamPages;

@@ -14,7 +14,7 @@ import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.WriteStatus;
 import io.holdfast.eventstore.decider.CommandRefusedException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.Refusals;

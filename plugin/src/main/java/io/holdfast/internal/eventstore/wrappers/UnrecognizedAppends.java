@@ -13,7 +13,7 @@ import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.WriteStatus;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
 import java.util.ArrayList;
 import java.util.Collections;

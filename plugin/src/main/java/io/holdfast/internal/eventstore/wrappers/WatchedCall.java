@@ -6,7 +6,7 @@ import io.holdfast.eventstore.AppendBatchInput;
 import io.holdfast.eventstore.AppendToStreams;
 import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ForwardingEventStore.Append;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
 import io.holdfast.internal.eventstore.AppendWatcher;
 import io.holdfast.internal.eventstore.StoreView;

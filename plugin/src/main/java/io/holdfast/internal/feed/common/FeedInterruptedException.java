@@ -2,7 +2,7 @@
 package io.holdfast.internal.feed.common;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.errors.StorageException;
 
 /**
  * A read of the logs has failed, and all events that were read before have been emitted. So the

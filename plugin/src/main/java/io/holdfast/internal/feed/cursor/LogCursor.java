@@ -3,11 +3,11 @@ package io.holdfast.internal.feed.cursor;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.common.FeedSettings;
 import io.holdfast.internal.feed.common.WaitListener;

@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.UsedPart;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.cursor;
 
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.RecentEntries;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.internal.feed.common.WaitListener;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.feed.offset.LogPositions;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.holdfast.internal.feed.cursor;
 
 import static java.util.Objects.requireNonNull;
 
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.order.LogMerge;
 import io.holdfast.internal.feed.selection.AwaitedEntries;

@@ -3,8 +3,8 @@ package io.holdfast.internal.feed.fetch;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.events.EventRanges;
 import io.holdfast.internal.cassandra.events.EventRanges.Found;

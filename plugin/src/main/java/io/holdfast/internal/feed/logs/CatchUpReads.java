@@ -4,8 +4,8 @@ package io.holdfast.internal.feed.logs;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.feed.common.SharedPages;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;

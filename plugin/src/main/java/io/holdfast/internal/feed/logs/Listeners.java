@@ -2,7 +2,7 @@
 package io.holdfast.internal.feed.logs;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -3,9 +3,9 @@ package io.holdfast.internal.feed.logs;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.common.FeedSettings;
 import io.holdfast.internal.writerlog.RegisteredWriter;
 import java.time.Duration;

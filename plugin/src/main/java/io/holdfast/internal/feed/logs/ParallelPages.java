@@ -3,10 +3,10 @@ package io.holdfast.internal.feed.logs;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.cassandra.log.CommitLogTable;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.cassandra.log.LogPage;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.order;
 
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 
 import io.holdfast.internal.feed.offset.DecidedRow;
 import io.holdfast.internal.feed.offset.EntryPlace;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.feed.paging;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.memory.ReadAhead;
 import io.holdfast.internal.cassandra.memory.ReadBudget;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;

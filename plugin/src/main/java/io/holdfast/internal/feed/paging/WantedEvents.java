@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.datastax.oss.driver.api.core.session.Request;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.cassandra.events.EventPages;
 import io.holdfast.internal.cassandra.events.EventRanges.Found;
 import io.holdfast.internal.cassandra.log.Lanes;

@@ -3,7 +3,7 @@ package io.holdfast.internal.feed.search;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.log.WriterRow;

@@ -4,7 +4,7 @@ package io.holdfast.internal.feed.search;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.feed.logs.LogQueries;
 import io.holdfast.internal.feed.search.SearchCursor.LogRange;

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.feed.ExpiredOffsetException;
 import io.holdfast.feed.ForeignOffsetException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.EntryPlace;
 import io.holdfast.internal.feed.offset.FeedPosition;

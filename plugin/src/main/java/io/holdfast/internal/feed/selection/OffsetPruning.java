@@ -4,11 +4,11 @@ package io.holdfast.internal.feed.selection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.order.ReadingPositions;

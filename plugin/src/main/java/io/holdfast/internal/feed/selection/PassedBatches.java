@@ -4,8 +4,8 @@ package io.holdfast.internal.feed.selection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.feed.logs.LogCache;
 import io.holdfast.internal.feed.offset.LogPositions;
 import io.holdfast.internal.feed.summary.SoughtKeys;

@@ -2,9 +2,9 @@
 package io.holdfast.internal.feed.selection;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.RecentEntries;
 import io.holdfast.internal.feed.offset.UsedPart;
 import io.holdfast.internal.feed.summary.SoughtKeys;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.metrics.Measurements;
 import io.holdfast.internal.metrics.Quantity;
 import io.holdfast.internal.writerlog.LogEntry;

@@ -2,7 +2,7 @@
 package io.holdfast.internal.feed.start;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.common.FeedInterruptedException;
 import io.holdfast.internal.feed.logs.FeedRange;
 import io.holdfast.internal.feed.logs.FeedSnapshot;

@@ -4,8 +4,7 @@ package io.holdfast.internal.feed.start;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Stages;
-import io.holdfast.internal.StorageException;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.Tables;
 import io.holdfast.internal.cassandra.events.EventRow;
@@ -14,6 +13,7 @@ import io.holdfast.internal.cassandra.events.StoredStream;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
 import io.holdfast.internal.cassandra.table.TableScan;
 import io.holdfast.internal.cassandra.table.TokenRange;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.internal.feed.offset.StreamPlace;
 import io.holdfast.internal.fence.Decision;
 import io.holdfast.internal.fence.Revocation;

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.events.EventRow;
 import io.holdfast.internal.feed.common.WaitListener;
 import io.holdfast.internal.feed.cursor.LogCursor;

@@ -4,9 +4,9 @@ package io.holdfast.internal.feed.summary;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.StoredSummary;
+import io.holdfast.internal.errors.DamageException;
 import io.holdfast.internal.writerlog.LogReads;
 import io.holdfast.internal.writerlog.LogRow;
 import java.util.List;

@@ -2,8 +2,8 @@
 package io.holdfast.internal.feed.summary;
 
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.StableHash;
 import io.holdfast.internal.writerlog.LogEntry;
+import io.holdfast.internal.writerlog.StableHash;
 import java.util.function.LongConsumer;
 
 /** The keys under which a summary lists an entry's row. They are part of the storage format. */

@@ -3,16 +3,16 @@ package io.holdfast.internal.feed.verdicts;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.RecentEntries;
-import io.holdfast.internal.SharedRead;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.SharedRead;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.log.Lanes;
 import io.holdfast.internal.feed.common.SharedPages;
 import io.holdfast.internal.fence.EntryResolver;
 import io.holdfast.internal.fence.EntryResolver.Verdict;
 import io.holdfast.internal.fence.FenceStorage;
+import io.holdfast.internal.memory.RecentEntries;
 import io.holdfast.internal.writerlog.LogEntry;
 import io.holdfast.internal.writerlog.LogRow;
 import java.time.Duration;

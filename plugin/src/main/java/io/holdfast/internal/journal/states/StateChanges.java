@@ -4,7 +4,7 @@ package io.holdfast.internal.journal.states;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.cassandra.states.DurableStateRow;
 import io.holdfast.internal.feed.Feed;
 import io.holdfast.internal.feed.offset.FeedPosition;

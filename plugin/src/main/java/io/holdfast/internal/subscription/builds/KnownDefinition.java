@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.builds;
 
-import io.holdfast.internal.SharedRead;
+import io.holdfast.internal.async.SharedRead;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Subscription;
 import java.util.Objects;

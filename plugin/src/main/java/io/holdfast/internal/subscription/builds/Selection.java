@@ -13,7 +13,7 @@ import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.entity.Streams;
 import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.subscription.handler.EventConsumer;

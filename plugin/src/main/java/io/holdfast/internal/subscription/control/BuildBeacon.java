@@ -2,7 +2,7 @@
 package io.holdfast.internal.subscription.control;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.LoopActor.Message;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.holdfast.internal.subscription.control;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscription.EventLoop;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.operations.RequestReceiver;

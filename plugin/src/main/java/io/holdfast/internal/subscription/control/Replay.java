@@ -8,7 +8,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscription.handler.FailureText;

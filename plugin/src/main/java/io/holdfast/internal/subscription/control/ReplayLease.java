@@ -4,12 +4,12 @@ package io.holdfast.internal.subscription.control;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.holdfast.eventstore.UnavailableException;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.Polling;
-import io.holdfast.internal.Retrying;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.async.Polling;
+import io.holdfast.internal.async.Retrying;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;

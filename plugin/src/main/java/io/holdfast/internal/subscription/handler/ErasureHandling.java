@@ -9,7 +9,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.subscription.FeedBatch.OffsetChange;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.Destination;
 import io.holdfast.internal.eventstore.StoreSubjects;
 import io.holdfast.internal.eventstore.encryption.SubjectKeys;

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.SharedThreads;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.SharedThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

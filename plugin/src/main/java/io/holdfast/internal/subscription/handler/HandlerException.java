@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.ParkEventException;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.serialization.WithheldFailures;
 import java.util.List;
 import java.util.Optional;

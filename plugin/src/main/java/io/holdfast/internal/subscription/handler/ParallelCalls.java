@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedEventHandler;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.serialization.ErasureLog.Cursor;
 import io.holdfast.internal.serialization.ErasureLog.Entry;
 import io.holdfast.internal.subscription.handler.ErasureHandling;

@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.instance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.instance.InstanceInput.Signal;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.instance;
 
-import static io.holdfast.internal.Invariant.AT_MOST_ONCE;
-import static io.holdfast.internal.Invariant.WHOLE_FEED;
+import static io.holdfast.internal.errors.Invariant.AT_MOST_ONCE;
+import static io.holdfast.internal.errors.Invariant.WHOLE_FEED;
 import static java.util.Objects.requireNonNull;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;

@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Polling;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Polling;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.reserved.ParkedEventsKeys;
 import io.holdfast.internal.subscription.handler.LedgerRows;
 import io.holdfast.internal.subscriptionstore.Retirement;

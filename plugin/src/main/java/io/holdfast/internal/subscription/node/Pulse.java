@@ -2,8 +2,8 @@
 package io.holdfast.internal.subscription.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package io.holdfast.internal.subscription.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Clocks.Moment;
-import io.holdfast.internal.RecentEntries;
+import io.holdfast.internal.async.Clocks.Moment;
+import io.holdfast.internal.memory.RecentEntries;
 import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;

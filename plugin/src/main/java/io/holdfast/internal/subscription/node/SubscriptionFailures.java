@@ -7,8 +7,8 @@ import io.holdfast.eventstore.OverloadedException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.DamageException;
-import io.holdfast.internal.FailureKind;
+import io.holdfast.internal.errors.DamageException;
+import io.holdfast.internal.errors.FailureKind;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 
 /** Converts failures of operations on a subscription to the exceptions of the event store. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.node;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.metrics.Problem;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;
 import java.util.UUID;

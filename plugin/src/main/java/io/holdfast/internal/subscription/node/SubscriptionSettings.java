@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.subscription.node;
 
-import io.holdfast.internal.Backoff;
+import io.holdfast.internal.async.Backoff;
 import io.holdfast.internal.settings.Section;
 import java.time.Duration;
 

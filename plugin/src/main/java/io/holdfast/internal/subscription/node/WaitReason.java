@@ -4,7 +4,7 @@ package io.holdfast.internal.subscription.node;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.builds.Selection;
 import io.holdfast.internal.subscriptionstore.ParkedRows;
 import java.util.ArrayList;

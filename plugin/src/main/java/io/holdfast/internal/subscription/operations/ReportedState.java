@@ -2,7 +2,7 @@
 package io.holdfast.internal.subscription.operations;
 
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore.Progress;
 import java.time.Duration;

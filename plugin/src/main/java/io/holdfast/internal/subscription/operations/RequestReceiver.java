@@ -3,10 +3,10 @@ package io.holdfast.internal.subscription.operations;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Polling;
-import io.holdfast.internal.Retrying;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Polling;
+import io.holdfast.internal.async.Retrying;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.builds.Build;
 import io.holdfast.internal.subscription.node.LocalSubscription;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;

@@ -8,7 +8,7 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Backoff;
+import io.holdfast.internal.async.Backoff;
 import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;

@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.InstanceStatus.State;
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Polling;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Polling;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.node.SubscriptionFailures;
 import io.holdfast.internal.subscription.node.SubscriptionSettings;
 import io.holdfast.internal.subscriptionstore.SubscriptionStore;

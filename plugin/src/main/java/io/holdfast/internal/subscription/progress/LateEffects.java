@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.subscription.FeedBatchHandler;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.handler.ErasureHandling;
 import io.holdfast.internal.subscription.handler.FailureText;
 import io.holdfast.internal.subscription.handler.HandlerCalls;

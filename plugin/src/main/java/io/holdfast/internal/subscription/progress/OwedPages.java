@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.feed.FeedOffset;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.reserved.ParkedEventsKeys;
 import io.holdfast.internal.subscription.handler.OwedAnnotation;
 import io.holdfast.internal.subscription.node.LocalSubscription;

@@ -6,7 +6,7 @@ import io.holdfast.eventstore.FeedEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.pekko.PortableCalls;
 import io.holdfast.internal.query.MapConcat;
 import io.holdfast.internal.subscription.handler.EventHandling;

@@ -4,7 +4,7 @@ package io.holdfast.internal.cassandra.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.holdfast.internal.SizeBound;
+import io.holdfast.internal.memory.SizeBound;
 import io.holdfast.internal.serialization.SerializedObject;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.holdfast.internal.cassandra.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.QueryItem;
+import io.holdfast.internal.criteria.QueryItem;
 import io.holdfast.serialization.EventData;
 import io.holdfast.serialization.SerializedPayload;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.holdfast.internal.cassandra.memory;
 
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Holder;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.errors.StorageException;
 import java.time.Duration;
 
 /** Reads that were refused for want of room. */

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.session.Request;
-import io.holdfast.internal.OverloadException;
-import io.holdfast.internal.StorageException;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Holder;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Need;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Reservation;
 import io.holdfast.internal.cassandra.memory.ReadBudget.Use;
+import io.holdfast.internal.errors.OverloadException;
+import io.holdfast.internal.errors.StorageException;
 import io.holdfast.test.Patience;
 import java.time.Duration;
 import java.util.List;

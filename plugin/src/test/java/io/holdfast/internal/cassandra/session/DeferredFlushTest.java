@@ -7,7 +7,7 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
 import com.datastax.oss.driver.internal.core.channel.WriteCoalescer;
 import com.datastax.oss.driver.internal.core.context.InternalDriverContext;
-import io.holdfast.internal.DeferredActions;
+import io.holdfast.internal.async.DeferredActions;
 import io.holdfast.test.Patience;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -6,11 +6,11 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.StorageException;
-import io.holdfast.internal.StorageException.Effect;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.states.DurableStateWrite.WriteLog;
 import io.holdfast.internal.cassandra.states.DurableStatesTable.Stored;
+import io.holdfast.internal.errors.StorageException;
+import io.holdfast.internal.errors.StorageException.Effect;
 import io.holdfast.test.Patience;
 import java.time.Duration;
 import java.time.Instant;

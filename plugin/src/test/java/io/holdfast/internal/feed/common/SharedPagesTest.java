@@ -4,8 +4,8 @@ package io.holdfast.internal.feed.common;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.Clocks;
-import io.holdfast.internal.Clocks.Moment;
+import io.holdfast.internal.async.Clocks;
+import io.holdfast.internal.async.Clocks.Moment;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 

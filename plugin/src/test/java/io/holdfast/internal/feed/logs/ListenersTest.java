@@ -3,7 +3,7 @@ package io.holdfast.internal.feed.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Queue;

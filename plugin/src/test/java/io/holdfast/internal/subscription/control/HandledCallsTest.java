@@ -7,7 +7,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.subscription.NotHandledException;
 import io.holdfast.eventstore.subscription.NotHandledException.Reason;
 import io.holdfast.feed.FeedFilter;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.subscription.handler.EventConsumer;
 import io.holdfast.internal.subscription.handler.EventHandling;
 import io.holdfast.internal.subscription.instance.MemoryFeed;

@@ -4,8 +4,8 @@ package io.holdfast.internal.subscription.control;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.holdfast.internal.Backoff;
-import io.holdfast.internal.Retrying;
+import io.holdfast.internal.async.Backoff;
+import io.holdfast.internal.async.Retrying;
 import io.holdfast.internal.metrics.SubscriptionMeters;
 import io.holdfast.internal.subscription.AwaitedEvents;
 import io.holdfast.internal.subscription.builds.Build;

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.eventstore.RejectedException;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.control.World.Rule;
 import io.holdfast.internal.subscription.handler.LedgerRows;
 import io.holdfast.internal.subscription.names.SubscriptionNames;

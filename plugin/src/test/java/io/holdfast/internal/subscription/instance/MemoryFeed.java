@@ -11,7 +11,7 @@ import io.holdfast.eventstore.StreamDomainEvent;
 import io.holdfast.eventstore.UnreadableEventException;
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.internal.subscription.reading.Delivery;
 import io.holdfast.internal.subscription.reading.FeedReader;

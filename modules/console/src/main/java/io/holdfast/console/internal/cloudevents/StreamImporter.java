@@ -8,7 +8,7 @@ import io.holdfast.eventstore.EventStoreException;
 import io.holdfast.eventstore.NewEvent;
 import io.holdfast.eventstore.UnavailableException;
 import io.holdfast.eventstore.UnknownOutcomeException;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.holdfast.eventstore.EventStore;
 import io.holdfast.eventstore.ExpectedVersion;
 import io.holdfast.eventstore.StreamInfo;
 import io.holdfast.eventstore.StreamMetadata;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -9,7 +9,7 @@ import io.holdfast.eventstore.UnknownOutcomeException;
 import io.holdfast.eventstore.subscription.DiscardMeaning;
 import io.holdfast.eventstore.subscription.ReplayedEvents;
 import io.holdfast.feed.ParkedEvent;
-import io.holdfast.internal.Stages;
+import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.subscription.operations.ChangeResult;
 import io.holdfast.internal.subscription.operations.InstanceReport;
 import io.holdfast.internal.subscription.operations.Overview;

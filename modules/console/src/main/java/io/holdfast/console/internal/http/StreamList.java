@@ -3,7 +3,7 @@ package io.holdfast.console.internal.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.internal.Clocks;
+import io.holdfast.internal.async.Clocks;
 import io.holdfast.internal.cassandra.CassandraStorage;
 import io.holdfast.internal.cassandra.table.PersistenceIds;
 import io.holdfast.internal.query.PersistenceIdListings;

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The failures of storage, the invariants, and helpers for messages and warnings. */
+@NullMarked
+package io.holdfast.internal.errors;
+
+import org.jspecify.annotations.NullMarked;
