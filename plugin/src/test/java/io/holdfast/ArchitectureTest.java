@@ -34,7 +34,12 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.holdfast.eventstore.EventStore;
+import io.holdfast.eventstore.ForwardingEventStore;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.eventstore.RetryUntilReady;
+import io.holdfast.internal.eventstore.StoreBuilder;
+import io.holdfast.internal.eventstore.StoreView;
+import io.holdfast.internal.feed.offset.FeedPosition;
 import io.holdfast.metrics.HoldfastMetrics;
 import java.util.List;
 import java.util.Set;
@@ -301,8 +306,8 @@ class ArchitectureTest {
 
   /**
    * A public package has both the values that its internal packages use and the entry points that
-   * call them, and its classes cannot move. Only these calls may close a cycle of packages; never
-   * add a pair.
+   * call them, and its classes cannot move. Only these dependencies may close a cycle of packages;
+   * never add one.
    */
   @ArchTest
   static final ArchRule NO_CYCLES =
@@ -311,19 +316,30 @@ class ArchitectureTest {
           .should()
           .beFreeOfCycles()
           .ignoreDependency(
-              resideInAPackage("io.holdfast.eventstore.subscription"), internal("subscription.."))
+              api("eventstore"), internal("eventstore", "eventstore.wrappers", "entity"))
           .ignoreDependency(
-              resideInAPackage("io.holdfast.eventstore"), internal("eventstore..", "entity"))
+              api("eventstore.decider"), internal("eventstore.states", "eventstore.wrappers"))
+          .ignoreDependency(api("eventstore.protocol"), internal("entity", "attempt"))
           .ignoreDependency(
-              resideInAPackage("io.holdfast.eventstore.protocol"), internal("entity", "attempt"))
+              api("eventstore.subscription"),
+              internal(
+                  "subscription",
+                  "subscription.control",
+                  "subscription.handler",
+                  "subscription.names",
+                  "subscription.node",
+                  "subscription.operations"))
+          .ignoreDependency(api("journal"), internal("journal", "journal.states"))
+          .ignoreDependency(api("query"), internal("query"))
+          .ignoreDependency(api("feed"), internal("feed.offset"))
+          .ignoreDependency(api("cassandra"), internal("cassandra"))
           .ignoreDependency(
-              resideInAPackage("io.holdfast.eventstore.decider"), internal("eventstore.*"))
-          .ignoreDependency(resideInAPackage("io.holdfast.journal"), internal("journal.."))
-          .ignoreDependency(resideInAPackage("io.holdfast.query"), internal("query"))
-          .ignoreDependency(resideInAPackage("io.holdfast.feed"), internal("feed.offset"))
-          .ignoreDependency(resideInAPackage("io.holdfast.cassandra"), internal("cassandra"))
-          .ignoreDependency(
-              resideInAPackage("io.holdfast.serialization"), internal("serialization.."));
+              api("serialization"),
+              internal("serialization", "serialization.json", "serialization.jackson3"));
+
+  private static DescribedPredicate<JavaClass> api(String name) {
+    return resideInAPackage("io.holdfast." + name);
+  }
 
   private static DescribedPredicate<JavaClass> internal(String... packages) {
     return resideInAnyPackage(
@@ -331,13 +347,18 @@ class ArchitectureTest {
   }
 
   /**
-   * Also where packages form a cycle, a class does not depend on a class of another package that
-   * depends on it, directly or by way of further packages. The static methods of two types are
-   * exempt, because they must name an implementation of their own type.
+   * Even within those cycles, the dependencies between classes of different packages form none.
+   * Dependencies within a package do not count. The exempt ones are those of released methods that
+   * must make or recognize an implementation of their own type.
    */
   @ArchTest
   static void noClassesFormACycleAcrossPackages(JavaClasses classes) {
-    Set<String> exempt = Set.of(EventStore.class.getName(), FeedOffset.class.getName());
+    Set<List<String>> exempt =
+        Set.of(
+            List.of(EventStore.class.getName(), StoreBuilder.class.getName()),
+            List.of(EventStore.class.getName(), RetryUntilReady.class.getName()),
+            List.of(ForwardingEventStore.class.getName(), StoreView.class.getName()),
+            List.of(FeedOffset.class.getName(), FeedPosition.class.getName()));
     List<Edge<String>> edges =
         classes.stream()
             .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -348,10 +369,7 @@ class ArchitectureTest {
                         .getPackageName()
                         .equals(use.getTargetClass().getPackageName()))
             .map(use -> List.of(fileOf(use.getOriginClass()), fileOf(use.getTargetClass())))
-            .filter(
-                files ->
-                    !(exempt.contains(files.get(0))
-                        && files.get(1).startsWith("io.holdfast.internal.")))
+            .filter(files -> !exempt.contains(files))
             .distinct()
             .map(files -> Edge.create(files.get(0), files.get(1)))
             .toList();

@@ -3,7 +3,6 @@ package io.holdfast.eventstore;
 
 import io.holdfast.internal.async.Stages;
 import io.holdfast.internal.eventstore.AppendOutcomes;
-import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.internal.eventstore.wrappers.Wrappers;
 import java.util.List;
 import java.util.Map;
@@ -51,10 +50,6 @@ record ForwardedAppends(ForwardingEventStore wrapper) {
 
   CompletionStage<AppendAllOutcome> tryAppendAll(AppendToStreams input) {
     return around(input, wrapper.delegate()::tryAppendAll);
-  }
-
-  boolean mayBeSharedInDelegate() {
-    return StoreView.allowsSharedAppends(wrapper.delegate());
   }
 
   private <T> CompletionStage<AppendOutcome> sendEvent(AppendEventInput<T> event) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.holdfast.feed.FeedFilter;
 import io.holdfast.feed.FeedOffset;
+import io.holdfast.internal.eventstore.StoreView;
 import io.holdfast.serialization.EventSerializer;
 import io.holdfast.serialization.TypeChange;
 import java.time.Duration;
@@ -97,7 +98,7 @@ public abstract class ForwardingEventStore implements EventStore {
 
   /** Whether commands could share an append without this wrapper. */
   protected boolean delegateAllowsSharedAppends() {
-    return new ForwardedAppends(this).mayBeSharedInDelegate();
+    return StoreView.allowsSharedAppends(delegate());
   }
 
   /**

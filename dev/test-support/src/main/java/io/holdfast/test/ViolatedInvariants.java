@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViolatedInvariants {
   /** The field keeps the logger, and so its handler, from being collected. */
-  private static final Logger LOGGER = Logger.getLogger("io.holdfast.internal.errors.Invariant");
+  private static final Logger LOGGER = Logger.getLogger("io.holdfast.internal.Invariant");
 
   private static final int MAX_KEPT = 5;
   private static final BlockingQueue<String> OWN = new ArrayBlockingQueue<>(MAX_KEPT);

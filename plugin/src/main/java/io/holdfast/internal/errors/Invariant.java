@@ -50,7 +50,8 @@ public enum Invariant {
     String message =
         "Holdfast has violated its invariant %s, which needs that %s, at: %s. Please report this bug"
             .formatted(this, rule, state);
-    System.getLogger(Invariant.class.getName())
+    // All releases log under this name.
+    System.getLogger("io.holdfast.internal.Invariant")
         .log(System.Logger.Level.ERROR, message, new AssertionError(this));
     return message;
   }
